@@ -26,7 +26,7 @@ import { logArgs, runWithLog } from './shared/command-log.ts';
 import { describeError } from './shared/describe-error.ts';
 import { prepareHeapFor } from './shared/larger-heap.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
-import { changesOf } from './shared/story-changes.ts';
+import { changesOf, strictArgs } from './shared/story-changes.ts';
 import { StoryLog } from './shared/story-log.ts';
 import { printStoryWarnings } from './shared/story-warnings.ts';
 import { printJson, printLine, printNote, terminalOutput } from './shared/terminal.ts';
@@ -59,6 +59,7 @@ export const command = defineCommand({
       valueHint: 'PATH=VALUE',
     },
     variant: { type: 'string', description: 'Plays a variant of the story, such as fixed', valueHint: 'NAME' },
+    ...strictArgs,
     ...recordingArgs,
     json: { type: 'boolean', description: 'Prints JSON, one object per line; the last one is the outcome' },
     quiet: { type: 'boolean', description: 'Prints only the result' },

@@ -19,7 +19,7 @@ export function closestWord(word: string, candidates: Iterable<string>): string 
 }
 
 /** Returns the Levenshtein distance: insertions, deletions and replacements of letters. */
-function editsBetween(a: string, b: string): number {
+export function editsBetween(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];

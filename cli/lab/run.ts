@@ -26,7 +26,7 @@ import { defineCommand } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
-import { changesOf } from '../shared/story-changes.ts';
+import { changesOf, strictArgs } from '../shared/story-changes.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { parseGapComponents, printCoverage } from './coverage.ts';
@@ -90,6 +90,7 @@ export const command = defineCommand({
     jobs: { type: 'string', description: 'The number of parallel runs; by default one per core', valueHint: 'N' },
     set: { type: 'string', description: 'Sets a field of the story; may be repeated', valueHint: 'PATH=VALUE' },
     variant: { type: 'string', description: 'Plays a variant of the story, such as fixed', valueHint: 'NAME' },
+    ...strictArgs,
     'fail-fast': { type: 'boolean', description: 'Stops at the first seed that fails' },
     'stop-after': { type: 'string', description: 'Stops after N failed seeds', valueHint: 'N' },
     out: {

@@ -1,10 +1,12 @@
 /** The API objects of a manifest: taken out of lists, and checked for a served kind and a name. */
 
+import { textBefore } from '../../protocol/cut-text.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { apiVersionOf, groupResource, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
+import { titleOf } from '../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { closestWord } from '../../protocol/spelling.ts';
+import { closestWord, editsBetween } from '../../protocol/spelling.ts';
 import type { FilePosition, ManifestProblem } from './problem.ts';
 import type { LocatedValue } from './yaml-text.ts';
 
@@ -63,9 +65,17 @@ export function readObject(
   const complaints = [...kindProblems(value, kinds), ...nameProblems(value)];
   if (kind === undefined || complaints.length > 0) {
     const object = shortName(value);
+    const isOfAddOn = complaints.length === 1 && complaints[0]?.fix === addDefinition;
+    const mark = isOfAddOn ? { ofUnknownGroup: titleOf(value as unknown as KubernetesObject) } : {};
     return {
       manifests: [],
-      problems: complaints.map(({ field, at = field, ...words }) => ({ ...locate(at), object, field, ...words })),
+      problems: complaints.map(({ field, at = field, ...words }) => ({
+        ...locate(at),
+        object,
+        field,
+        ...words,
+        ...mark,
+      })),
     };
   }
   const written = withoutOrigin(value as unknown as KubernetesObject);
@@ -112,7 +122,7 @@ function kindProblems(value: Fields, kinds: KindLookup): FieldProblem[] {
   if (typeof kind !== 'string' || kind === '') complaints.push(missingField(value, 'kind', 'kind: Pod'));
   if (complaints.length > 0 || kinds.find(textOf(apiVersion), textOf(kind)) !== undefined) return complaints;
   const what = `no matches for kind "${kind}" in version "${apiVersion}"`;
-  return [{ ...nearestKind(textOf(apiVersion), textOf(kind)), what }];
+  return [{ ...nearestKind(textOf(apiVersion), textOf(kind), kinds.custom), what }];
 }
 
 /** Reports a missing field of the top level as kubectl does: `apiVersion not set`. */
@@ -134,17 +144,33 @@ function missingField(value: Fields, field: string, line: string): FieldProblem 
 /** Experiments and recordings, which are no manifests: `apiVersion kind`. */
 const importedKinds = /^(chaos-mesh\.org|litmuschaos\.io|action\.kwok\.x-k8s\.io)\/|^audit\.k8s\.io\/\S+ Event/;
 
-function nearestKind(apiVersion: string, kind: string): { field: string; fix: string } {
+const addDefinition = 'add the CustomResourceDefinition of the kind, before it';
+
+function nearestKind(
+  apiVersion: string,
+  kind: string,
+  custom: readonly ResourceKind[],
+): { field: string; fix: string } {
   if (importedKinds.test(`${apiVersion} ${kind}`))
     return { field: 'kind', fix: 'make a story of the file with "troupe import"' };
-  const sameKind = resourceKinds.find((one) => one.kind === kind);
+  const group = apiVersion.includes('/') ? textBefore(apiVersion, '/') : '';
+  // The group of an add-on has a dot. It may have kinds with the names of built-in ones, as Knative's `Service`.
+  const isMeant = (other: string) => group.length < 254 && editsBetween(other, group) <= 2;
+  const known = [...resourceKinds, ...custom].filter((one) => !group.includes('.') || isMeant(one.group));
+  const sameKind = known.find((one) => one.kind === kind);
   if (sameKind !== undefined) return { field: 'apiVersion', fix: `write "apiVersion: ${apiVersionOf(sameKind)}"` };
   const close = closestWord(
     kind,
-    resourceKinds.map((one) => one.kind),
+    known.map((one) => one.kind),
   );
-  const intended = resourceKinds.find((one) => one.kind === close);
-  if (intended === undefined) return { field: 'kind', fix: 'add the CustomResourceDefinition of the kind, before it' };
+  const intended = known.find((one) => one.kind === close);
+  if (intended === undefined) {
+    const isBuiltIn = !group.includes('.') || resourceKinds.some((one) => one.group === group);
+    return {
+      field: 'kind',
+      fix: isBuiltIn ? 'check its kind and apiVersion: Kubernetes has no such kind' : addDefinition,
+    };
+  }
   const version = apiVersionOf(intended);
   return {
     field: 'kind',

@@ -17,6 +17,8 @@ export interface ManifestProblem extends FilePosition {
   readonly what: string;
   /** How to fix it. */
   readonly fix: string;
+  /** The object as `Kind/name`, if it only lacks the CustomResourceDefinition of an add-on. A story leaves it out. */
+  readonly ofUnknownGroup?: string;
 }
 
 /** Thrown for manifests that cannot be used, with all their problems. */

@@ -76,7 +76,7 @@ export function scriptOf(world: BaseStory, schedule: Schedule, seed: number): Pr
     ...world.preparedStory,
     text: '',
     story,
-    manifests: { first, applied: new Map(applied), placed: new Map() },
+    manifests: { first, applied: new Map(applied), placed: new Map(), leftOut: [] },
     changes: new Map(),
     seed,
     set: [],

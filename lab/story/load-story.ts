@@ -133,6 +133,11 @@ function storyOf(paths: readonly string[]): Story {
     cluster: { nodes: 5 },
     manifests: paths,
     story: [{ when: { ready: 'all' }, within: '10m' }, { show: shownTables }],
-    expect: [{ ready: 'all' }, { answers: 'all', within: '30s' }],
+    expect: [
+      { ready: 'all' },
+      { answers: 'all', within: '30s' },
+      // After ten minutes, the kubelet too takes a container for healthy, and resets its back-off.
+      { stable: '10m', within: '30m' },
+    ],
   };
 }

@@ -1,6 +1,7 @@
 /** Types of the outcome of a run. */
 
 import type { ImpactUnit } from '../../deploy/faults/impact-counter.ts';
+import type { Assumption } from '../assumptions/assumption.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
 import type { TrafficResult } from './play/traffic-meter.ts';
 
@@ -106,6 +107,8 @@ export interface RunOutcome {
   readonly impact?: OutageImpact;
   /** The same with the variant `fixed`, where that was played too. */
   readonly withFix?: { readonly impact: OutageImpact; readonly passed: boolean };
+  /** What was not simulated and could change the result, without what the story accepts. */
+  readonly assumptions: readonly Assumption[];
   /** The command that repeats the run. */
   readonly replay: string;
 }

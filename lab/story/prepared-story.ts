@@ -14,6 +14,7 @@ import { allActions } from './story-actions.ts';
 import { withImages } from './story-images.ts';
 import { readStoryManifests, type StoryManifests } from './story-manifests.ts';
 import type { StoryPlace } from './story-place.ts';
+import { findUnknownAssumptions } from './validation/assumptions.ts';
 import { checkExpressions } from './validation/expressions.ts';
 import { findRefusedNodes } from './validation/node-objects.ts';
 import { validateStory } from './validation/validate-story.ts';
@@ -72,6 +73,7 @@ export function parseStory(
   const story = source.value as Story;
   const { mistakes, expressions } = validateStory(source, story);
   for (const one of findRefusedNodes(source, story)) if (!isStored || one.file !== file) mistakes.push(one);
+  if (!isStored) mistakes.push(...findUnknownAssumptions(source, story));
   const place = { folder, files };
   const manifests = readStoryManifests(source, story, place, mistakes, overrides);
   const vocabulary = storyEnvironment(story, manifests);

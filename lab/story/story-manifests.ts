@@ -36,6 +36,15 @@ export interface StoryManifests {
   readonly applied: ReadonlyMap<StoryAction, readonly ValidManifest[]>;
   /** The static pod placed by each action. */
   readonly placed: ReadonlyMap<StoryAction, Pod>;
+  readonly leftOut: readonly LeftOutObject[];
+}
+
+/** An object of an API group that the cluster does not have. It is not applied. */
+export interface LeftOutObject {
+  /** `Kind/name`. */
+  readonly title: string;
+  /** The refusal of kubectl. */
+  readonly mistake: Mistake;
 }
 
 /**
@@ -67,7 +76,7 @@ export function readStoryManifests(
   if (mistakes.length === 0) overrides.checkUsed();
   if (mistakes.length === 0) dryRunAll(story, { first, applied }, collector.staticPods, mistakes);
   const right = [...applied].map(([act, manifests]) => [act, manifests.map(withoutLocate)] as const);
-  return { first: first.map(withoutLocate), applied: new Map(right), placed };
+  return { first: first.map(withoutLocate), applied: new Map(right), placed, leftOut: collector.leftOut };
 }
 
 /** Removes the function that finds positions of fields. Only error messages need it. */
@@ -83,6 +92,7 @@ export function mistakeOfProblem(problem: ManifestProblem): Mistake {
 
 class ManifestCollector {
   readonly staticPods: Manifest[] = [];
+  readonly leftOut: LeftOutObject[] = [];
   readonly #source: YamlSource;
   readonly #story: Story;
   readonly #place: StoryPlace;
@@ -143,7 +153,11 @@ class ManifestCollector {
   }
 
   #take({ manifests, problems }: ManifestsRead): readonly Manifest[] {
-    this.#mistakes.push(...problems.map(mistakeOfProblem));
+    for (const problem of problems) {
+      const [title, mistake] = [problem.ofUnknownGroup, mistakeOfProblem(problem)];
+      if (title === undefined) this.#mistakes.push(mistake);
+      else this.leftOut.push({ title, mistake });
+    }
     return manifests.map((manifest) => this.#overrides.apply(manifest));
   }
 }

@@ -6,6 +6,9 @@ export const originalVariant = 'original';
 /** The variant of an outage with its fix. */
 export const fixedVariant = 'fixed';
 
+/** The change that `--strict` makes. */
+export const strictChange = 'strict=true';
+
 const variantField = /^variant=/;
 
 /** Returns whether a change from the command line chooses a variant. */
@@ -26,6 +29,7 @@ export function choiceOf(variant: string): string {
 
 /** Returns a change as an option of the command line: `--set cluster.nodes=20`, or `--variant fixed`. */
 export function optionOf(assignment: string, quote: (text: string) => string = (text) => text): string {
+  if (assignment === strictChange) return '--strict';
   const isVariant = variantField.test(assignment);
   return isVariant ? `--variant ${quote(assignment.replace(variantField, ''))}` : `--set ${quote(assignment)}`;
 }

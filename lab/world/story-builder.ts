@@ -9,7 +9,7 @@ import type { Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import { withInlineManifests } from '../story/inline-manifests.ts';
 import { InputError, type Mistake } from '../story/input-error.ts';
-import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
+import { type PreparedStory, parseStory, throwMistakes } from '../story/prepared-story.ts';
 import { nestedActions } from '../story/story-actions.ts';
 import type { ValidManifest } from '../story/story-manifests.ts';
 import { formatMs } from '../story/value-formats.ts';
@@ -30,7 +30,7 @@ export class StoryBuilder {
     const applied = this.#applied;
     const placed = this.#placed;
     const changes = this.#changes;
-    const manifests = { first: [], applied, placed };
+    const manifests = { first: [], applied, placed, leftOut: [] };
     this.script = { ...preparedStory, story: { ...preparedStory.story, story: steps }, manifests, changes };
   }
 
@@ -78,7 +78,10 @@ function withoutObjects({ apply, place, random, steps, ...rest }: Step): Step {
 /** Parses a story as if from a file. Mistakes name the fields of the user's argument. */
 function parseTestStory(story: Story, call: string): PreparedStory {
   try {
-    return parseStory(JSON.stringify(story), { file: call, folder: '' });
+    const prepared = parseStory(JSON.stringify(story), { file: call, folder: '' });
+    // A test prints no assumptions, so nothing may be left out of it.
+    throwMistakes(prepared.manifests.leftOut.map(({ mistake }) => mistake));
+    return prepared;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.mistakes.map((mistake) => withoutPosition(mistake, call)));

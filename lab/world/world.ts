@@ -7,6 +7,7 @@ import type { ActorDefinition } from '../../protocol/actor.ts';
 import { parseDuration } from '../../protocol/flags.ts';
 import { findByAnyName, groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { Assumption } from '../assumptions/assumption.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
 import { controllerActors, startController } from '../controller/virtual/controller-process.ts';
 import type { ShownTable } from '../story/actions/show.ts';
@@ -140,6 +141,11 @@ export class World {
   /** A hash of all messages until now: the same for the same seed and the same test. */
   get fingerprint(): string {
     return this.#context.engine.fingerprint();
+  }
+
+  /** What was not simulated until now, as `troupe run` prints it above its verdict. */
+  get assumptions(): readonly Assumption[] {
+    return this.#run.findAssumptions();
   }
 
   /** The test until now as a story: YAML with which `troupe run` repeats it. */

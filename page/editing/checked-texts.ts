@@ -32,6 +32,6 @@ export function checkManifests(texts: Readonly<Record<string, string>>): Checked
 }
 
 /** Returns whether only a namespace or a definition is missing, which the cluster may have. */
-function mayBeThere({ what, fix }: ManifestProblem): boolean {
-  return /^namespaces "[^"]*" not found$/.test(what) || fix.startsWith('add the CustomResourceDefinition');
+function mayBeThere({ what, ofUnknownGroup }: ManifestProblem): boolean {
+  return /^namespaces "[^"]*" not found$/.test(what) || ofUnknownGroup !== undefined;
 }

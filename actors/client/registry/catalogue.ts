@@ -2,7 +2,7 @@
 
 import type { RegistryImage } from '../../../protocol/container-program.ts';
 import type { ImageLayer } from '../../../protocol/messages/registry.ts';
-import { canonicalReference, digestOf, parseReference, repositoryOf } from './reference.ts';
+import { canonicalReference, digestOf, parseReference, repositoryOf, withoutVersion } from './reference.ts';
 import { wellKnownImages } from './well-known-images.ts';
 
 /**
@@ -20,17 +20,17 @@ export function findImage(images: readonly RegistryImage[], image: string): Regi
 }
 
 /** Returns the most exact entry: a full reference, then a repository, then a pattern. Among equals the first wins. */
-function findEntry(images: readonly RegistryImage[], image: string): RegistryImage | undefined {
+export function findEntry(images: readonly RegistryImage[], image: string): RegistryImage | undefined {
   const reference = canonicalReference(image);
   const repository = repositoryOf(parseReference(image));
+  // A pattern without a tag matches every tag, as a repository does.
+  const names = [image, reference, withoutVersion(image), repository];
   return (
     images.find(
       (entry) => entry.image === image || (hasVersion(entry.image) && canonicalReference(entry.image) === reference),
     ) ??
     images.find((entry) => isRepository(entry.image) && repositoryOf(parseReference(entry.image)) === repository) ??
-    images.find(
-      (entry) => entry.image.includes('*') && [image, reference].some((name) => matchesPattern(entry.image, name)),
-    )
+    images.find((entry) => entry.image.includes('*') && names.some((name) => matchesPattern(entry.image, name)))
   );
 }
 

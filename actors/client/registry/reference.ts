@@ -1,5 +1,7 @@
 /** Image references, parsed and completed as Docker and containerd do. */
 
+import { textBefore } from '../../../protocol/cut-text.ts';
+
 /** The parts of a complete reference. */
 export interface Reference {
   /** By default `docker.io`. */
@@ -27,6 +29,13 @@ export function parseReference(image: string): Reference {
 /** Returns the full name of a repository: `docker.io/library/nginx`. */
 export function repositoryOf({ domain, path }: Reference): string {
   return `${domain}/${path}`;
+}
+
+/** Returns an image as it is written, without its tag and digest. */
+export function withoutVersion(image: string): string {
+  const named = textBefore(image, '@');
+  const at = named.lastIndexOf('/') + 1;
+  return named.slice(0, at) + textBefore(named.slice(at), ':');
 }
 
 /** Returns the full form of a reference: `docker.io/library/nginx:latest`. */

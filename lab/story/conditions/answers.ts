@@ -66,6 +66,8 @@ function evaluateTarget(
   const name = target.replace(/^http:\/\//, '');
   const answer = context.probes.resultOf(target, answersMs);
   if (answer === undefined) return { holds: false, name, seen: `${name} was not answered yet` };
+  // A server that has no page at `/` still answers: an ingress controller without routes does so with 404.
+  if (isOfAll && /^status 4/.test(answer.why)) return { holds: true, name };
   const policies = answer.ok ? [] : policiesAround(context, target).map((policy) => `NetworkPolicy ${policy}`);
   if (policies.length > 0 && isOfAll)
     return { holds: true, closed: `${name} is closed to visitors by ${policies.join(' and ')}` };

@@ -27,11 +27,13 @@ import { nodes } from './nodes.ts';
 import { played } from './played.ts';
 import { pods } from './pods.ts';
 import { ready } from './ready.ts';
+import { stable } from './stable.ts';
 import { traffic } from './traffic.ts';
 
 /** All conditions by the names of their fields, in the order in which results and texts have them. */
 export const conditionDefinitions = {
   ready,
+  stable,
   pods,
   nodes,
   endpoints,

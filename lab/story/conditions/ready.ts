@@ -63,7 +63,7 @@ function evaluateObject({ view, addresses }: ReadinessContext, { kind, namespace
   const title = `${shortKind(kind.kind)}/${name}`;
   const { checkReadiness } = findBuiltInKind(resource) ?? {};
   if (checkReadiness === undefined) return { holds: true, seen: `${title} is there` };
-  const object = view.find(resource, namespace, name);
+  const object = view.find(resource, namespace, name) ?? view.findExpired?.(resource, namespace, name);
   if (object === undefined) return { holds: false, seen: `${title} is not there` };
   const { holds, seen } = checkReadiness(object, (service) =>
     addresses.countOf(service.metadata.namespace ?? '', service.metadata.name),

@@ -38,6 +38,10 @@ export interface Story {
   eventually?: readonly Expectation[];
   expect?: readonly Expectation[];
   measure?: readonly Measure[];
+  /** The assumptions that the story accepts, by name. */
+  assume?: readonly string[];
+  /** Whether the story fails on an assumption that it does not accept. */
+  strict?: boolean;
 }
 
 /** Where an outage was published. */

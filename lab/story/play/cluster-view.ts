@@ -1,8 +1,9 @@
 /** The objects of the cluster as etcd has committed them, whether any API server knows them or not. */
 
+import { isFinished } from '../../../protocol/kubernetes/kinds/batch/job/job-status-validation.ts';
 import { groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
 import { atVersion } from '../../../protocol/kubernetes/storage/stored-object.ts';
-import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
+import type { Job, KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
 
 /** Called with a changed object: its new and its old version. */
@@ -32,6 +33,8 @@ export class ClusterView {
   readonly #byResource = new Map<string, Map<string, KubernetesObject>>();
   /** The objects in order, as long as they have not changed. */
   readonly #sorted = new Map<string, readonly KubernetesObject[]>();
+  /** The Jobs that were deleted because they had finished. */
+  readonly #expired = new Map<string, KubernetesObject>();
   readonly #onChange: ObjectChangeListener;
 
   constructor(onChange: ObjectChangeListener) {
@@ -47,9 +50,20 @@ export class ClusterView {
     const object = now && atVersion(now, revision);
     if (object === undefined) objects.delete(key);
     else objects.set(key, object);
+    if (resource === 'jobs.batch') this.#noteExpiry(key, object, before as Job | undefined);
     this.#sorted.delete(resource);
     this.hasChanged = true;
     this.#onChange(resource, object, before);
+  }
+
+  #noteExpiry(key: string, now: KubernetesObject | undefined, before: Job | undefined): void {
+    if (now !== undefined) this.#expired.delete(key);
+    else if (before?.spec.ttlSecondsAfterFinished !== undefined && isFinished(before)) this.#expired.set(key, before);
+  }
+
+  /** Returns the last version of a Job that `ttlSecondsAfterFinished` has deleted. */
+  findExpired(resource: string, namespace: string, name: string): KubernetesObject | undefined {
+    return resource === 'jobs.batch' ? this.#expired.get(`${namespace}/${name}`) : undefined;
   }
 
   get pods(): readonly Pod[] {

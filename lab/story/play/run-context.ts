@@ -24,6 +24,7 @@ import type { FaultPhases } from './fault-phases.ts';
 import type { HttpProbes } from './http-probes.ts';
 import type { RunningPods } from './pod-counts.ts';
 import type { ResolvedAction } from './run-reporter.ts';
+import type { StoryAssumptions } from './story-assumptions.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
 
 /** Everything that an action can use. */
@@ -33,7 +34,7 @@ export interface ActionContext {
   readonly cluster: Cluster;
   readonly kubectl: Kubectl;
   /** The objects that etcd has committed. */
-  readonly view: Pick<ClusterView, 'nodes' | 'pods' | 'find'>;
+  readonly view: Pick<ClusterView, 'nodes' | 'pods' | 'find'> & Partial<Pick<ClusterView, 'findExpired'>>;
   readonly meter: Pick<TrafficMeter, 'tellNodes'>;
   readonly tell: TimelineSink;
   /** Random numbers for the story's own choices, from its seed. */
@@ -80,6 +81,7 @@ export interface RunContext extends ActionContext {
   readonly changes: ChangePlayback;
   readonly running: RunningPods;
   readonly etcd: EtcdView;
+  readonly assumptions: StoryAssumptions;
   /** Returns whether an API server serves, so that a user could see anything. */
   readonly isServed: () => boolean;
   readonly messageCounter: MessageCounter;

@@ -37,6 +37,7 @@ import type { RunContext } from './run-context.ts';
 import type { RunObserver } from './run-observer.ts';
 import type { RunReporter } from './run-reporter.ts';
 import { playServers, type ServerFunction, type ServerFunctions } from './server-functions.ts';
+import { StoryAssumptions } from './story-assumptions.ts';
 import { storyRandom } from './story-random.ts';
 import { TrafficMeter } from './traffic-meter.ts';
 
@@ -76,6 +77,8 @@ export function setUpRun(
   const etcd = new EtcdView();
   engine.record({ spawned: (actor) => etcd.handleSpawned(actor), ended: (actor) => etcd.handleEnded(actor) });
   const cluster = setUpCluster(engine, { cluster: clusterSpecOf(story), isSupervised: false });
+  const assumptions = new StoryAssumptions(preparedStory, cluster.spec);
+  engine.record(assumptions.recorder);
   const allServers = { ...serversOf(preparedStory), ...servers };
   if (Object.keys(allServers).length > 0) playServers(cluster, allServers);
   const applied: AppliedObjects = new Map();
@@ -119,6 +122,7 @@ export function setUpRun(
     changes: new ChangePlayback(cluster, applied, tell),
     running,
     etcd,
+    assumptions,
     isServed: () => servingApiServers(engine, cluster.spec).size > 0,
     messageCounter: new MessageCounter(),
     vocabulary: () => storyEnvironment(story, manifests),

@@ -10,6 +10,7 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { formatTable, type Rows } from '../tables/table.ts';
 import { formatLine } from '../timeline/print.ts';
 import { optionOf } from '../variant-choice.ts';
+import { assumptionsSuffix, printAssumptions } from './assumption-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
 
@@ -25,8 +26,12 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
   const told = quiet ? { ...paper, print: () => {} } : paper;
   // An empty line separates tables from what follows.
   let isAfterTable = false;
+  let isStrict = false;
   return {
-    begin: (script) => printTitle(told, script),
+    begin: (script) => {
+      isStrict = script.story.strict === true;
+      printTitle(told, script);
+    },
     line: (line) => {
       if (isAfterTable) told.print('');
       isAfterTable = false;
@@ -42,7 +47,7 @@ export function consoleReporter(output: TextOutput, { quiet = false }: ConsoleRe
       for (const line of explainFailures(outcome.traffic)) for (const part of wrap(line, told.width)) told.print(part);
       if (outcome.measures.length > 0) printSummary(told, measureCells(outcome.measures));
       told.print('');
-      printVerdict(paper, outcome);
+      printVerdict(paper, outcome, isStrict);
     },
   };
 }
@@ -82,7 +87,7 @@ function printSummary({ print, colours }: TextOutput, rows: Rows): void {
   for (const line of lines) print(line);
 }
 
-function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome): void {
+function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome, isStrict: boolean): void {
   const { verdicts, sometimes, stop, faults, passed, seed, fingerprint, virtualMs, messages, replay, invariants } =
     outcome;
   const { tried = 0, violations = [] } = invariants ?? {};
@@ -107,8 +112,13 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const held = tried > 0 && violations.length === 0 ? `   ${tried} invariants held` : '';
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
   if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
+  const { assumptions } = outcome;
+  // Of a strict story each item has to be resolved or accepted, so all are shown.
+  printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : assumptions);
+  if (assumptions.length > 0) print('');
   print(colours.dim(`seed ${seed}   fingerprint ${fingerprint}   ${counts}${held}`));
-  print(passed ? colours.bold(colours.green('PASSED')) : `${colours.bold(colours.red('FAILED'))}   replay: ${replay}`);
+  const word = colours.bold(passed ? colours.green('PASSED') : colours.red('FAILED'));
+  print(passed ? `${word}${assumptionsSuffix(assumptions.length)}` : `${word}   replay: ${replay}`);
 }
 
 function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {

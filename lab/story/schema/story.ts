@@ -1,5 +1,6 @@
 /** The published JSON schema of story files. */
 
+import { assumptionNames } from '../../../protocol/assumptions.ts';
 import type { Outage, Story, Variant } from '../format/story.ts';
 import { cluster, firstManifests, trafficPlan } from './cluster.ts';
 import { claim, eventual, expectation, measure, definitions as ofConditions } from './condition.ts';
@@ -89,6 +90,12 @@ export const storySchema = {
         items: measure,
         description: 'What is measured. The lab shows its distribution over the seeds.',
       },
+      assume: {
+        type: 'array',
+        items: textSchema('The name of an assumption, or of one of its items.', ...assumptionNames, 'kinds:Rollout/*'),
+        description: 'What the run may assume without saying so.',
+      },
+      strict: { type: 'boolean', description: 'Whether the run fails on an assumption that is not in `assume`.' },
     } satisfies FieldSchemas<Story>,
     ['name'],
   ),

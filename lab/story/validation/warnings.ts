@@ -1,6 +1,7 @@
 /** Finds names in a story that stand for nothing, so that the run would measure something else than was meant. */
 
 import { findImage } from '../../../actors/client/registry/catalogue.ts';
+import { withoutVersion } from '../../../actors/client/registry/reference.ts';
 import { fullNameOf, outsideAddress } from '../../../actors/client/resolver/outside-names.ts';
 import { nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
@@ -44,12 +45,12 @@ function imagesIn(value: unknown): string[] {
 }
 
 function imageWarnings(source: YamlSource, story: Story, used: readonly string[]): Mistake[] {
-  const names = new Set(used.flatMap((image) => [repositoryOf(image), image]));
+  const names = new Set(used.flatMap((image) => [withoutVersion(image), image]));
   return (story.cluster?.images ?? []).flatMap((entry, i) => {
-    // A file with images is for many stories, so some of them may be unused.
+    // The run names the unused images of a file among its assumptions.
     if (typeof entry === 'string') return [];
     // Another version of an image that is used may be meant for a change of the story.
-    if (names.has(repositoryOf(entry.image)) || used.some((image) => findImage([entry], image) === entry)) return [];
+    if (names.has(withoutVersion(entry.image)) || used.some((image) => findImage([entry], image) === entry)) return [];
     return [
       source.mistake(
         ['cluster', 'images', i, 'image'],
@@ -58,11 +59,6 @@ function imageWarnings(source: YamlSource, story: Story, used: readonly string[]
       ),
     ];
   });
-}
-
-function repositoryOf(image: string): string {
-  const at = image.lastIndexOf('/') + 1;
-  return image.slice(0, at) + textBefore(image.slice(at), ':@');
 }
 
 function hostWarnings(source: YamlSource, story: Story, services: readonly string[]): Mistake[] {

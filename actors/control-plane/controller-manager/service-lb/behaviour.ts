@@ -10,8 +10,15 @@ import {
 import type { LoadBalancer } from '../../../../protocol/messages/balancers.ts';
 import type { Service } from '../../../../protocol/objects.ts';
 
-/** The annotation of a Service with settings for its load balancer, which change those of the cluster. */
-const balancerAnnotation = 'troupe/load-balancer';
+/** The annotations of a Service that load balancers read. */
+export const balancerAnnotations = {
+  /** Settings that change those of the cluster. */
+  own: 'troupe/load-balancer',
+  awsType: 'service.beta.kubernetes.io/aws-load-balancer-type',
+  nlbTargetType: 'service.beta.kubernetes.io/aws-load-balancer-nlb-target-type',
+  albTargetType: 'alb.ingress.kubernetes.io/target-type',
+  endpointGroups: 'cloud.google.com/neg',
+} as const;
 
 /** The part of a load balancer that its cloud decides. */
 export type ServiceBehaviour = Pick<LoadBalancer, 'behaviour' | 'usesPods'>;
@@ -32,9 +39,9 @@ export const balancerFlag: Flag<BalancerSettings> = {
 /** Returns how the load balancer of a Service behaves, or what is wrong with its annotation. */
 export function behaviourOf({ metadata }: Service, ofCluster: BalancerSettings = {}): ServiceBehaviour | string {
   const { annotations = {} } = metadata;
-  const text = annotations[balancerAnnotation];
+  const text = annotations[balancerAnnotations.own];
   const own = text === undefined ? {} : readBalancerSettings(text);
-  if (typeof own === 'string') return `annotation ${balancerAnnotation} ${own}`;
+  if (typeof own === 'string') return `annotation ${balancerAnnotations.own} ${own}`;
   const kind = own.like ?? ofCluster.like ?? kindByAnnotations(annotations);
   // What the cluster changes of one kind does not count for another one.
   const shared = own.like === undefined || own.like === ofCluster.like ? ofCluster : {};
@@ -54,11 +61,10 @@ function kindByAnnotations(annotations: Annotations): BalancerKind {
 function usesPods(kind: BalancerKind, annotations: Annotations): boolean {
   if (kind === 'aws-nlb')
     return (
-      annotations['service.beta.kubernetes.io/aws-load-balancer-nlb-target-type'] === 'ip' ||
-      annotations['service.beta.kubernetes.io/aws-load-balancer-type'] === 'nlb-ip'
+      annotations[balancerAnnotations.nlbTargetType] === 'ip' || annotations[balancerAnnotations.awsType] === 'nlb-ip'
     );
-  if (kind === 'aws-alb') return annotations['alb.ingress.kubernetes.io/target-type'] === 'ip';
-  return kind === 'google-alb' && hasEndpointGroup(annotations['cloud.google.com/neg']);
+  if (kind === 'aws-alb') return annotations[balancerAnnotations.albTargetType] === 'ip';
+  return kind === 'google-alb' && hasEndpointGroup(annotations[balancerAnnotations.endpointGroups]);
 }
 
 /** Reads the annotation for network endpoint groups: `{"ingress": true}`, or `{"exposed_ports": {"80": {}}}`. */

@@ -30,7 +30,7 @@ export interface ProcessPlan {
 const taskMs = 5000;
 
 /** The default memory of a program. Most programs are small, and each stays within half of its limit. */
-const defaultMemoryBytes = 24 * 1024 * 1024;
+export const defaultMemoryBytes = 24 * 1024 * 1024;
 
 /**
  * Plans a process. A program set for the container overrides its command, and the command overrides the image's own.

@@ -48,6 +48,7 @@ export class ClaimChecker {
     const lookouts = this.#watchers;
     stage.etcd.read(stage.engine, (write) => {
       stage.view.handleWrite(write);
+      stage.assumptions.handleWrite(write);
       for (const one of lookouts) one.handleWrite(write);
     });
     for (const one of this.#measured) one.addElapsedTime();

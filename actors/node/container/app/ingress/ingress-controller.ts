@@ -25,7 +25,7 @@ import {
   storeChanges,
 } from './ingress-state.ts';
 import { addressesOf, addressOfNode, readNode, writeStatuses } from './ingress-status.ts';
-import { type KnownController, knownControllers } from './known-controllers.ts';
+import { hasProxyMark, type KnownController, knownControllers } from './known-controllers.ts';
 import { endPoll, handlePolled, listNext, pollIntervalOf } from './route-polls.ts';
 
 /** The answer to a request of the proxy. */
@@ -52,10 +52,9 @@ export function startController(self: AppContainerSelf): void {
 }
 
 /** Returns whether a container routes requests, and does not only have the image of a proxy that could. */
-function isProxy({ state }: AppContainerSelf, { proxyMark = '' }: KnownController): boolean {
+function isProxy({ state }: AppContainerSelf, known: KnownController): boolean {
   const { command = [], args = [], env, workload } = state.input.config;
-  if (workload?.ingressController !== undefined) return true;
-  return [...command, ...args, ...Object.keys(env)].join(' ').toLowerCase().includes(proxyMark);
+  return workload?.ingressController !== undefined || hasProxyMark(known, [...command, ...args, ...Object.keys(env)]);
 }
 
 /** Handles the answers to its own requests: whether it may read, the lists of a poll, and the address of its node. */

@@ -8,9 +8,9 @@ import type { ProxyRoute, RouteBackend } from './routes.ts';
 export type Ingress = StoredObject<networking.Ingress>;
 export type IngressClass = StoredObject<networking.IngressClass>;
 
-const classAnnotation = 'kubernetes.io/ingress.class';
-const rewriteAnnotation = 'nginx.ingress.kubernetes.io/rewrite-target';
-const timeoutAnnotation = 'nginx.ingress.kubernetes.io/proxy-read-timeout';
+export const classAnnotation = 'kubernetes.io/ingress.class';
+export const rewriteAnnotation = 'nginx.ingress.kubernetes.io/rewrite-target';
+export const timeoutAnnotation = 'nginx.ingress.kubernetes.io/proxy-read-timeout';
 
 /** Returns whether a controller serves an Ingress. Most controllers ignore one whose class does not exist. */
 export function isServed(

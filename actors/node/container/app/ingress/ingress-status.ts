@@ -11,7 +11,7 @@ import { type IngressState, ownIngresses, readerOf, resources } from './ingress-
 type Address = networking.IngressLoadBalancerIngress;
 
 /** The flags and variables with which controllers are told their Service. */
-const serviceSettings = [
+export const serviceSettings = [
   'publish-service',
   'providers.kubernetesingress.ingressendpoint.publishedservice',
   'CONTROLLER_PUBLISH_SERVICE',

@@ -43,6 +43,11 @@ export interface KnownController {
   readonly page: (status: number, reason: string) => string;
 }
 
+/** Returns whether the words of a command line, or the names of variables, are those of a controller's proxy. */
+export function hasProxyMark({ proxyMark = '' }: KnownController, words: readonly string[]): boolean {
+  return words.join(' ').toLowerCase().includes(proxyMark);
+}
+
 const htmlPage = (server: string) => (status: number, reason: string) =>
   `<html>\n<head><title>${status} ${reason}</title></head>\n<body>\n<center><h1>${status} ${reason}</h1></center>\n${server}</body>\n</html>\n`;
 

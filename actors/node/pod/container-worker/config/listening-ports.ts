@@ -25,6 +25,12 @@ const undeclaredPorts = memoizeByObject((container: Container): readonly number[
   return [...new Set(sources.flatMap((portsOf) => portsOf(container)))].filter((port) => !declared.includes(port));
 });
 
+/** Returns the ports that a container opens only because its probes and hooks ask them. */
+export function probedPorts(container: Container): readonly number[] {
+  const named = [...declaredPorts(container), ...flagPorts(container)];
+  return [...new Set(handlerPorts(container))].filter((port) => !named.includes(port));
+}
+
 /** Returns whether a port is this container's and not another's, whose port it may only probe. */
 function isOwner({ spec }: Pod, container: Container, port: number): boolean {
   const containers = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];

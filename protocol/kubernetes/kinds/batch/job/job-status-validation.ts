@@ -40,7 +40,8 @@ function partOf(job: Job, name: StatusPart): unknown {
   return JSON.stringify([succeeded, failed]);
 }
 
-function isFinished(job: Job): boolean {
+/** Returns whether a Job has completed or failed. */
+export function isFinished(job: Job): boolean {
   return hasCondition(job, 'Complete') || hasCondition(job, 'Failed');
 }
 

@@ -1,0 +1,27 @@
+/** What the scheduler acts on. */
+
+import { programGate, programListLabel } from '../../../protocol/container-program.ts';
+import { allOf, classes, type DeclareScope, wholeKinds } from '../../../protocol/model-scope.ts';
+import { flags } from './flags.ts';
+
+/** The scope of kube-scheduler, with the allocation of devices. */
+export const schedulerScope: DeclareScope = ({ settings }) => {
+  const name = settings['kube-scheduler']?.['scheduler-name'] ?? flags['scheduler-name'].fallback;
+  return {
+    kinds: {
+      ...wholeKinds('deviceclasses.resource.k8s.io', 'resourceclaimtemplates.resource.k8s.io'),
+      'resourceclaims.resource.k8s.io': { fields: true, annotations: ['resource.kubernetes.io/*'] },
+      pods: {
+        fields: {
+          spec: {
+            ...allOf('affinity nodeName nodeSelector preemptionPolicy resourceClaims'),
+            ...allOf('tolerations topologySpreadConstraints'),
+            schedulerName: classes(String(name)),
+            schedulingGates: { name: classes(programGate) },
+          },
+        },
+        labels: [programListLabel],
+      },
+    },
+  };
+};

@@ -1,0 +1,39 @@
+/** The assumptions of a run: its omissions, without those that the story accepts, as one sentence for each name. */
+
+import { matchesPattern } from '../../actors/client/registry/catalogue.ts';
+import { type AssumptionName, assumptionNames, type Omission } from '../../protocol/assumptions.ts';
+import { describeOmissions } from './wording.ts';
+
+/** Something that a run has not simulated. */
+export interface Assumption {
+  readonly name: AssumptionName;
+  readonly text: string;
+  /** Its parts, each with the name by which a story accepts only this one: `kinds:Rollout/shop`. */
+  readonly items: readonly { readonly name: string; readonly text: string }[];
+}
+
+/** Returns a key that is the same for equal omissions. */
+export function keyOfOmission({ name, subject, owner = '', text = '' }: Omission): string {
+  return `${name}:${subject} ${owner === '' ? text : owner}`;
+}
+
+/** Returns the assumptions that omissions make up, the most consequential first. `accepted` is the `assume` of a story. */
+export function assumptionsOf(omissions: readonly Omission[], accepted: readonly string[] = []): Assumption[] {
+  const distinct = new Map<string, Omission>();
+  for (const omission of omissions) {
+    const { name, subject } = omission;
+    if (accepted.some((pattern) => pattern === name || matchesPattern(pattern, `${name}:${subject}`))) continue;
+    if (!distinct.has(keyOfOmission(omission))) distinct.set(keyOfOmission(omission), omission);
+  }
+  return assumptionNames.flatMap((name) => {
+    const all = [...distinct.values()].filter((omission) => omission.name === name);
+    if (all.length === 0) return [];
+    const bySubject = new Map<string, Omission[]>(all.map(({ subject }) => [subject, []]));
+    for (const omission of all) bySubject.get(omission.subject)?.push(omission);
+    const items = [...bySubject].map(([subject, some]) => ({
+      name: `${name}:${subject}`,
+      text: describeOmissions(name, some),
+    }));
+    return [{ name, text: describeOmissions(name, all), items }];
+  });
+}

@@ -1,0 +1,128 @@
+/** What is assumed about the programs in containers, which are simulated and never run. */
+
+import { findEntry } from '../../actors/client/registry/catalogue.ts';
+import { withoutVersion } from '../../actors/client/registry/reference.ts';
+import { isKnownCommand } from '../../actors/node/container/app/command/simulate-command.ts';
+import { defaultMemoryBytes } from '../../actors/node/container/app/process-plan.ts';
+import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
+import { listeningPorts, probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import type { Omission } from '../../protocol/assumptions.ts';
+import type { ClientChoice } from '../../protocol/client-settings.ts';
+import { byteCount } from '../../protocol/kubernetes/quantity.ts';
+import type { InventoryContainer } from '../../protocol/model-scope.ts';
+import type { Probe } from '../../protocol/objects.ts';
+import type { Inventory } from './inventory.ts';
+import type { ServiceIndex } from './service-index.ts';
+
+/** Returns what is assumed about the programs of all containers. */
+export function findGuesses({ containers }: Inventory, services: ServiceIndex): Omission[] {
+  const checks = [guessImage, guessTask, guessProbes, guessMemory, findGrpcCalls];
+  return [...containers.flatMap((one) => checks.flatMap((check) => check(one))), ...findClosedPorts(services)];
+}
+
+/** Returns whether a container runs only a shell or its tools, which are simulated command by command. */
+export function runsShell({ program, describedBy }: InventoryContainer): boolean {
+  return describedBy === 'catalogue' && program.startupMs === 0;
+}
+
+function guessImage(candidate: InventoryContainer): Omission[] {
+  const { container, describedBy } = candidate;
+  const subject = withoutVersion(container.image ?? '');
+  if (describedBy === 'user' || runsShell(candidate) || /(^|\/)pause$/.test(subject)) return [];
+  return [{ name: describedBy === 'nobody' ? 'unknown-images' : 'catalogue-images', subject }];
+}
+
+function guessTask({ owner, container, program, describedBy, isTask }: InventoryContainer): Omission[] {
+  const hasEnd = (program.exitAfterMs ?? program.taskCpuMs) !== undefined;
+  const isDescribed = hasEnd || (describedBy === 'user' && program.taskMs !== undefined);
+  // What the shell cannot run, it reports itself.
+  if (!isTask || isDescribed || isKnownCommand(container.command ?? [])) return [];
+  if (describedBy === 'user' && /^(Cron)?Job\//.test(owner)) return [];
+  return [{ name: 'tasks', subject: container.name, owner }];
+}
+
+/** Finds probes that pass here only because the simulated program adapts to them, or fail because it cannot. */
+function guessProbes({ owner, container, program, describedBy }: InventoryContainer): Omission[] {
+  const { startupProbe, readinessProbe, livenessProbe, ports = [], image = '' } = container;
+  const probes = [startupProbe, readinessProbe, livenessProbe].filter((probe) => probe !== undefined);
+  const texts: string[] = [];
+  const usual = program.defaultPorts ?? [];
+  const declared = ports.map(({ containerPort }) => containerPort).join(', ');
+  for (const port of ports.length > 0 && program.ports === undefined ? probedPorts(container) : []) {
+    if (!usual.includes(port))
+      texts.push(
+        `a probe of ${owner} asks port ${port}, which is assumed to be open; the container declares ${declared}`,
+      );
+  }
+  const numberOf = (port: unknown) => ports.find(({ name }) => name === port)?.containerPort ?? port;
+  for (const { httpGet, tcpSocket } of probes) {
+    const host = (httpGet ?? tcpSocket)?.host ?? '';
+    if (!/^(localhost|127\..*|)$/.test(host))
+      texts.push(`a probe of ${owner} asks ${host}, but simulated programs listen only on the address of their pod`);
+    if (httpGet === undefined) continue;
+    const port = numberOf(httpGet.port);
+    if (probes.some(({ grpc }: Probe) => grpc?.port === port))
+      texts.push(`the probes of ${owner} use both HTTP and gRPC on port ${port}, which is assumed to speak both`);
+    if (
+      describedBy === 'catalogue' &&
+      isPlainServer(image) &&
+      (httpGet.path ?? '/') !== '/' &&
+      !program.ingressController
+    )
+      texts.push(`a probe of ${owner} asks ${withoutVersion(image)} for ${httpGet.path}, which is assumed to exist`);
+  }
+  return texts.map((text) => ({ name: 'probes', subject: owner, text }));
+}
+
+/** The least memory with which runc starts a container. */
+const runtimeBytes = 6 * 1024 * 1024;
+
+function guessMemory({ owner, container, program }: InventoryContainer): Omission[] {
+  const limit = container.resources?.limits?.memory;
+  const neededBytes = program.memoryBytes === undefined ? defaultMemoryBytes / 2 : runtimeBytes;
+  if (limit === undefined || byteCount(limit) === 0 || byteCount(limit) >= neededBytes) return [];
+  const text = `the container ${container.name} of ${owner} is assumed to start within its memory limit of ${limit}`;
+  return [{ name: 'memory', subject: owner, text }];
+}
+
+function findGrpcCalls({ owner, program }: InventoryContainer): Omission[] {
+  return program.dependencies?.some(({ client }) => isGrpc(client)) ? [{ name: 'grpc', subject: owner }] : [];
+}
+
+/** Returns whether a client is one of gRPC. */
+export function isGrpc(client: ClientChoice | undefined): boolean {
+  return (typeof client === 'object' ? client.like : client) === 'grpc';
+}
+
+/** Finds the ports of Services that no simulated program opens, though the real one may. */
+function findClosedPorts(services: ServiceIndex): Omission[] {
+  return services.all.flatMap((service) => {
+    const behind = services.containersBehind(service).filter(({ isTask }) => !isTask);
+    if (behind.length === 0 || behind.every(({ program }) => program.ports !== undefined)) return [];
+    const open = new Set(
+      behind.flatMap(({ pod, container, program, describedBy }) => [
+        ...(program.ports ?? listeningPorts(pod, container).map(({ containerPort }) => containerPort)),
+        ...(describedBy === 'user' && container.ports === undefined ? (program.defaultPorts ?? []) : []),
+      ]),
+    );
+    const subject = `Service/${service.metadata.name}`;
+    return (service.spec.ports ?? []).flatMap(({ port, targetPort = port }): Omission[] => {
+      if (typeof targetPort !== 'number' || open.has(targetPort)) return [];
+      const text = `${subject} leads to port ${targetPort}, which no container declares; it is assumed to be closed`;
+      return [{ name: 'ports', subject, text }];
+    });
+  });
+}
+
+/** Finds the descriptions of images that no container uses. */
+export function findUnusedImages({ images, containers }: Inventory): Omission[] {
+  const used = [...new Set(containers.map(({ container }) => container.image ?? ''))];
+  const repositories = new Set(used.map(withoutVersion));
+  const bases = images.flatMap(({ base }) => base ?? []);
+  return images.flatMap((entry): Omission[] => {
+    // Another version of an image that is used may be meant for a variant of the story.
+    if (repositories.has(withoutVersion(entry.image))) return [];
+    const isUsed = [...used, ...bases].some((image) => findEntry([entry], image) !== undefined);
+    return isUsed ? [] : [{ name: 'unused-images', subject: entry.image }];
+  });
+}

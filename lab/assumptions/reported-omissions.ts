@@ -1,0 +1,61 @@
+/** Collects the omissions that only show while a cluster runs: from actors, from look-ups of names, and from faults. */
+
+import { isOutside } from '../../actors/client/resolver/outside-names.ts';
+import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { FaultBoundary } from '../../engine/core/faults.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
+import type { LogLevel } from '../../protocol/actor.ts';
+import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
+import type { Message } from '../../protocol/message.ts';
+import type { ObjectWatch } from '../../protocol/messages/api.ts';
+import type { NameResolved } from '../../protocol/messages/network.ts';
+import { isComponent, podOf } from '../../protocol/subjects.ts';
+import { keyOfOmission } from './assumption.ts';
+
+/** The most omissions of one name that are kept. Scripts can make up any number of commands and hosts. */
+const keptMax = 1000;
+
+/** A recorder of what a run has not simulated. */
+export class ReportedOmissions implements Recorder {
+  /** The resources that clients outside the cluster have watched. */
+  readonly watched = new Set<string>();
+  readonly #byName = new Map<string, Map<string, Omission>>();
+  readonly #apiServers: number;
+
+  constructor({ controlPlane }: ClusterSpec) {
+    this.#apiServers = controlPlane.apiserver;
+  }
+
+  get all(): Omission[] {
+    return [...this.#byName.values()].flatMap((kept) => [...kept.values()]);
+  }
+
+  logged(_address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
+    if (message === omissionMessage) this.#add(fields?.omission as Omission);
+  }
+
+  delivered(message: Message, receiver: string): void {
+    if (message.type === 'name.resolved') {
+      const { name, addresses } = (message as NameResolved).body;
+      if (addresses.some(isOutside) && podOf(receiver) !== undefined)
+        this.#add({ name: 'outside-servers', subject: name });
+    } else if (message.type === 'object.watch' && !isComponent(message.from)) {
+      const { resource, user, fieldSelector } = (message as ObjectWatch).body;
+      // `kubectl wait` and `kubectl delete` watch one object, and act on none.
+      if (user !== undefined && !fieldSelector?.includes('metadata.name=')) this.watched.add(resource);
+    }
+  }
+
+  faultReported(what: string, _atMs: number, boundary?: FaultBoundary): void {
+    if (boundary?.is !== 'begin') return;
+    const isOfApi = /apiserver|etcd|master|zone|everybody/.test(what);
+    const matters = /forget/.test(what) ? isOfApi || /kubelet|node/.test(what) : isOfApi && this.#apiServers > 1;
+    if (matters) this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
+  }
+
+  #add(omission: Omission): void {
+    const kept = this.#byName.get(omission.name) ?? new Map<string, Omission>();
+    this.#byName.set(omission.name, kept);
+    if (kept.size < keptMax) kept.set(keyOfOmission(omission), omission);
+  }
+}

@@ -1,0 +1,80 @@
+/** Finds the assumptions of a story's run, from all objects that its cluster has ever had. */
+
+import { parseTarget } from '../../../actors/client/traffic/target.ts';
+import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
+import type { Omission } from '../../../protocol/assumptions.ts';
+import { deepEqual } from '../../../protocol/deep-equal.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { type Assumption, assumptionsOf } from '../../assumptions/assumption.ts';
+import { findUnusedImages, isGrpc } from '../../assumptions/guessed-programs.ts';
+import { Inventory, isUserObject, type ResourceObject } from '../../assumptions/inventory.ts';
+import { findOmissions } from '../../assumptions/omissions.ts';
+import { ReportedOmissions } from '../../assumptions/reported-omissions.ts';
+import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
+import type { TrafficPlan } from '../format/story.ts';
+import type { ExpectationResult } from '../outcome.ts';
+import type { PreparedStory } from '../prepared-story.ts';
+
+/** Follows a run, and says at any time what it has assumed. */
+export class StoryAssumptions {
+  /** Has to record the run. */
+  readonly recorder: ReportedOmissions;
+  readonly #story: PreparedStory;
+  readonly #spec: ClusterSpec;
+  /** Each object of a user, in every version that asks for something else than the one before. */
+  readonly #versions: ResourceObject[] = [];
+
+  constructor(story: PreparedStory, spec: ClusterSpec) {
+    this.#story = story;
+    this.#spec = spec;
+    this.recorder = new ReportedOmissions(spec);
+  }
+
+  /** Handles the next write that etcd has committed. */
+  handleWrite({ resource, now, before }: ObjectWrite): void {
+    if (now === undefined || !isUserObject({ resource, object: now })) return;
+    if (before === undefined || !deepEqual(requestOf(now), requestOf(before)))
+      this.#versions.push({ resource, object: now });
+  }
+
+  /** Returns the assumptions that the story does not accept. `unstarted` is the traffic that has not begun. */
+  find(unstarted: Iterable<TrafficPlan>): Assumption[] {
+    const { story, manifests } = this.#story;
+    const { traffic = [] } = story;
+    const inventory = new Inventory(this.#versions, this.#spec);
+    const visited = traffic.map(({ to }) => parseTarget(to)?.host ?? '');
+    const omissions: Omission[] = [
+      ...[...unstarted].map(describeUnstarted),
+      ...manifests.leftOut.map(({ title }): Omission => ({ name: 'left-out', subject: title })),
+      ...findUnusedImages(inventory),
+      ...findOmissions(inventory, { visited, watched: this.recorder.watched }),
+      ...traffic.filter(({ client }) => isGrpc(client)).map(({ name }): Omission => ({ name: 'grpc', subject: name })),
+      ...this.recorder.all,
+    ];
+    return assumptionsOf(omissions, story.assume);
+  }
+}
+
+/** Returns the result of the expectation that a strict story has. */
+export function strictResult(assumptions: readonly Assumption[], atMs: number): ExpectationResult {
+  const holds = assumptions.length === 0;
+  const seen = `not accepted: ${assumptions.map(({ name }) => name).join(', ')}`;
+  return {
+    expected: 'the story accepts every assumption',
+    weight: 1,
+    holds,
+    seen: holds ? 'none is left' : seen,
+    atMs,
+  };
+}
+
+/** Returns the parts of an object that ask for a behaviour. */
+function requestOf(object: KubernetesObject): unknown {
+  const { labels, annotations } = object.metadata;
+  return { ...object, status: undefined, metadata: { labels, annotations } };
+}
+
+function describeUnstarted({ name, from }: TrafficPlan): Omission {
+  const reason = from === undefined ? 'it waits until all that was applied is ready' : `the story ended before ${from}`;
+  return { name: 'traffic', subject: name, text: `the traffic "${name}" never began: ${reason}` };
+}

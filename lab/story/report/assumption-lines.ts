@@ -1,0 +1,33 @@
+/** Prints the assumptions of a run or a lab above its verdict. */
+
+import { assumptionsHeading, countAssumptions } from '../../assumptions/wording.ts';
+import { type TextOutput, wrap } from '../../text/text-output.ts';
+
+/** A line of the list: an assumption, or one of its items. */
+export interface AssumptionLine {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The widest name that has its text beside it. */
+const nameWidthMax = 24;
+
+/** Prints assumptions, each after the name by which a story accepts it. */
+export function printAssumptions({ print, width, colours }: TextOutput, lines: readonly AssumptionLine[]): void {
+  if (lines.length === 0) return;
+  const nameWidth = Math.min(nameWidthMax, Math.max(...lines.slice(0, 100).map(({ name }) => name.length)));
+  const indent = ' '.repeat(nameWidth + 4);
+  print(colours.yellow(assumptionsHeading));
+  for (const { name, text } of lines) {
+    const parts = wrap(text, Math.max(30, width - indent.length));
+    const beside = name.length > nameWidth ? '' : `${' '.repeat(nameWidth - name.length + 2)}${parts.shift()}`;
+    print(`  ${colours.dim(name)}${beside}`);
+    for (const part of parts) print(indent + part);
+  }
+  print(colours.dim('  → docs/assumptions.md says how to resolve or accept each one'));
+}
+
+/** Returns what follows the word `PASSED`. */
+export function assumptionsSuffix(count: number): string {
+  return count === 0 ? '' : `   ${countAssumptions(count)}`;
+}

@@ -1,0 +1,55 @@
+/** What a run does not simulate: the names of its assumptions, and how an actor reports one while it runs. */
+
+import type { Self } from './actor.ts';
+
+/** The names by which stories accept assumptions, the most consequential first. `docs/assumptions.md` explains each. */
+export const assumptionNames = [
+  'traffic',
+  'kinds',
+  'left-out',
+  'unused-images',
+  'calls',
+  'sidecars',
+  'classes',
+  'annotations',
+  'commands',
+  'probes',
+  'ports',
+  'memory',
+  'api-connections',
+  'grpc',
+  'proxies',
+  'webhooks',
+  'disks',
+  'autoscaler',
+  'resizes',
+  'dns',
+  'outside-servers',
+  'uncalled-services',
+  'labels',
+  'fields',
+  'tasks',
+  'unknown-images',
+  'catalogue-images',
+] as const;
+
+export type AssumptionName = (typeof assumptionNames)[number];
+
+/** One thing that is not simulated. Those with the same name make up an assumption. */
+export interface Omission {
+  readonly name: AssumptionName;
+  /** What it is about, as a story can accept it: the key of an annotation, an image, `Rollout/shop`. */
+  readonly subject: string;
+  /** The object that has it: `Ingress/shop`. */
+  readonly owner?: string;
+  /** A sentence about it, where its name has no wording of its own. */
+  readonly text?: string;
+}
+
+/** The message of the log lines that report omissions. */
+export const omissionMessage = 'not simulated';
+
+/** Reports an omission that only shows while an actor runs. It changes nothing in the run. */
+export function reportOmission(self: Pick<Self, 'log'>, omission: Omission): void {
+  self.log('debug', omissionMessage, { omission });
+}

@@ -165,7 +165,7 @@ export type ContainerRemoved = Message<'container.removed', { containerId: strin
 /** Runs a command in a running container (ExecSync): probes, lifecycle hooks. */
 export type ContainerExec = Message<
   'container.exec',
-  { containerId: string; command: readonly string[]; timeoutSeconds: number }
+  { containerId: string; command: readonly string[]; timeoutSeconds: number; isHook?: true }
 >;
 export type ContainerExeced = Message<'container.execed', { exitCode: number; output: string }>;
 

@@ -2,10 +2,12 @@
 
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
 import { systemCall } from '../system-call.ts';
+import { lacksProgram } from './busybox.ts';
 import type { ClusterQuery, CommandOutcome, FileEffect, ShellEnvironment } from './command/command-run.ts';
 import { sizeOfContent } from './command/large-files.ts';
 import { simulateCommand, simulateLine } from './command/simulate-command.ts';
 import { filePaths, fileReader, volumePathOf } from './files.ts';
+import { reportNotRun } from './not-run.ts';
 import { type CallEnd, startCall } from './outgoing-calls.ts';
 import { findReply, programOf } from './process-plan.ts';
 import { type AppContainerSelf, addTask, type CallAddress, type CommandSession } from './state.ts';
@@ -29,12 +31,15 @@ export function simulateSession(
     listFiles: () => filePaths(input, session.isMain ? undefined : written, volumes, fileChanges),
     pathInVolume: (path) => volumePathOf(input.config, path)?.path,
     replyOf: (argv) => findReply(programOf(input.config, input.workload), argv),
+    lacksProgram: (name) => lacksProgram(input, name),
+    hasUnknownFiles: session.exec !== undefined && self.state.plan?.handlesTerm === true,
     answers: session.answers,
     ...overrides,
   };
   const { shell, argv } = session;
   const outcome =
     shell === undefined ? simulateCommand(argv, environment) : simulateLine(argv[0] ?? '', shell, environment);
+  reportNotRun(self, session, outcome.notRun);
   for (const effect of outcome.effects.slice(session.effects)) scheduleEffect(self, session, effect);
   session.effects = outcome.effects.length;
   // A command that is simulated again while it waits has already sent its query.

@@ -3,6 +3,7 @@
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import type { LogLine, LogRead } from '../../../../protocol/messages/streaming.ts';
+import { lacksProgram } from './busybox.ts';
 import type { QueryResult, ShellEnvironment, TimedOutput } from './command/command-run.ts';
 import { simulateCommand } from './command/simulate-command.ts';
 import { volumePathOf } from './files.ts';
@@ -40,6 +41,7 @@ export function composeLog(facts: LogFacts): readonly LogLine[] {
     listFiles: facts.listFiles,
     pathInVolume: (path) => volumePathOf(config, path)?.path,
     replyOf: (words) => findReply(programOf(config, image), words),
+    lacksProgram: (name) => lacksProgram({ config, workload: image }, name),
     answers: facts.answers,
     startedAt: facts.startedAt,
     untilMs: facts.untilMs,

@@ -54,7 +54,7 @@ export function planCommand(self: AppContainerSelf, session: CommandSession): vo
 
 /** Starts an interactive shell for the clients that attach to the container. The container ends with it. */
 function startShell(self: AppContainerSelf, argv: readonly string[]): void {
-  setPlan(self, { end: 'lasts', atMs: 0, exitCode: 0, output: '', printed: [], effects: [] });
+  setPlan(self, { end: 'lasts', atMs: 0, exitCode: 0, output: '', printed: [], effects: [], notRun: [] });
   lives.startMainShell(self, argv);
 }
 

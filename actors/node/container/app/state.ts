@@ -188,6 +188,8 @@ export interface AppContainerState {
   /** Mounted files that have changed since the start, in order. */
   fileChanges: FileEffect[] | undefined;
 
+  /** What it has reported as not run. */
+  notRun?: Set<string>;
   /** The container's own command, if it has one. */
   main: CommandSession | undefined;
   /** The latest lines of the log, and their size in bytes. */

@@ -67,6 +67,7 @@ function runHandler(
   self: ContainerWorkerSelf,
   handler: ProbeHandler,
   timeoutMs: number,
+  isHook = false,
 ): { flow: string; call?: ProbeCall; request?: number } {
   const { state } = self;
   const { place } = state.input;
@@ -75,7 +76,8 @@ function runHandler(
   const exec = execOf(handler, state.latest?.containerId ?? '', Math.ceil(timeoutMs / 1000));
   if (exec !== undefined) {
     const options = { deadlineMs: timeoutMs + 1000, note: { flow } };
-    return { flow, request: self.request<ContainerExec>(place.runtime, 'container.exec', exec, options) };
+    const body = { ...exec, ...(isHook && { isHook }) };
+    return { flow, request: self.request<ContainerExec>(place.runtime, 'container.exec', body, options) };
   }
   const call = callOf(handler, specOf(state), state.podIP);
   if (call === undefined) return { flow };
@@ -228,7 +230,7 @@ function runHook(
   atMostMs: number,
 ): void {
   const ms = hook.sleep === undefined ? atMostMs : Math.min(atMostMs, hook.sleep.seconds * 1000);
-  self.state.hook = { ...runHandler(self, hook, ms), untilMs: self.monotonic() + ms };
+  self.state.hook = { ...runHandler(self, hook, ms, true), untilMs: self.monotonic() + ms };
 }
 
 function hookOutcome(self: ContainerWorkerSelf, event: HandlerReply, handler: ProbeHandler): ProbeOutcome {

@@ -1,7 +1,7 @@
 /** The simulated `awk`. */
 
 import { type AwkExpression, type AwkRule, type AwkStatement, parseAwk, unescapeAwk } from './awk-parser.ts';
-import { failWithMessage, inputOf, type ShellProgram, writeOutput } from './command-run.ts';
+import { failWithMessage, inputOf, noteNotRun, type ShellProgram, writeOutput } from './command-run.ts';
 import { basicPattern, linesOf } from './lines.ts';
 import { formatText } from './printf.ts';
 
@@ -36,6 +36,7 @@ export const awk: ShellProgram = (run, args) => {
     writeOutput(run, machine.output);
     run.status = machine.status;
   } catch (error) {
+    noteNotRun(run, `awk '${program}'`, 'fails');
     failWithMessage(run, `awk: ${(error as Error).message}`, 2);
   }
 };

@@ -63,6 +63,10 @@ export interface ShellEnvironment {
    * Without it every unknown program counts as the image's own, and serves.
    */
   readonly hasProgram?: (name: string) => boolean;
+  /** Returns whether the image is known to lack a program. */
+  readonly lacksProgram?: (name: string) => boolean;
+  /** Whether a program runs in the container that is not simulated, and may have written any file. */
+  readonly hasUnknownFiles?: boolean;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;
   /** Returns the path in its volume of a file that is in one. The image has nothing there. */
@@ -76,6 +80,13 @@ export interface ShellEnvironment {
 /** The end of a simulation: it exits, never ends, is the image's own program, or waits for a result or for input. */
 export type CommandResult = 'exits' | 'lasts' | 'serves' | 'asks' | 'reads';
 
+/** A program, option, file or piece of syntax that was not simulated, and what was assumed in its place. */
+export interface NotRun {
+  readonly what: string;
+  /** `serves`: it is the image's own program. */
+  readonly taken: 'serves' | 'succeeds' | 'fails';
+}
+
 /** The outcome of a simulated command. */
 export interface CommandOutcome {
   end: CommandResult;
@@ -87,6 +98,8 @@ export interface CommandOutcome {
   output: string;
   printed: readonly TimedOutput[];
   effects: readonly FileEffect[];
+  /** What it did not really run, without duplicates. */
+  notRun: readonly NotRun[];
   /** When it sent SIGTERM to the container's first process (`kill 1`). */
   terminatesAtMs?: number;
   /** For a line typed into a shell: the shell's state after it, whether it has exited, and the unread input. */
@@ -106,6 +119,7 @@ export interface CommandRun {
   readonly variables: Record<string, string>;
   readonly files: Map<string, string | undefined>;
   readonly effects: FileEffect[];
+  readonly notRun: NotRun[];
   /** The paths of all files, until the command changes one. */
   paths: readonly string[] | undefined;
   atMs: number;
@@ -136,6 +150,7 @@ export function makeRun(surroundings: ShellEnvironment): CommandRun {
     variables: { ...surroundings.env },
     files: new Map(),
     effects: [],
+    notRun: [],
     paths: undefined,
     atMs: 0,
     status: 0,
@@ -163,6 +178,28 @@ export function writeOutput(run: CommandRun, text: string, stream: TimedOutput['
 export function failWithMessage(run: CommandRun, message: string, status = 1): void {
   writeOutput(run, `${message}\n`, 'stderr');
   run.status = status;
+}
+
+/** The most things that are noted as not run, and the most characters of each. A loop can make up any number. */
+export const notRunMax = 50;
+const whatLengthMax = 100;
+
+/** Notes that something was not really run. */
+export function noteNotRun({ notRun }: CommandRun, text: string, taken: NotRun['taken']): void {
+  const what = text.slice(0, whatLengthMax);
+  if (notRun.length < notRunMax && !notRun.some((one) => one.what === what && one.taken === taken))
+    notRun.push({ what, taken });
+}
+
+/** The folders that the kernel or the image fills with files, most of which are not simulated. */
+const unknownFolders = /^\/(proc|sys|dev|app|bin|etc|lib|lib64|opt|sbin|srv|usr)\//;
+
+/** Notes a file that was not found, if a real container may have it. */
+export function noteMissingFile(run: CommandRun, path: string): void {
+  const { hasUnknownFiles, pathInVolume } = run.environment;
+  const absolutePath = resolvePath(run, path);
+  const isOfImage = unknownFolders.test(absolutePath) && pathInVolume?.(absolutePath) === undefined;
+  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
 }
 
 /** Runs a function and returns what it prints to the standard output. Errors are still printed. */
@@ -277,6 +314,7 @@ export function noSuchFile(run: CommandRun, name: string, path: string): string 
   if (isDirectory(run, path)) {
     return name === 'cat' ? `cat: read error: Is a directory` : `${name}: ${path}: Is a directory`;
   }
+  noteMissingFile(run, path);
   return name === 'cat' || name === 'head' || name === 'tail'
     ? `${name}: can't open '${path}': No such file or directory`
     : `${name}: ${path}: No such file or directory`;

@@ -1,6 +1,6 @@
 /** The simulated `jq`. It knows paths, `length` and `keys`, joined with `|`. */
 
-import { failWithMessage, inputOf, type ShellProgram, writeOutput } from './command-run.ts';
+import { failWithMessage, inputOf, noteNotRun, type ShellProgram, writeOutput } from './command-run.ts';
 
 /** Matches a step of a path: `.name`, `."a name"`, `["name"]`, `[0]` or `[]`. */
 const stepPattern = /\.?\[\s*(?:(?:(-?\d+)|"([^"]*)")\s*)?\]|\.(?:"([^"]*)"|([A-Za-z_]\w*))/gy;
@@ -22,6 +22,7 @@ export const jq: ShellProgram = (run, args) => {
   try {
     for (const part of filter.split('|')) values = values.flatMap((value) => applyFilter(value, part.trim()));
   } catch (error) {
+    if ((error as Error).message.startsWith('Troupe')) noteNotRun(run, `jq '${filter}'`, 'fails');
     failWithMessage(run, `jq: error: ${(error as Error).message}`, 5);
     return;
   }

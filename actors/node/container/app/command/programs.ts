@@ -14,6 +14,8 @@ import {
   inputOf,
   isDirectory,
   noSuchFile,
+  noteMissingFile,
+  noteNotRun,
   operands,
   readFile,
   readInput,
@@ -31,8 +33,9 @@ import { formatText, valueCount } from './printf.ts';
 import { textPrograms } from './text-programs.ts';
 
 /** Programs without a visible effect. They succeed at once. */
-const silentPrograms = ['apk', 'apt-get', 'chmod', 'chown', 'git', 'ln', 'mkdir', 'rmdir', 'sync', 'sysctl'];
-const silentBuiltIns = ['trap', 'set', 'ulimit', 'umask', 'mount', 'stty', 'clear', 'unset', 'alias', 'shift', 'local'];
+const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear', 'set'];
+/** Programs whose effect is not simulated. They succeed at once too. */
+const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'sysctl', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -87,7 +90,8 @@ const checksumPrograms: Readonly<Record<string, ShellProgram>> = {
 
 /** All simulated programs, by name. */
 export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
-  ...Object.fromEntries([...silentPrograms, ...silentBuiltIns].map((name) => [name, succeed])),
+  ...Object.fromEntries(silentPrograms.map((name) => [name, succeed])),
+  ...Object.fromEntries(skippedPrograms.map((name) => [name, (run: CommandRun) => noteNotRun(run, name, 'succeeds')])),
   ...filePrograms,
   ...textPrograms,
   ...networkPrograms,
@@ -264,6 +268,7 @@ function evaluateTest(run: CommandRun, args: readonly string[]): boolean {
 function evaluateUnaryTest(run: CommandRun, operator: string, operand: string): boolean {
   if (operator === '-z') return operand === '';
   if (operator === '-n') return operand !== '';
+  if (readFile(run, operand) === undefined && !isDirectory(run, operand)) noteMissingFile(run, operand);
   if (operator === '-s') return (readFile(run, operand) ?? '') !== '';
   if (operator === '-d') return isDirectory(run, operand);
   if (operator === '-e' && isDirectory(run, operand)) return true;

@@ -1,6 +1,14 @@
 /** The simulated `sed`: its scripts with `s`, `d`, `p` and `q`, on lines chosen by number or pattern. */
 
-import { failWithMessage, inputOf, readFile, type ShellProgram, writeFile, writeOutput } from './command-run.ts';
+import {
+  failWithMessage,
+  inputOf,
+  noteNotRun,
+  readFile,
+  type ShellProgram,
+  writeFile,
+  writeOutput,
+} from './command-run.ts';
 import { basicPattern, joinLines, linesOf } from './lines.ts';
 
 type LineFilter = (line: string, number: number, isLast: boolean) => boolean;
@@ -27,6 +35,7 @@ export const sed: ShellProgram = (run, args) => {
   const options = parseOptions(args);
   const commands = parseScript(options.scripts.join('\n'), options.isExtended);
   if (typeof commands === 'string') {
+    noteNotRun(run, `sed '${options.scripts.join('; ')}'`, 'fails');
     failWithMessage(run, `sed: ${commands}`);
     return;
   }

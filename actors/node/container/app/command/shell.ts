@@ -38,6 +38,22 @@ export function parseScript(text: string): ShellScript {
   return readList({ tokens: tokenize(text), at: 0 });
 }
 
+/** Returns the syntax in a script that the parser does not understand. */
+export function findUnknownSyntax(text: string): string[] {
+  const tokens = tokenize(text);
+  return tokens.flatMap((token, i) => {
+    const word = token.text;
+    const next = tokens[i + 1]?.text;
+    if (word === '<' && next === '<') return ['a here-document'];
+    if (word === '(' && next === ')') return ['a function of the shell'];
+    if (word === 'esac') return ['case'];
+    if (closers.has(word) && /^[<>2]/.test(next ?? '')) return [`a redirection after "${word}"`];
+    const unquoted = token.isOperator ? '' : word.replace(/'[^']*'/g, '');
+    if (unquoted.includes('`')) return ['a command in backquotes'];
+    return /\$\{(?!\w+(:-|\}))/.test(unquoted) ? [word] : [];
+  });
+}
+
 function tokenize(text: string): Token[] {
   const tokens: Token[] = [];
   let at = 0;

@@ -9,6 +9,7 @@ import {
   captureOutput,
   failWithMessage,
   makeRun,
+  noteNotRun,
   readFile,
   readInput,
   type ShellEnvironment,
@@ -17,9 +18,11 @@ import {
   writeFile,
   writeOutput,
 } from './command-run.ts';
+import { findIgnoredOption } from './ignored-options.ts';
 import { allVariables, shellPrograms } from './programs.ts';
-import { parseScript, type ShellScript } from './shell.ts';
+import { findUnknownSyntax, parseScript, type ShellScript } from './shell.ts';
 import { parameterVariables, parseShellArguments } from './shell-arguments.ts';
+import { runForWords } from './xargs.ts';
 
 /** The most loop iterations that are simulated. A loop that takes longer is assumed to be endless. */
 const maxIterations = 10_000;
@@ -44,9 +47,9 @@ export function simulateLine(line: string, state: ShellState, surroundings: Shel
 }
 
 function outcomeOf(run: CommandRun): CommandOutcome {
-  const { end = 'exits', atMs, status, printed, effects, query, terminatesAtMs } = run;
+  const { end = 'exits', atMs, status, printed, effects, notRun, query, terminatesAtMs } = run;
   const output = printed.map((piece) => piece.text).join('');
-  const outcome: CommandOutcome = { end, atMs, exitCode: status, output, printed, effects };
+  const outcome: CommandOutcome = { end, atMs, exitCode: status, output, printed, effects, notRun };
   if (query !== undefined) outcome.inquiry = query;
   if (terminatesAtMs !== undefined) outcome.terminatesAtMs = terminatesAtMs;
   return outcome;
@@ -90,7 +93,7 @@ const knownPrograms: Readonly<Record<string, ShellProgram>> = {
       run,
       args.filter((arg, i) => i > 0 || !/^\d/.test(arg)),
     ),
-  xargs: runForWords,
+  xargs: (run, args) => runForWords(run, args, (argv) => runProgram(run, argv)),
   which: findPrograms,
   command: (run, args) => (args[0] === '-v' ? findPrograms(run, args.slice(1)) : runProgram(run, args)),
   type: findPrograms,
@@ -115,6 +118,7 @@ const builtIns: ReadonlySet<string> = new Set([
     'shift',
   ],
   ...['local', 'exec', 'command', 'type'],
+  ...['.', 'source', 'eval', 'case', 'esac', 'continue', 'return', 'function', 'readonly', 'getopts', 'let', 'hash'],
 ]);
 
 /** Returns whether a command is simulated, and not a program of an image. */
@@ -125,30 +129,6 @@ export function isKnownCommand(argv: readonly string[]): boolean {
 /** Returns whether a command exists as a file, so that it runs without a shell. */
 export function isFile(name: string): boolean {
   return Object.hasOwn(knownPrograms, baseName(name)) && !builtIns.has(baseName(name));
-}
-
-/** Runs a command with the words of the input as its last arguments, or one by one in place of a text (`-I {}`). */
-function runForWords(run: CommandRun, args: readonly string[]): void {
-  let [size, place, at] = [Number.POSITIVE_INFINITY, '', 0];
-  for (; args[at]?.startsWith('-') === true; at++) {
-    const [, flag = '', value = ''] = /^-([nLIP])(.*)$/.exec(args[at] ?? '') ?? [];
-    if (flag === '') continue;
-    const given = value || (args[++at] ?? '');
-    if (flag === 'I') [place, size] = [given, 1];
-    else if (flag !== 'P') size = Number(given);
-  }
-  const text = readInput(run);
-  if (run.end === 'reads') return;
-  const splitter = args.includes('-0') ? '\0' : place === '' ? /\s+/ : '\n';
-  const words = text.split(splitter).filter((word) => word !== '');
-  const command = at < args.length ? args.slice(at) : ['echo'];
-  if (words.length === 0 && (place !== '' || args.includes('-r'))) return;
-  for (let from = 0; from === 0 || from < words.length; from += size) {
-    const some = words.slice(from, from + size);
-    const argv = place === '' ? [...command, ...some] : command.map((word) => word.replaceAll(place, some[0] ?? ''));
-    runProgram(run, argv);
-    if (hasStopped(run)) return;
-  }
 }
 
 function findPrograms(run: CommandRun, names: readonly string[]): void {
@@ -164,16 +144,38 @@ function findPrograms(run: CommandRun, names: readonly string[]): void {
 function runProgram(run: CommandRun, argv: readonly string[]): void {
   const [name = '', ...args] = argv;
   const program = Object.hasOwn(knownPrograms, baseName(name)) ? knownPrograms[baseName(name)] : undefined;
-  const { hasProgram, replyOf } = run.environment;
+  const { replyOf } = run.environment;
   // What a shell runs is asked for by itself.
   const reply = program === shell ? undefined : replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
-  else if (program !== undefined) program(run, args);
-  else if (hasProgram !== undefined && isCode(argv)) {
-    const fix = `say what it answers with "commands" of the image`;
-    failWithMessage(run, `${baseName(name)}: Troupe runs no ${baseName(name)} code; ${fix}`, 127);
-  } else if (hasProgram === undefined) run.end = 'serves';
-  else if (!hasProgram(name)) failWithMessage(run, `sh: ${name}: not found`, 127);
+  else if (program === undefined) runUnknown(run, argv);
+  else {
+    program(run, args);
+    const option = findIgnoredOption(baseName(name), args);
+    if (option !== undefined) noteNotRun(run, `${baseName(name)} ${option}`, 'succeeds');
+  }
+}
+
+/** Guesses what a program does that is not simulated. */
+function runUnknown(run: CommandRun, argv: readonly string[]): void {
+  const [name = ''] = argv;
+  const { hasProgram, lacksProgram } = run.environment;
+  const option = codeOptionOf(argv);
+  const what = option === undefined ? name : `${baseName(name)} ${option}`;
+  if (!builtIns.has(name) && run.variables.PATH === run.environment.env.PATH && lacksProgram?.(name))
+    failWithMessage(run, `sh: ${name}: not found`, 127);
+  else if (hasProgram === undefined) serve(run, what);
+  else if (option === undefined && hasProgram(name)) noteNotRun(run, what, 'succeeds');
+  else {
+    const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
+    failWithMessage(run, option === undefined ? `sh: ${name}: not found` : `${baseName(name)}: ${code}`, 127);
+    noteNotRun(run, what, 'fails');
+  }
+}
+
+function serve(run: CommandRun, what: string): void {
+  run.end = 'serves';
+  noteNotRun(run, what, 'serves');
 }
 
 /** Does what the image says that a command answers. */
@@ -184,21 +186,26 @@ function answer(run: CommandRun, { output = '', errors = '', exitCode = 0, after
   run.status = exitCode;
 }
 
-/** Returns whether a command has code of a programming language in its arguments, which is not simulated. */
-function isCode([name = '', ...args]: readonly string[]): boolean {
-  return /^(python[\d.]*|perl|ruby|node|php)$/.test(baseName(name)) && args.some((arg) => /^-(c|e|r|pe|ne)$/.test(arg));
+/** Returns the option with which a command has code of a programming language in its arguments. */
+function codeOptionOf([name = '', ...args]: readonly string[]): string | undefined {
+  const isLanguage = /^(python[\d.]*|perl|ruby|node|php)$/.test(baseName(name));
+  return isLanguage ? args.find((arg) => /^-(c|e|r|pe|ne)$/.test(arg)) : undefined;
 }
 
 /** Runs a script, as `sh -c` does. */
 function runText(run: CommandRun, text: string): void {
+  for (const syntax of findUnknownSyntax(text)) noteNotRun(run, syntax, 'succeeds');
   runScript(run, parseScript(text));
 }
 
 function runFile(run: CommandRun, path: string): void {
   const text = readFile(run, path);
   if (text !== undefined) runText(run, text);
-  else if (run.environment.hasProgram === undefined) run.end = 'serves';
-  else failWithMessage(run, `sh: can't open '${path}': No such file or directory`, 2);
+  else if (run.environment.hasProgram === undefined) serve(run, path);
+  else {
+    failWithMessage(run, `sh: can't open '${path}': No such file or directory`, 2);
+    noteNotRun(run, path, 'fails');
+  }
 }
 
 function baseName(path: string): string {
@@ -262,6 +269,7 @@ function runWhile(run: CommandRun, { until, test, body }: Extract<ShellScript, {
     if (hasStopped(run)) return;
     // The loop is endless if it is `while true` without an exit, or if its iterations take no time.
     const isEndless = untilMs === undefined && isTruth(test, until) && !hasExit(body);
+    if (isEndless && run.atMs === atMs) noteNotRun(run, 'the CPU use of an endless loop', 'succeeds');
     if (isEndless || (run.atMs === atMs && run.stdin.text === '' && run.iterations > maxIdleIterations)) break;
   }
   run.end = 'lasts';
@@ -361,8 +369,9 @@ function expandDouble(run: CommandRun, text: string): string {
 function outputOf(run: CommandRun, script: string): string {
   const sum = /^\((.*)\)$/s.exec(script);
   if (sum !== null) return `${evaluateArithmetic(expand(run, sum[1] ?? ''), run.variables)}`;
-  const inner: CommandRun = { ...run, variables: { ...run.variables } };
+  const inner: CommandRun = { ...run, variables: { ...run.variables }, notRun: [] };
   const output = captureOutput(inner, () => runText(inner, script));
+  for (const { what, taken } of inner.notRun) noteNotRun(run, what, taken === 'serves' ? 'succeeds' : taken);
   run.status = inner.status;
   run.atMs = inner.atMs;
   run.usedAnswers = inner.usedAnswers;

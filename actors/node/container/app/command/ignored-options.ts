@@ -1,0 +1,58 @@
+/** The options that the simulated programs act on, or that change nothing here. Any other option is reported as not run. */
+
+/** By program: its letters as `getopt` has them, with a colon after one that takes a value, and then its long options. */
+const knownOptions: Readonly<Record<string, string>> = {
+  awk: 'v:F:',
+  base64: 'd decode',
+  cat: 'u',
+  cp: 'rRanfpvLP',
+  curl: 'sSfiILko:w:H:m: header max-time connect-timeout insecure location',
+  cut: 'd:f:c:',
+  date: 'u',
+  grep: 'qvciEFse',
+  gunzip: 'ckf',
+  gzip: 'cdkf',
+  head: 'n:',
+  hostname: 'iIs',
+  id: 'ug',
+  jq: 'cre compact-output raw-output exit-status',
+  ls: 'la1',
+  mv: 'fnv',
+  nc: 'zvnw:i:q:',
+  nslookup: '',
+  ping: 'c:W:w:q',
+  read: 'r',
+  rm: 'rRfv',
+  sed: 'nrEie: expression quiet regexp-extended in-place',
+  sort: 'nru',
+  tail: 'n:fF',
+  tee: '',
+  touch: '',
+  tr: 'd',
+  uniq: 'c',
+  wc: 'lwc',
+  wget: 'qSO:T:t: header spider server-response quiet timeout tries no-check-certificate no-verbose',
+  xargs: 'n:L:I:P:0r',
+};
+
+/** Returns the first option in a program's arguments that the simulation ignores. */
+export function findIgnoredOption(program: string, args: readonly string[]): string | undefined {
+  if (!Object.hasOwn(knownOptions, program)) return undefined;
+  const [letters = '', ...names] = (knownOptions[program] ?? '').split(' ');
+  for (let i = 0; i < args.length && args[i] !== '--'; i++) {
+    const arg = args[i] ?? '';
+    const name = /^--([^=]*)/.exec(arg)?.[1];
+    if (name !== undefined && !names.includes(name)) return `--${name}`;
+    // What follows the options of xargs belongs to the program that it runs.
+    if (program === 'xargs' && !arg.startsWith('-')) break;
+    if (!/^-[a-zA-Z]/.test(arg)) continue;
+    for (let at = 1; at < arg.length; at++) {
+      const letter = arg.charAt(at);
+      if (!letters.includes(letter)) return `-${letter}`;
+      if (!letters.includes(`${letter}:`)) continue;
+      if (at === arg.length - 1) i++;
+      break;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,68 @@
+import { describe, expect, test } from 'vitest';
+import { Engine } from '../../../engine/engine.ts';
+import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
+import { instant, TestNodes } from '../testing/world.ts';
+
+/** Starts a container, and collects what it reports as `place taken what`. */
+function start(config: Partial<ContainerConfig>) {
+  const described = { ...instant, commands: [{ match: 'webctl status' }] };
+  const world = new TestNodes((scene) => new Engine(scene), { images: [{ image: 'web', workload: described }] });
+  const reports: string[] = [];
+  world.engine.record({
+    logged: (_address, _level, message, fields) => {
+      const notRun = fields?.notRun as Record<string, string>;
+      if (message === 'not run') reports.push(`${notRun.in} ${notRun.taken} ${notRun.what}`);
+    },
+  });
+  const { containerId } = world.startPod('a', config);
+  const exec = (command: string[], more = {}) =>
+    world.requestRuntime('container.exec', { containerId, command, timeoutSeconds: 1, ...more });
+  return { world, containerId, reports, exec };
+}
+
+const sh = (script: string) => ['sh', '-c', script];
+
+describe('a container reports what it did not run', () => {
+  test.each([
+    [['server', '--port', '80'], 'command serves server'],
+    [['sh', '/start.sh'], 'command serves /start.sh'],
+    [['python', '-c', 'raise SystemExit(3)'], 'command serves python -c'],
+    [sh('v=$(vault read x); sleep 9'), 'command succeeds vault'],
+    [sh('echo pong | nc -l -p 7300'), 'command succeeds nc -l'],
+    [sh('echo a | sort -k2'), 'command succeeds sort -k'],
+    [sh('git clone https://example.com/a.git'), 'command succeeds git'],
+    [sh('cat /sys/fs/cgroup/memory.max'), 'command fails the file /sys/fs/cgroup/memory.max'],
+    [sh('echo a | sed y/a/b/'), "command fails sed 'y/a/b/'"],
+  ])('%j: %s', (command, report) => {
+    expect(start({ command }).reports).toEqual([report]);
+  });
+
+  test('once, and with the place where it happened', () => {
+    const { exec, reports, world, containerId } = start({});
+    exec(['cat', '/proc/1/status']);
+    exec(['cat', '/proc/1/status']);
+    exec(['pilot-agent', 'wait'], { isHook: true });
+    const body = { containerId, session: 1, command: sh('strace; web-cli'), stdin: false, tty: false };
+    world.kubelet.open('c.node.n1.pod.a.container.web', 'exec.run', body);
+    world.engine.runFor(100);
+    expect(reports).toEqual([
+      'probe fails the file /proc/1/status',
+      'hook succeeds pilot-agent',
+      'exec fails strace',
+      'exec succeeds web-cli',
+    ]);
+  });
+
+  test('and nothing of what it simulates, or of what its image describes', () => {
+    const { exec, reports } = start({ command: sh('webctl status; seq 3 | grep -qv 1; test -f /tmp/a; sleep 99') });
+    exec(['cat', '/tmp/healthy']);
+    expect(reports).toEqual([]);
+  });
+
+  test('and needs no guess about a program that busybox lacks', () => {
+    const { world, containerId, reports } = start({ image: 'busybox:1.36', command: sh('ruby /srv/start.rb') });
+    expect(world.containerStatus(containerId)).toMatchObject({ state: 'exited', exitCode: 127 });
+    expect(reports).toEqual([]);
+    expect(start({ image: 'busybox', command: sh('httpd -f') }).reports).toEqual(['command serves httpd']);
+  });
+});

@@ -76,7 +76,7 @@ type WrittenFiles = Readonly<Record<string, string>>;
 /** Returns a first story, or one about manifests anywhere. @throws InputError, ManifestError */
 function storyFiles(manifests: string | undefined, folder: string): WrittenFiles {
   if (manifests === undefined) return firstFiles;
-  const story = storyForManifests(relative(folder, manifests) || '.', loadManifests([manifests]));
+  const story = storyForManifests(relative(folder, manifests) || '.', loadManifests([manifests], { isForStory: true }));
   if (story === undefined) throw noServiceIn(manifests);
   return { [storyFile]: story };
 }
@@ -89,7 +89,7 @@ async function outageFiles(answers: OutageAnswers, folder: string): Promise<Writ
   const objects =
     manifests === undefined
       ? loadManifests([sampleFile], { files: filesInMemory(firstFiles) })
-      : loadManifests([manifests]);
+      : loadManifests([manifests], { isForStory: true });
   const [visited] = visitedServices(objects);
   if (visited === undefined) throw noServiceIn(manifests ?? sampleFile);
   const fromStory = (path: string | undefined) => path && (relative(folder, path) || '.');

@@ -43,7 +43,7 @@ export const command = defineCommand({
   troupe run experiments/guestbook.yaml --check                  only looks for mistakes
   troupe run experiments/guestbook.yaml --record run.troupe      leaves a trace: troupe trace, troupe rerun
   troupe run experiments/guestbook.yaml --page                   shows it in a browser, with time under your hand
-  troupe run manifests/ extra.yaml --quiet                       do these become ready, and answer?
+  troupe run manifests/ extra.yaml --quiet                       do these become ready, answer, and keep running?
 `,
   args: {
     story: {
@@ -126,15 +126,15 @@ async function play(script: PreparedStory, options: PlayOptions, log: Log): Prom
   if (asJson) printStoryWarnings(script, { asJson });
   const observers: RunObserver[] = record === undefined ? [] : [record];
   if (log.isOn('error')) observers.push(storyLog);
-  const end = (result: RunResult) => reportResult(script, reporter, result, log);
-  if (access === undefined) return end(runOnce(script, reporter, { observers, isWatched }));
+  const playFor = (to: RunReporter, all: readonly RunObserver[]) =>
+    reportResult(script, to, runOnce(script, to, { observers: all, isWatched }), log);
+  if (access === undefined) return playFor(reporter, observers);
   const { showStory } = await import('./live/show-story.ts');
   const inputs = new PageInputs(script, recording?.path);
   try {
-    return await showStory(script, { ...access, recording: inputs.recording }, (page) => {
-      const all = [...observers, ...inputs.observers, page];
-      return end(runOnce(script, page.reportingTo(reporter), { observers: all, isWatched }));
-    });
+    return await showStory(script, { ...access, recording: inputs.recording }, (page) =>
+      playFor(page.reportingTo(reporter), [...observers, ...inputs.observers, page]),
+    );
   } finally {
     inputs.remove();
   }
@@ -144,6 +144,8 @@ async function play(script: PreparedStory, options: PlayOptions, log: Log): Prom
 function reportResult(script: PreparedStory, reporter: RunReporter, result: RunResult, log: Log): number {
   const { outcome, error, fingerprint } = result;
   const reasons = reasonsOf(result).map(({ what }) => what);
+  for (const { name, text } of outcome?.assumptions ?? [])
+    log.write('info', `not simulated: ${text}`, { assumption: name });
   if (reasons.length === 0) log.write('info', 'passed', { fingerprint });
   else log.write('error', `failed: ${reasons.join('; ')}`, { fingerprint });
   if (outcome === undefined) {

@@ -15,7 +15,8 @@ const container = {
   volumeMounts: { ...allOf('mountPath name readOnly subPath'), mountPropagation: only('None') },
 };
 
-const files = { items: allOf('fieldRef key path resourceFieldRef'), defaultMode: only(0o644) };
+const defaultMode = only(0o644);
+const files = { items: allOf('key path'), defaultMode };
 
 const podSpec = {
   ...allOf('activeDeadlineSeconds dnsConfig dnsPolicy enableServiceLinks hostAliases hostNetwork hostname'),
@@ -29,8 +30,8 @@ const podSpec = {
     hostPath: { path: true, type: only('DirectoryOrCreate') },
     configMap: { ...files, ...allOf('name optional') },
     secret: { ...files, ...allOf('secretName optional') },
-    downwardAPI: files,
-    projected: { defaultMode: files.defaultMode, sources: allOf('configMap downwardAPI secret serviceAccountToken') },
+    downwardAPI: { items: allOf('fieldRef path resourceFieldRef'), defaultMode },
+    projected: { defaultMode, sources: allOf('configMap downwardAPI secret serviceAccountToken') },
   },
 } as const;
 

@@ -25,6 +25,7 @@ import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
 import { findApiFailure } from '../../gateway/live/readiness.ts';
 import { controlPlaneAddress, hostAddress } from '../../protocol/subjects.ts';
+import { logAssumptions } from '../live/assumption-log.ts';
 import { type GatewayFiles, readGatewayOptions } from '../live/gateway-options.ts';
 import type { ListenOptions } from '../live/listen-address.ts';
 import { LiveSession } from '../live/live-session.ts';
@@ -118,6 +119,7 @@ export class HostSession extends LiveSession<HostOptions> {
     const view = { cluster, host, engine: liveCluster.engine, unwritableFolders, network };
     this.atEnd(monitor.observeHost(view, gateway?.gateway));
     this.atEnd(watchHeap(() => liveCluster.cluster.nodesByName.size, this.output.warn));
+    this.atEnd(logAssumptions(liveCluster, this.output));
     monitor.setCheck('lease', () => (lease.isCertainlyValid() ? undefined : 'cut off from the other hosts'));
     monitor.setCheck('apiserver', () => findApiFailure(client, liveCluster.cluster.apiserver));
   }

@@ -45,6 +45,9 @@ expect:
   - traffic: { during: after, success: ">= 99%" }
     say: visitors are served again after it
 
+# A run lists what it did not simulate. These assumptions are fine for this story.
+assume: [catalogue-images]
+
 # Things to try:
 #   troupe run story.yaml --seed 7                  another run: other nodes, other moments
 #   troupe run story.yaml --set cluster.nodes=10    a larger cluster

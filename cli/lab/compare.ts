@@ -1,5 +1,6 @@
 /** `troupe lab compare`: compares finished labs, seed by seed. */
 
+import { commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import { commonSeeds, compareLabs } from '../../lab/compare/comparison.ts';
 import { type InputDifference, inputDifferences } from '../../lab/compare/lab-differences.ts';
 import { type FinishedLab, readLab } from '../../lab/compare/lab-file.ts';
@@ -52,7 +53,7 @@ async function compareFiles(files: readonly FinishedLab[], options: StudyOptions
   const comparison = compareLabs(labs, precise === undefined ? {} : { seeds: precise });
   const output = terminalOutput();
   printLabs(output, files);
-  printComparison(output, comparison, measure);
+  printComparison(output, comparison, measure, commonAssumptions(labs.flatMap(({ trials }) => trials)));
   if (until !== undefined) output.print(describePrecision(until.text, precise));
   const fields = [{ name: 'lab', values: files.map(({ file }) => file) }];
   await writeStudyFiles(output, options, { labs, comparison, measure, fields }, sourceOf(files, options));

@@ -10,15 +10,22 @@ import {
 import { formatAmount, formatDifference } from '../../lab/compare/format-amount.ts';
 import { seedsMin } from '../../lab/compare/precision.ts';
 import { findWinner, type Winner } from '../../lab/compare/winner.ts';
+import { type AssumptionLine, printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { formatTable, type Rows } from '../../lab/story/tables/table.ts';
 import type { TextOutput } from '../../lab/text/text-output.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
-export function printComparison(output: TextOutput, comparison: Comparison, measure: string): void {
+export function printComparison(
+  output: TextOutput,
+  comparison: Comparison,
+  measure: string,
+  assumptions: readonly AssumptionLine[],
+): void {
   const { print, colours } = output;
   for (const one of comparison.measures) if (saysSomething(one) || one.name === measure) printMeasure(output, one);
   const winner = findWinner(comparison, measure);
   print('');
+  printAssumptions(output, assumptions);
   if (winner !== undefined) printWinner(output, winner);
   const count = comparison.seeds.length;
   print(colours.dim(`${count === 1 ? '1 seed' : `${count} seeds`} each, compared in pairs`));

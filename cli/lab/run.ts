@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
 import type { Log } from '../../deploy/log/log.ts';
+import { assumptionsSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
 import { addCoverage } from '../../lab/coverage/coverage.ts';
 import { buildReport, type ReportOptions } from '../../lab/report/build-report.ts';
@@ -11,6 +12,7 @@ import { coverageShare, summarizeCoverage } from '../../lab/report/coverage-summ
 import type { LabRun, Report } from '../../lab/report/report.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
+import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import type { TextOutput } from '../../lab/text/text-output.ts';
 import { junitOf } from '../../lab/trial/junit.ts';
 import { runSeeds } from '../../lab/trial/pool.ts';
@@ -229,7 +231,9 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   await writeSingleStudy(output, story, trials, study);
   // Only when all seeds are played is it certain that none of them showed it.
   const unseen = missing > 0 ? [] : summary.sometimes.filter((one) => one.trials === 0).map(({ what }) => what);
-  print(describeResult(colours, { failed: summary.failed, played: trials.length, missing, unseen }));
+  const { failed, assumptions } = summary;
+  printAssumptions(output, assumptions);
+  print(describeResult(colours, { failed, played: trials.length, missing, unseen, assumed: assumptions.length }));
   if (summary.failed > 0 || unseen.length > 0) return 1;
   return missing > 0 ? interruptedExitCode : 0;
 }
@@ -275,15 +279,20 @@ interface LabResult {
   readonly missing: number;
   /** What is to be so sometimes, and was not so with any seed. */
   readonly unseen: readonly string[];
+  /** The number of assumptions. */
+  readonly assumed: number;
 }
 
-function describeResult(colours: TextOutput['colours'], { failed, played, missing, unseen }: LabResult): string {
+function describeResult(
+  colours: TextOutput['colours'],
+  { failed, played, missing, unseen, assumed }: LabResult,
+): string {
   const rest = missing === 0 ? '' : `; ${missing} were not played`;
   if (failed > 0) return `${colours.bold(colours.red('FAILED'))}   ${failed} of ${played} seeds${rest}`;
   if (missing > 0) return `${colours.bold(colours.yellow('STOPPED'))}   none of ${played} seeds failed${rest}`;
   if (unseen.length > 0)
     return `${colours.bold(colours.red('FAILED'))}   no seed broke it, but none has shown what is so sometimes: ${unseen.join(', ')}`;
-  return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}`;
+  return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}${assumptionsSuffix(assumed, ', ')}`;
 }
 
 const writers: Readonly<Record<string, (report: Report, runs: readonly WatchedRun[]) => string>> = {

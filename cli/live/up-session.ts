@@ -26,6 +26,7 @@ import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { dnsManifestsOf } from '../../lab/story/story-cluster.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { watchHeap } from '../shared/larger-heap.ts';
+import { logAssumptions } from './assumption-log.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { readGatewayOptions } from './gateway-options.ts';
 import { type ListenOptions, listenAddressOf } from './listen-address.ts';
@@ -131,6 +132,7 @@ export class UpSession extends LiveSession<UpOptions> {
     const view = { cluster: cluster.spec.name, host: hostname(), engine: live.engine };
     this.atEnd(monitor.observeHost({ ...view, unwritableFolders: () => live.unwritableFolders() }, front));
     this.atEnd(watchHeap(() => live.cluster.nodesByName.size, this.output.warn));
+    this.atEnd(logAssumptions(live, this.output));
     monitor.setCheck('apiserver', () => findApiFailure(front.client, live.cluster.apiserver));
     const names = live.cluster.spec.nodes.map(({ name }) => name);
     const firstManifests = cluster.starts === 0 ? dnsManifestsOf(cluster.requested) : [];

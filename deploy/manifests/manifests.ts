@@ -27,6 +27,8 @@ export interface ReadingOptions {
   readonly kinds?: KindLookup;
   /** Where the paths are; on the disk by default. */
   readonly files?: Files;
+  /** Whether `loadManifests` leaves out the objects of unknown API groups, as a story does. */
+  readonly isForStory?: boolean;
 }
 
 /** The result of reading manifests: the valid ones, and all problems. */
@@ -55,7 +57,8 @@ export function readManifests(
 /** Reads manifests as `readManifests` does. @throws ManifestError with all problems of all files */
 export function loadManifests(paths: readonly string[], options: ReadingOptions = {}): readonly Manifest[] {
   const { manifests, problems } = readManifests(paths, options);
-  if (problems.length > 0) throw new ManifestError(problems);
+  const refused = problems.filter(({ ofUnknownGroup }) => !options.isForStory || ofUnknownGroup === undefined);
+  if (refused.length > 0) throw new ManifestError(refused);
   return manifests;
 }
 

@@ -4,12 +4,24 @@ import { matchesPattern } from '../../actors/client/registry/catalogue.ts';
 import { type AssumptionName, assumptionNames, type Omission } from '../../protocol/assumptions.ts';
 import { describeOmissions } from './wording.ts';
 
-/** Something that a run has not simulated. */
-export interface Assumption {
+/** An assumption in a sentence, as the results of labs keep it. */
+export interface AssumptionSummary {
   readonly name: AssumptionName;
   readonly text: string;
+}
+
+/** Something that a run has not simulated. */
+export interface Assumption extends AssumptionSummary {
   /** Its parts, each with the name by which a story accepts only this one: `kinds:Rollout/shop`. */
   readonly items: readonly { readonly name: string; readonly text: string }[];
+}
+
+/** Returns the assumptions of several runs: of each name, the first. */
+export function commonAssumptions(
+  runs: readonly { readonly assumptions?: readonly AssumptionSummary[] }[],
+): AssumptionSummary[] {
+  const all = runs.flatMap(({ assumptions = [] }) => assumptions);
+  return assumptionNames.flatMap((name) => all.find((one) => one.name === name) ?? []);
 }
 
 /** Returns a key that is the same for equal omissions. */

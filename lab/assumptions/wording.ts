@@ -6,9 +6,9 @@ import { plural } from '../text/counts.ts';
 /** The line above the assumptions of a run. */
 export const assumptionsHeading = 'Not simulated, so the result may differ on a real cluster:';
 
-/** Returns what the verdict says about a number of assumptions. */
-export function countAssumptions(count: number): string {
-  return `with ${plural(count, 'assumption', 'assumptions')}`;
+/** Returns what a verdict adds about a number of assumptions, after a separator; nothing for none. */
+export function assumptionsSuffix(count: number, separator: string): string {
+  return count === 0 ? '' : `${separator}with ${plural(count, 'assumption', 'assumptions')}`;
 }
 
 /** The omissions of one name, ready to be put into a sentence. */

@@ -1,5 +1,6 @@
 /** Formats trials as a JUnit report for CI systems: a test suite for the story, a test case for each seed. */
 
+import { assumptionsHeading } from '../assumptions/wording.ts';
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
 import { showControls } from '../text/visible-text.ts';
 import type { Trial } from './run-trial.ts';
@@ -7,17 +8,21 @@ import { type SometimesCount, summarize } from './summary.ts';
 
 /** Returns the report. Times are virtual. */
 export function junitOf(story: PreparedStory, trials: readonly Trial[]): string {
-  const { failed, sometimes } = summarize(trials);
+  const { failed, sometimes, assumptions } = summarize(trials);
   const unseen = sometimes.filter((one) => one.trials === 0).length;
   const seconds = trials.reduce((sum, { virtualMs }) => sum + virtualMs, 0) / 1000;
   const counts = `tests="${trials.length + sometimes.length}" failures="${failed + unseen}" errors="0" skipped="0" time="${seconds.toFixed(3)}"`;
   const cases = trials.toSorted((a, b) => Number(a.seed) - Number(b.seed)).map((trial) => caseOf(story, trial));
+  const assumed = assumptions.map(({ name, text }) => `${name}: ${text}`);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
     `<testsuite name="${escapeXml(story.story.name)}" ${counts}>`,
     ...cases,
     ...sometimes.map((one) => sometimesCase(story, one, trials.length)),
+    ...(assumed.length === 0
+      ? []
+      : [`<system-out>${escapeXml([assumptionsHeading, ...assumed].join('\n'))}</system-out>`]),
     '</testsuite>',
     '</testsuites>',
     '',

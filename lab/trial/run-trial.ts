@@ -4,6 +4,7 @@ import type { TrafficState } from '../../actors/client/traffic/state.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
+import type { AssumptionSummary } from '../assumptions/assumption.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { type Footprint, FootprintObserver } from '../coverage/footprint.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
@@ -42,6 +43,8 @@ export interface Trial {
   readonly sometimes?: readonly SometimesOutcome[];
   /** As in `RunOutcome`. */
   readonly impact?: OutageImpact;
+  /** As in `RunOutcome`, without their items; absent where there are none. */
+  readonly assumptions?: readonly AssumptionSummary[];
 }
 
 /** The result of one claim. */
@@ -104,6 +107,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     what: expected,
     wasSo: atMs !== undefined,
   }));
+  const assumptions = (outcome?.assumptions ?? []).map(({ name, text }) => ({ name, text }));
   return {
     seed: story.seed,
     passed: reasons.length === 0,
@@ -119,6 +123,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(footprintObserver !== undefined && { footprint: footprintObserver.footprint }),
     ...(sometimes.length > 0 && { sometimes }),
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
+    ...(assumptions.length > 0 && { assumptions }),
   };
 }
 

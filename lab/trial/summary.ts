@@ -1,5 +1,6 @@
 /** Summarizes many trials. */
 
+import { type AssumptionSummary, commonAssumptions } from '../assumptions/assumption.ts';
 import type { InjectedFault } from '../story/outcome.ts';
 import { describeWaits } from '../story/play/traffic-rows.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
@@ -22,6 +23,8 @@ export interface Summary {
   readonly waits: readonly string[];
   readonly score: Score;
   readonly sometimes: readonly SometimesCount[];
+  /** What at least one trial has assumed. */
+  readonly assumptions: readonly AssumptionSummary[];
 }
 
 /** The results of a `sometimes` claim. */
@@ -90,6 +93,7 @@ export function summarize(trials: readonly Trial[]): Summary {
     waits: waitsOf(sorted),
     sometimes: sometimesOf(sorted),
     score: scoreOf(sorted),
+    assumptions: commonAssumptions(sorted),
   };
 }
 

@@ -1,6 +1,7 @@
 /** A source that talks to its run by messages: over a WebSocket, or with a worker of this tab. */
 
 import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
+import { runAssumptions } from './outcome/run-assumptions.ts';
 import type { RunListener, RunSource } from './run-source.ts';
 
 /** Hands messages to the page, and answers to those who asked. */
@@ -50,6 +51,9 @@ export abstract class MessageSource implements RunSource {
         break;
       case 'end':
         to.end();
+        break;
+      case 'assumptions':
+        runAssumptions.value = message.assumptions;
         break;
       case 'actor':
         to.actor(message);

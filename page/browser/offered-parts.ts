@@ -1,6 +1,7 @@
 /** The parts of the page that are loaded later, and when each is offered. */
 
 import { offersFirstMinute } from './first-minute/offer.ts';
+import { runAssumptions } from './outcome/run-assumptions.ts';
 import type { PagePart } from './page-parts.tsx';
 import { playedStory } from './share/played-story.ts';
 import { isStart } from './start/start-state.ts';
@@ -48,6 +49,11 @@ export const offeredParts: readonly PagePart[] = [
     place: 'stage',
     isOffered: () => !isStart.value && outcome.value !== undefined && outcome.value.verdicts.length > 0,
     load: async () => (await import('./outcome/story-outcome.tsx')).StoryOutcome,
+  },
+  {
+    place: 'stage',
+    isOffered: () => !isStart.value && runAssumptions.value.length > 0,
+    load: async () => (await import('./outcome/assumption-list.tsx')).RunAssumptions,
   },
   {
     place: 'stage',

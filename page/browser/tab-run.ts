@@ -7,6 +7,7 @@ import type { Completion } from '../kubectl/kubectl-context.ts';
 import type { PageMessage } from '../snapshot/page-messages.ts';
 import type { FromTabWorker, PlayRequest, StoryIntroduction, ToTabWorker, ViewerInput } from '../tab/tab-messages.ts';
 import { MessageSource } from './message-source.ts';
+import { runAssumptions } from './outcome/run-assumptions.ts';
 import type { RunListener } from './run-source.ts';
 import type { CommandListener, RunningCommand, TerminalSource } from './terminal/terminal-source.ts';
 
@@ -88,6 +89,7 @@ export class TabRun extends MessageSource {
         refusal.value = undefined;
         crash.value = undefined;
         outcome.value = undefined;
+        runAssumptions.value = [];
         introduction.value = message.story;
         inputs.value = [];
         this.listener.connected(true);
@@ -102,6 +104,7 @@ export class TabRun extends MessageSource {
         break;
       case 'outcome':
         if (message.hasActed) outcome.value = message.outcome;
+        runAssumptions.value = message.outcome.assumptions;
         break;
       case 'inputs':
         inputs.value = message.inputs;

@@ -56,13 +56,17 @@ export class StoryPage implements RunObserver {
     this.#thread.complete();
   }
 
-  /** Returns a reporter that also gives the sentences of the story to the page. */
+  /** Returns a reporter that also gives the sentences and the assumptions of the story to the page. */
   reportingTo(reporter: RunReporter): RunReporter {
     return {
       ...reporter,
       line: (line) => {
         this.#watcher?.addLine(trackLineOf(line));
         reporter.line(line);
+      },
+      end: (outcome) => {
+        this.#thread.tell({ is: 'assumptions', assumptions: outcome.assumptions });
+        reporter.end(outcome);
       },
     };
   }

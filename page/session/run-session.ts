@@ -50,6 +50,8 @@ export class RunSession {
   readonly #behind = new Set<OpenPage>();
   #isComplete = false;
   #clock: ClockReading | undefined;
+  /** Pages that are opened later get this too. */
+  #assumptions: ServerMessage | undefined;
 
   constructor(options: RunSessionOptions) {
     this.#options = options;
@@ -61,6 +63,7 @@ export class RunSession {
     this.#pages.set(page, 0);
     this.#introduce(page);
     if (this.#clock !== undefined) page.send({ is: 'clock', clock: this.#clock });
+    if (this.#assumptions !== undefined) page.send(this.#assumptions);
     this.#options.onPages?.(this.#pages.size);
   }
 
@@ -100,6 +103,7 @@ export class RunSession {
 
   /** Sends something to all pages. */
   tell(message: ServerMessage): void {
+    if (message.is === 'assumptions') this.#assumptions = message;
     for (const page of this.#pages.keys()) page.send(message);
   }
 

@@ -2,6 +2,7 @@
 
 import type { OfferedButton } from '../../deploy/faults/fault-buttons.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
+import type { AssumptionSummary } from '../../lab/assumptions/assumption.ts';
 import type { ClusterChange } from './cluster-change.ts';
 import type { TrackContent } from './run-track.ts';
 
@@ -114,6 +115,8 @@ export type ServerMessage =
   | { readonly is: 'clock'; readonly clock: ClockReading }
   /** The run has ended: no more changes follow. */
   | { readonly is: 'end' }
+  /** What the story has not simulated. */
+  | { readonly is: 'assumptions'; readonly assumptions: readonly AssumptionSummary[] }
   | ({ readonly is: 'actor' } & ActorReport)
   | { readonly is: 'answer'; readonly id: number; readonly answer: unknown };
 

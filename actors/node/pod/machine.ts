@@ -272,7 +272,8 @@ export const machine = setup({
                 'volumes.ready': volumesReady,
               },
             },
-            attachFailed: { entry: 'recordMountFailure', after: { retryPeriod: 'mounting' } },
+            // The kubelet records no event when its wait times out (`!wait.Interrupted(err)` in `SyncPod`).
+            attachFailed: { after: { retryPeriod: 'mounting' } },
             mountFailed: { entry: 'recordMountFailure', after: { mountBackOff: 'mounting' } },
             claiming: claimingState,
             networking: { entry: 'recordNetworkNotReady', always: { guard: 'hasNetwork', target: 'sandboxing' } },

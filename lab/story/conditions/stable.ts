@@ -5,6 +5,7 @@ import type { Container, ContainerStatus, Pod, Probe } from '../../../protocol/o
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { plural } from '../../text/counts.ts';
 import type { DurationText } from '../format/basic-values.ts';
+import type { EventLog } from '../play/event-log.ts';
 import { duration } from '../schema/schema-builders.ts';
 import { parseMs } from '../value-formats.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
@@ -22,13 +23,13 @@ export const stable: ConditionDefinition<DurationText> = {
     const nowMs = context.engine.now();
     const unproven = containers.filter((one) => !hasRun(one, parseMs(length), nowMs));
     const restarting = unproven.filter(({ status }) => status.restartCount > 0);
-    if (restarting.length > 0) return { holds: false, seen: describeRestarts(restarting) };
+    if (restarting.length > 0) return { holds: false, seen: describeRestarts(restarting, context.events) };
     const readiness = evaluateReadiness(context, 'all');
     if (!readiness.holds) return readiness;
     const [young] = unproven;
     if (young !== undefined) return { holds: false, seen: `${titleOf(young)} has not run for ${length} yet` };
     const restarted = containers.filter(({ status }) => status.restartCount > 0);
-    const before = restarted.length === 0 ? '' : `; before that, ${describeRestarts(restarted)}`;
+    const before = restarted.length === 0 ? '' : `; before that, ${describeRestarts(restarted, context.events)}`;
     return { holds: true, seen: `none has restarted in the last ${length}${before}` };
   },
 
@@ -82,11 +83,18 @@ function secondsToFail(probe: Probe | undefined): number {
 /** The most containers whose restarts are named. */
 const namedMax = 3;
 
-function describeRestarts(containers: readonly RunningContainer[]): string {
+function describeRestarts(containers: readonly RunningContainer[], events: EventLog): string {
+  const kills = events.withReason('Killing');
   const named = containers.slice(0, namedMax).map((one) => {
     const { restartCount, state, lastState } = one.status;
     const { reason, exitCode } = state?.terminated ?? lastState?.terminated ?? {};
-    const last = one.ends && exitCode === 0 ? '' : ` (last exit: ${reason}, code ${exitCode})`;
+    const kill = kills.findLast(
+      ({ involvedObject, message = '' }) =>
+        involvedObject.uid === one.pod.metadata.uid && message.startsWith(`Container ${one.container.name} failed`),
+    );
+    const probe = /failed (\w+ probe)/.exec(kill?.message ?? '')?.[1];
+    const cause = probe === undefined ? `last exit: ${reason}, code ${exitCode}` : `its ${probe} failed`;
+    const last = one.ends && exitCode === 0 ? '' : ` (${cause})`;
     return `${titleOf(one)} restarted ${restartCount === 1 ? 'once' : plural(restartCount, 'time', 'times')}${last}`;
   });
   return [...named, ...(containers.length > namedMax ? [`${containers.length - namedMax} more did too`] : [])].join(

@@ -45,7 +45,12 @@ export class EventLog {
 
   /** Returns the message of the latest Event with this reason. */
   latest(reason: string): string | undefined {
-    return [...this.#logged.values()].findLast(({ event }) => event.reason === reason)?.event.message;
+    return this.withReason(reason).at(-1)?.message;
+  }
+
+  /** Returns the Events with a reason. */
+  withReason(reason: string): KubernetesEvent[] {
+    return [...this.#logged.values()].map(({ event }) => event).filter((event) => event.reason === reason);
   }
 
   #add(event: KubernetesEvent, atMs: number): void {

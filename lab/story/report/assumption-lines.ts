@@ -1,7 +1,8 @@
 /** Prints the assumptions of a run or a lab above its verdict. */
 
-import { assumptionsHeading, countAssumptions } from '../../assumptions/wording.ts';
+import { assumptionsHeading } from '../../assumptions/wording.ts';
 import { type TextOutput, wrap } from '../../text/text-output.ts';
+import { textOnly } from '../../text/visible-text.ts';
 
 /** A line of the list: an assumption, or one of its items. */
 export interface AssumptionLine {
@@ -12,9 +13,10 @@ export interface AssumptionLine {
 /** The widest name that has its text beside it. */
 const nameWidthMax = 24;
 
-/** Prints assumptions, each after the name by which a story accepts it. */
-export function printAssumptions({ print, width, colours }: TextOutput, lines: readonly AssumptionLine[]): void {
+/** Prints assumptions, each after the name by which a story accepts it, and an empty line. */
+export function printAssumptions(output: TextOutput, lines: readonly AssumptionLine[]): void {
   if (lines.length === 0) return;
+  const { print, width, colours } = textOnly(output);
   const nameWidth = Math.min(nameWidthMax, Math.max(...lines.slice(0, 100).map(({ name }) => name.length)));
   const indent = ' '.repeat(nameWidth + 4);
   print(colours.yellow(assumptionsHeading));
@@ -25,9 +27,5 @@ export function printAssumptions({ print, width, colours }: TextOutput, lines: r
     for (const part of parts) print(indent + part);
   }
   print(colours.dim('  → docs/assumptions.md says how to resolve or accept each one'));
-}
-
-/** Returns what follows the word `PASSED`. */
-export function assumptionsSuffix(count: number): string {
-  return count === 0 ? '' : `   ${countAssumptions(count)}`;
+  print('');
 }

@@ -1,5 +1,6 @@
 /** Prints a run for people: the timeline as it happens, tables as in kubectl, and the result. */
 
+import { assumptionsSuffix } from '../../assumptions/wording.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../text/text-output.ts';
 import { textOnly } from '../../text/visible-text.ts';
 import type { Outage } from '../format/story.ts';
@@ -10,7 +11,7 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { formatTable, type Rows } from '../tables/table.ts';
 import { formatLine } from '../timeline/print.ts';
 import { optionOf } from '../variant-choice.ts';
-import { assumptionsSuffix, printAssumptions } from './assumption-lines.ts';
+import { printAssumptions } from './assumption-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
 
@@ -115,10 +116,9 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const { assumptions } = outcome;
   // Of a strict story each item has to be resolved or accepted, so all are shown.
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : assumptions);
-  if (assumptions.length > 0) print('');
   print(colours.dim(`seed ${seed}   fingerprint ${fingerprint}   ${counts}${held}`));
   const word = colours.bold(passed ? colours.green('PASSED') : colours.red('FAILED'));
-  print(passed ? `${word}${assumptionsSuffix(assumptions.length)}` : `${word}   replay: ${replay}`);
+  print(passed ? `${word}${assumptionsSuffix(assumptions.length, '   ')}` : `${word}   replay: ${replay}`);
 }
 
 function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {

@@ -1,5 +1,6 @@
 /** Says whether the story of this tab has passed, once its steps are over. The cluster lives on below. */
 
+import { assumptionsSuffix } from '../../../lab/assumptions/wording.ts';
 import { describeImpact } from '../../../lab/story/report/impact-sentence.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
 import { outcome } from '../tab-run.ts';
@@ -10,13 +11,15 @@ import { formatTime } from '../words.ts';
 export function StoryOutcome() {
   const ended = outcome.value;
   if (ended === undefined) return null;
-  const { passed, verdicts, stop, impact } = ended;
+  const { passed, verdicts, stop, impact, assumptions } = ended;
   const held = verdicts.filter(({ holds }) => holds).length;
   const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
   return (
     <section class={`story-outcome ${passed ? 'passed' : 'failed'}`} role="status">
       <header>
-        <h2>{passed ? 'The story has passed' : 'The story has failed'}</h2>
+        <h2>
+          {passed ? `The story has passed${assumptionsSuffix(assumptions.length, ', ')}` : 'The story has failed'}
+        </h2>
         <span>
           {held} of {verdicts.length} expectations are met. The cluster lives on.
         </span>

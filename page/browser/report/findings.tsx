@@ -1,10 +1,12 @@
 /** The results of a lab: the verdict, the main numbers, why seeds failed, and what was expected, done and exercised. */
 
+import { assumptionsSuffix } from '../../../lab/assumptions/wording.ts';
 import type { SeenCount } from '../../../lab/report/coverage-summary.ts';
 import { optionOf } from '../../../lab/story/variant-choice.ts';
 import type { Distribution } from '../../../lab/trial/summary.ts';
 import type { ReportContents } from '../../exported/report-contents.ts';
 import { Command } from '../command.tsx';
+import { AssumptionList } from '../outcome/assumption-list.tsx';
 import { countOf, formatLength, formatPercent, formatValue } from './number-text.ts';
 
 /** The number of seeds that are listed for each reason. */
@@ -15,7 +17,7 @@ interface ReportProps {
 }
 
 /** Returns the lab's result, as in its last line on a terminal. */
-function describeResult({ missing, summary: { played, failed, sometimes } }: ReportContents) {
+function describeResult({ missing, summary: { played, failed, sometimes, assumptions } }: ReportContents) {
   const all = played === 1 ? 'the seed' : `all ${countOf(played, 'seed')}`;
   const rest = missing > 0 ? `; ${missing.toLocaleString('en')} were not played` : '';
   if (failed > 0) {
@@ -24,7 +26,8 @@ function describeResult({ missing, summary: { played, failed, sometimes } }: Rep
   }
   if (missing > 0) return { word: '– Stopped', look: '', how: `${all} passed${rest}` };
   const unseen = sometimes.filter(({ trials }) => trials === 0).map(({ what }) => what);
-  if (unseen.length === 0) return { word: '✓ Passed', look: 'has-passed', how: `${all} passed` };
+  if (unseen.length === 0)
+    return { word: '✓ Passed', look: 'has-passed', how: `${all} passed${assumptionsSuffix(assumptions.length, ', ')}` };
   const how = `no seed broke it, but none has shown what is so sometimes: ${unseen.join(', ')}`;
   return { word: '✗ Failed', look: 'has-failed', how };
 }
@@ -44,6 +47,7 @@ export function Verdict({ report }: ReportProps) {
       <h1>{name}</h1>
       {about !== undefined && <p class="question">{about}</p>}
       <p class="about">{options.join(' · ')}</p>
+      <AssumptionList assumptions={summary.assumptions} />
       <dl class="tiles">
         <Tile name="Resilience score" value={formatPercent(summary.score.share)}>
           {countOf(summary.score.claims.length, 'expectation')}, by weight

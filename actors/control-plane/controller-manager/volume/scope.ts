@@ -30,8 +30,9 @@ export const volumeScope: DeclareScope = (cluster) => {
   };
   const volume = {
     ...allOf('accessModes capacity claimRef nodeAffinity persistentVolumeReclaimPolicy storageClassName'),
-    ...allOf('awsElasticBlockStore azureDisk cinder gcePersistentDisk hostPath local'),
-    csi: { ...allOf('fsType volumeAttributes volumeHandle'), driver: classes(...drivers) },
+    ...allOf('awsElasticBlockStore cinder gcePersistentDisk hostPath local'),
+    azureDisk: allOf('diskURI'),
+    csi: { ...allOf('fsType volumeHandle'), driver: classes(...drivers) },
   };
   return {
     kinds: {

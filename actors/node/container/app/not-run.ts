@@ -1,9 +1,26 @@
 /** The report of what a container's commands did not really run. A run shows it among its assumptions. */
 
+import { reportOmission } from '../../../../protocol/assumptions.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { type NotRun, notRunMax } from './command/command-run.ts';
+import { isKnownCommand } from './command/simulate-command.ts';
+import { shellImage } from './process-plan.ts';
 import type { AppContainerSelf, CommandSession } from './state.ts';
 
-/** Logs what a command did not run, once for each container. */
+const places = {
+  command: 'the container',
+  probe: 'a probe of the container',
+  hook: 'a hook of the container',
+  exec: 'a command in the container',
+} as const;
+
+const outcomes: Readonly<Record<NotRun['taken'], string>> = {
+  serves: "the image's program stands in for it",
+  succeeds: 'it succeeds and does nothing',
+  fails: 'it fails here',
+};
+
+/** Reports what a command did not run, once for each container. */
 export function reportNotRun(self: AppContainerSelf, session: CommandSession, entries: readonly NotRun[]): void {
   const { state } = self;
   const place = placeOf(session);
@@ -14,8 +31,16 @@ export function reportNotRun(self: AppContainerSelf, session: CommandSession, en
     state.notRun ??= new Set();
     if (state.notRun.has(key) || state.notRun.size >= 4 * notRunMax) continue;
     state.notRun.add(key);
-    self.log('debug', 'not run', { notRun: { what: entry.what, taken, in: place } });
+    if (taken === 'serves' && isImageProgram(state.input.config, entry.what)) continue;
+    const text = `${places[place]} ${state.input.config.name} uses ${entry.what}, which is not simulated: ${outcomes[taken]}`;
+    reportOmission(self, { name: 'commands', subject: entry.what, text });
   }
+}
+
+/** Returns whether a command only starts the image's program. What is assumed about that belongs to the image. */
+function isImageProgram({ image, command = [], isInit, isTask }: ContainerConfig, what: string): boolean {
+  const isCode = what.includes(' ');
+  return !isCode && !shellImage.test(image) && !((isInit ?? isTask) && isKnownCommand(command));
 }
 
 function placeOf({ isMain, exec }: CommandSession): 'command' | 'probe' | 'hook' | 'exec' {

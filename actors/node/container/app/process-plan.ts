@@ -96,7 +96,7 @@ export function commandOf({ command, args, workload, image, stdin }: ContainerCo
 const subcommands: ReadonlySet<string> = new Set(['env', 'find', 'host', 'kill', 'sort', 'test']);
 
 /** Images of an operating system, whose program is a shell. */
-const shellImage = /(^|\/)(busybox|alpine|debian|ubuntu|fedora|centos)(:[^/]*)?$/;
+export const shellImage = /(^|\/)(busybox|alpine|debian|ubuntu|fedora|centos)(:[^/]*)?$/;
 
 /** That of CoreDNS in an empty cluster, with an empty cache: 54 MB less the 35 that it counts for a cache and queries. */
 const dnsServerBytes = 19_000_000;

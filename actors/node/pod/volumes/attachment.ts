@@ -55,8 +55,6 @@ export function awaitAttachment(self: PodWorkerSelf, sources: FetchedSources): b
   const { pod, input } = self.state;
   const volumes = attachedVolumes(pod, sources);
   if (volumes.size === 0) return false;
-  const names = [...volumes.keys()].sort().join(' ');
-  self.state.failure = `Unable to attach or mount volumes: unmounted volumes=[${names}], unattached volumes=[${names}], failed to process volumes=[]: context deadline exceeded`;
   const body = { uid: pod.metadata.uid ?? '', volumes: [...volumes.values()] };
   self.send<VolumesAwait>(input.place.kubelet, 'volumes.await', body);
   return true;

@@ -12,6 +12,7 @@ import {
   volumeAnnotations,
   waitsForConsumer,
 } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { csiSourceOf, isForManyNodes } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../../protocol/kubernetes/meta.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../../protocol/objects.ts';
 import type { StoredObjects } from '../stored-objects.ts';
@@ -19,7 +20,8 @@ import type { LivenessProperty } from './liveness-property.ts';
 
 export const podsRun: LivenessProperty = {
   name: 'in the end all feasible pods run',
-  checks: 'pods that fit on a node or are bound to one, except those whose image or program does not work',
+  checks:
+    'pods that fit on a node or are bound to one, except those whose image or program does not work, or whose disk another pod holds',
   missing: (objects) => {
     for (const [key, pod] of objects.of<Pod>('pods')) {
       const fault = faultOf(pod, objects);
@@ -53,12 +55,30 @@ function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
   }
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const isOwnFault = containers.some(({ state }) => podFaultReasons.has(state?.waiting?.reason ?? ''));
-  return isOwnFault || isRunningInit(pod) ? undefined : `is on ${spec.nodeName} and does not run`;
+  return isOwnFault || isRunningInit(pod) || waitsForDisk(pod, objects)
+    ? undefined
+    : `is on ${spec.nodeName} and does not run`;
 }
 
 /** Returns whether an init container runs. It may take any time. */
 function isRunningInit({ status }: Pod): boolean {
   return status?.initContainerStatuses?.some(({ state }) => state?.running !== undefined) === true;
+}
+
+/** Returns whether a pod on another node holds a disk that a pod needs, and that only one node can have. */
+function waitsForDisk(pod: Pod, objects: StoredObjects): boolean {
+  const { namespace } = pod.metadata;
+  return claimNamesOf(pod).some((name) => {
+    const claim = objects.of<PersistentVolumeClaim>('persistentvolumeclaims').get(keyOf(namespace, name));
+    const volume = objects.of<PersistentVolume>('persistentvolumes').get(claim?.spec?.volumeName ?? '');
+    if (volume === undefined || csiSourceOf(volume) === undefined || isForManyNodes(volume)) return false;
+    const holds = (other: Pod) =>
+      other.metadata.namespace === namespace &&
+      other.spec.nodeName !== pod.spec.nodeName &&
+      other.status?.phase === 'Running' &&
+      claimNamesOf(other).includes(name);
+    return [...objects.of<Pod>('pods').values()].some(holds);
+  });
 }
 
 /** Returns whether only the node decides if a pod fits. Rules about other pods and claims for devices are not checked here. */

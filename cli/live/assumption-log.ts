@@ -1,0 +1,26 @@
+/** Logs what a live cluster does not simulate, while users put objects into it. */
+
+import type { LiveCluster } from '../../deploy/live/live-cluster.ts';
+import { LiveAssumptions } from '../../lab/assumptions/live-assumptions.ts';
+import type { StartUpOutput } from './start-up.ts';
+
+/** The ms between two looks at the cluster, and the share of the time that they may take in a large one. */
+const intervalMs = 3000;
+const shareMax = 0.005;
+
+/** Prints and logs each new assumption. Returns a function that ends this. */
+export function logAssumptions({ engine, cluster }: LiveCluster, { print, warn }: StartUpOutput): () => void {
+  const assumptions = new LiveAssumptions(engine, cluster.spec);
+  const look = () => {
+    const startMs = performance.now();
+    try {
+      for (const { name, text } of assumptions.takeNew()) print(`not simulated: ${text} (${name})`);
+    } catch (error) {
+      warn(`Troupe cannot tell any more what it does not simulate: ${(error as Error).message}`);
+      return;
+    }
+    timer = setTimeout(look, Math.max(intervalMs, (performance.now() - startMs) / shareMax));
+  };
+  let timer = setTimeout(look, intervalMs);
+  return () => clearTimeout(timer);
+}

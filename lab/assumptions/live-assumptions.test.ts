@@ -1,0 +1,59 @@
+/** A cluster that runs on says each assumption once, and leaves to a real controller what that one watches. */
+
+import { expect, test } from 'vitest';
+import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { setUpCluster } from '../../deploy/cluster/set-up.ts';
+import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
+import { Engine } from '../../engine/engine.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
+import { clusterSpecOf } from '../story/story-cluster.ts';
+import { LiveAssumptions } from './live-assumptions.ts';
+import { definition } from './testing/small-app.ts';
+
+function start() {
+  const engine = new Engine({ seed: 1, definitions: actorDefinitions });
+  const cluster = setUpCluster(engine, {
+    cluster: clusterSpecOf({ name: 'a', cluster: { nodes: 1 } }),
+    isSupervised: false,
+  });
+  const assumptions = new LiveAssumptions(engine, cluster.spec);
+  engine.runFor(5000);
+  const kubectl = new Kubectl(cluster);
+  const client = engine.addExternalActor(cluster.hostActorAddress('gateway'), () => {});
+  const look = () => {
+    engine.runFor(3000);
+    return assumptions.takeNew().map(({ text }) => text);
+  };
+  const apply = (object: object) => kubectl.apply(object as KubernetesObject);
+  return { cluster, client, look, apply, user: { name: 'admin', groups: ['system:masters'] } };
+}
+
+test('custom objects are named once, except those that a client watches', () => {
+  const { cluster, client, look, apply, user } = start();
+  for (const kind of ['Widget', 'Gadget']) {
+    apply(definition('example.com', kind));
+    apply({ apiVersion: 'example.com/v1', kind, metadata: { name: 'a', namespace: 'default' } });
+  }
+  expect(look()).toEqual([]);
+  client.open(cluster.apiserver, 'object.watch', { resource: 'gadgets.example.com', user });
+  expect(look()).toEqual(['nothing acts on Widget/a']);
+  expect(look()).toEqual([]);
+});
+
+test('a resize beyond the node is named', () => {
+  const { cluster, client, look, apply, user } = start();
+  const specOf = (cpu: string) => ({ containers: [{ name: 'a', image: 'nginx', resources: { requests: { cpu } } }] });
+  apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a', namespace: 'default' }, spec: specOf('100m') });
+  look();
+  look();
+  const target = { resource: 'pods', namespace: 'default', name: 'a', subresource: 'resize', user };
+  client.request(cluster.apiserver, 'object.patch', {
+    ...target,
+    patchType: 'strategic',
+    patch: { spec: specOf('100') },
+  });
+  look();
+  expect(look()).toEqual([
+    'the API server accepts a resize of Pod/a beyond the size of its node; Kubernetes refuses it',
+  ]);
+});

@@ -1,0 +1,28 @@
+/** Lists what a run or a lab has not simulated. */
+
+import type { AssumptionSummary } from '../../../lab/assumptions/assumption.ts';
+import { assumptionsHeading } from '../../../lab/assumptions/wording.ts';
+import { runAssumptions } from './run-assumptions.ts';
+
+/** Draws assumptions, each with the name by which a story accepts it. */
+export function AssumptionList({ assumptions }: { readonly assumptions: readonly AssumptionSummary[] }) {
+  if (assumptions.length === 0) return null;
+  return (
+    <details class="assumptions" open>
+      <summary>{assumptionsHeading}</summary>
+      <dl>
+        {assumptions.map(({ name, text }) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{text}</dd>
+          </div>
+        ))}
+      </dl>
+    </details>
+  );
+}
+
+/** Draws the assumptions of the story that the page shows. */
+export function RunAssumptions() {
+  return <AssumptionList assumptions={runAssumptions.value} />;
+}

@@ -3,10 +3,11 @@
  * receiver does not take in time is dropped and counted.
  */
 
-import { request as requestHttp } from 'node:http';
+import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { type PartialSuccess, parsePartialSuccess, parseRetryAfter } from './response.ts';
 import type { OtlpEndpoint } from './settings.ts';
 
 /** The options of a sender. */
@@ -15,7 +16,7 @@ export interface OtlpSenderOptions {
   /** What is sent, for people: `metrics` or `traces`. */
   readonly signal: string;
   readonly version: string;
-  /** Called when the receiver takes nothing, and when it does again. */
+  /** Called when the receiver begins to fail or to reject data, and when it works again. */
   readonly warn: (line: string) => void;
   /** ms until the first repetition; 1,000 by default. */
   readonly retryMs?: number;
@@ -33,6 +34,11 @@ const waitingMax = 16_000_000;
 /** How often a request is sent, at most, and the longest wait between two times, in ms. */
 const attemptsMax = 5;
 const retryMsMax = 30_000;
+/** The longest wait that a receiver can ask for, in ms. */
+const retryAfterMsMax = 3_600_000;
+/** The most that is read of a response, as the specification recommends, and the most of its message that is shown. */
+const responseBytesMax = 4 * 1024 * 1024;
+const messageLengthMax = 500;
 /** How long the last requests may take at the end, in ms. */
 const closeMs = 2_000;
 /** The answers after which the same request may succeed later, by the specification of OTLP. */
@@ -45,7 +51,8 @@ interface SendResult {
   /** Why the receiver has not taken it; undefined if it has. */
   readonly problem?: string;
   readonly isRetryable?: boolean;
-  readonly retryAfterMs?: number;
+  readonly retryAfterMs?: number | undefined;
+  readonly partialSuccess?: PartialSuccess;
 }
 
 /** Sends the requests of one signal until `close`. */
@@ -58,6 +65,8 @@ export class OtlpSender {
   #waitingSize = 0;
   #sending: Promise<void> | undefined;
   #isFailing = false;
+  /** What the receiver has said about requests that it took in part. Each is reported once. */
+  readonly #reportedRemarks = new Set<'rejection' | 'warning'>();
 
   constructor(options: OtlpSenderOptions) {
     this.#options = options;
@@ -90,25 +99,29 @@ export class OtlpSender {
 
   async #sendAll(): Promise<void> {
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
-      const problem = await this.#sendWithRetries(next.body);
+      const { problem, partialSuccess, retryAfterMs } = await this.#sendWithRetries(next.body);
       this.#waiting.shift();
       this.#waitingSize -= next.body.length;
       if (problem !== undefined) this.dropped += next.items;
+      if (partialSuccess !== undefined) this.#notePartialSuccess(partialSuccess, next.items);
+      // The wait also holds for the next request.
+      if (retryAfterMs !== undefined) await this.#sleep(Math.min(retryAfterMs, retryAfterMsMax));
     }
     this.#sending = undefined;
   }
 
-  /** Returns why the receiver has not taken a request; undefined if it has. */
-  async #sendWithRetries(body: string): Promise<string | undefined> {
+  /** Returns the result of the last attempt. */
+  async #sendWithRetries(body: string): Promise<SendResult> {
     const { retryMs = 1_000 } = this.#options;
     for (let attempt = 1; ; attempt++) {
-      const { problem, isRetryable = false, retryAfterMs } = await this.#attempt(body);
+      const result = await this.#attempt(body);
+      const { problem, isRetryable = false, retryAfterMs } = result;
       this.#reportHealth(problem);
       if (problem === undefined || !isRetryable || attempt === attemptsMax || this.#closing.signal.aborted)
-        return problem;
+        return result;
       // Many hosts lose their receiver at the same time, and must not all come back at the same time.
       const backoffMs = Math.min(retryMs * 2 ** (attempt - 1), retryMsMax) * (0.5 + Math.random() / 2);
-      await this.#sleep(retryAfterMs === undefined ? backoffMs : Math.min(retryAfterMs, retryMsMax));
+      await this.#sleep(retryAfterMs === undefined ? backoffMs : Math.min(retryAfterMs, retryAfterMsMax));
     }
   }
 
@@ -123,30 +136,38 @@ export class OtlpSender {
       'content-length': body.length,
       ...(isCompressed && { 'content-encoding': 'gzip' }),
     };
-    const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), this.#closing.signal]);
-    const options = { method: 'POST', headers: allHeaders, signal, ...tls };
+    const options = { method: 'POST', headers: allHeaders, signal: this.#closing.signal, ...tls };
     return new Promise((resolve) => {
+      let isAnswered = false;
       const request = (url.protocol === 'https:' ? requestHttps : requestHttp)(url, options, (response) => {
-        response.resume();
-        const { statusCode = 0 } = response;
-        if (statusCode >= 200 && statusCode < 300) resolve({});
-        else {
-          const retryAfterMs = Number(response.headers['retry-after']) * 1000;
-          resolve({
-            problem: `it answers ${statusCode}`,
-            isRetryable: retryableCodes.has(statusCode),
-            ...(retryAfterMs > 0 && { retryAfterMs }),
-          });
-        }
+        isAnswered = true;
+        resolve(readResponse(response));
       });
+      // Not `AbortSignal.any` with a timeout: Node 20 may collect the timeout, which then never fires.
+      const timer = setTimeout(() => request.destroy(new Error(`no answer in ${timeoutMs / 1000} s`)), timeoutMs);
+      request.on('close', () => clearTimeout(timer));
       request.on('error', (error: NodeJS.ErrnoException) => {
-        const isLate = (error.cause as Error | undefined)?.name === 'TimeoutError';
         // Some errors of connections have only a code.
-        const problem = isLate ? `no answer in ${timeoutMs / 1000} s` : error.message || String(error.code);
-        resolve({ problem, isRetryable: true });
+        if (!isAnswered) resolve({ problem: error.message || String(error.code), isRetryable: true });
       });
       request.end(body);
     });
+  }
+
+  /** Counts what the receiver has rejected. The specification forbids sending it again. */
+  #notePartialSuccess({ rejected, message }: PartialSuccess, items: number): void {
+    this.dropped += Math.min(rejected, items);
+    const remark = rejected > 0 ? 'rejection' : 'warning';
+    if ((rejected === 0 && message === '') || this.#reportedRemarks.has(remark)) return;
+    this.#reportedRemarks.add(remark);
+    const { endpoint, signal, warn } = this.#options;
+    const receiver = `${endpoint.url.origin}${endpoint.url.pathname}`;
+    const reason = message === '' ? '' : `: ${JSON.stringify(message.slice(0, messageLengthMax))}`;
+    if (rejected === 0) warn(`${receiver} accepts ${signal} with a warning${reason}`);
+    else {
+      const what = `${rejected} of ${items} ${signal === 'traces' ? 'spans' : 'data points'}`;
+      warn(`${receiver} rejected ${what}${reason}. troupe_otlp_dropped_total counts these and any further ones`);
+    }
   }
 
   /** Reports once when the receiver begins to fail, and once when it works again. */
@@ -162,6 +183,7 @@ export class OtlpSender {
 
   #sleep(ms: number): Promise<void> {
     const { signal } = this.#closing;
+    if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const end = () => {
         clearTimeout(timer);
@@ -174,4 +196,27 @@ export class OtlpSender {
       signal.addEventListener('abort', end);
     });
   }
+}
+
+/** Reads the response to one attempt. Its status decides, also where its body is cut short. */
+async function readResponse(response: IncomingMessage): Promise<SendResult> {
+  const { statusCode = 0, headers } = response;
+  if (statusCode < 200 || statusCode >= 300) {
+    response.resume();
+    const isRetryable = retryableCodes.has(statusCode);
+    const retryAfterMs = isRetryable ? parseRetryAfter(headers, Date.now()) : undefined;
+    return { problem: `it answers ${statusCode}`, isRetryable, retryAfterMs };
+  }
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const part of response as AsyncIterable<Buffer>) {
+      bytes += part.length;
+      if (bytes > responseBytesMax) return { problem: 'its response is larger than 4 MiB' };
+      parts.push(part);
+    }
+  } catch {
+    return {};
+  }
+  return { partialSuccess: parsePartialSuccess(Buffer.concat(parts), headers['content-type']) };
 }

@@ -4,13 +4,13 @@ branding: { icon: play, color: blue }
 
 inputs:
   tests:
-    description: What `go test` gets, such as ./internal/controller/... Empty for no tests.
+    description: The arguments of `go test`, such as ./internal/controller/... Empty for no tests.
     default: ./...
   envtest:
     description: What the cluster of the tests has besides an API server, such as controllers or nodes=3.
     default: ""
   test-controller:
-    description: What `troupe test-controller` gets, such as ./manager --crds config/crd/bases --workload resize.yaml
+    description: The arguments of `troupe test-controller`, such as ./manager --crds config/crd/bases --workload resize.yaml
     default: ""
   working-directory:
     description: The folder of the Go module.
@@ -36,11 +36,13 @@ runs:
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env: { WORDS: "${{ inputs.test-controller }}" }
-      # As in a shell, words in quotes can have blanks.
       run: |
+        source "$GITHUB_ACTION_PATH/cli/testing/github/split-words.sh"
+        split_words test-controller "$WORDS"
         mkdir -p "$RUNNER_TEMP/troupe"
-        eval "node '$GITHUB_ACTION_PATH/dist/cli/main.js' test-controller --junit '$RUNNER_TEMP/troupe/controller.xml' --record '$RUNNER_TEMP/troupe/controller' $WORDS"
+        node "$GITHUB_ACTION_PATH/dist/cli/main.js" test-controller \
+          --junit "$RUNNER_TEMP/troupe/controller.xml" --record "$RUNNER_TEMP/troupe/controller" "${words[@]}"
     - name: Keep the reports
       if: success() || failure()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with: { name: "${{ inputs.report }}", path: "${{ runner.temp }}/troupe", if-no-files-found: ignore }

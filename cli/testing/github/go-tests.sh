@@ -3,15 +3,18 @@
 # server whose package failed.
 set -uo pipefail
 troupe="$(dirname "$0")/../../../dist/cli/main.js"
+# shellcheck source=cli/testing/github/split-words.sh
+source "$(dirname "$0")/split-words.sh"
+# An input without quotes is only split at spaces, so that a pattern of -run keeps its backslashes.
+# shellcheck disable=SC2206
+if [[ $TESTS == *[\"\']* ]]; then split_words tests "$TESTS" || exit; else words=($TESTS); fi
 mkdir -p "$1/tests"
 report="$(cd "$1" && pwd)"
 KUBEBUILDER_ASSETS="$(node "$troupe" envtest)" || exit
 export KUBEBUILDER_ASSETS TROUPE_TRACES="$report/tests"
 
 events="$(mktemp)"
-# The words of $TESTS are several arguments.
-# shellcheck disable=SC2086
-go run gotest.tools/gotestsum@v1.13.0 --junitfile "$report/tests.xml" --jsonfile "$events" -- $TESTS
+go run gotest.tools/gotestsum@v1.13.0 --junitfile "$report/tests.xml" --jsonfile "$events" -- "${words[@]}"
 status=$?
 
 failed="$(jq -r 'select(.Action == "fail" and .Test == null) | .Package' "$events" | xargs -r go list -f '{{.Dir}}' | xargs -r -n 1 basename)"

@@ -1,0 +1,84 @@
+/** The steps of `action.yml`, run by bash as a runner does it. `troupe` and `go` only print their arguments. */
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+
+interface WorkflowStep {
+  readonly name?: string;
+  readonly run?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+const root = join(import.meta.dirname, '..');
+const readYaml = (...path: string[]) => parse(readFileSync(join(root, ...path), 'utf8'));
+const steps: WorkflowStep[] = readYaml('action.yml').runs.steps;
+
+const folder = mkdtempSync(join(tmpdir(), "troupe's action-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+cpSync(join(root, 'cli/testing/github'), join(folder, 'cli/testing/github'), { recursive: true });
+mkdirSync(join(folder, 'bin'));
+writeFileSync(join(folder, 'manager-1.2'), '');
+for (const program of ['node', 'go'])
+  writeFileSync(join(folder, 'bin', program), `#!/bin/sh\nprintf '%s\\037' "$@"`, { mode: 0o755 });
+
+/** Runs the step that uses an input. Returns the arguments that came of it, or the error. */
+function argumentsOf(input: 'tests' | 'test-controller', text: string): string[] | string {
+  const isInput = ([, value]: [string, string]) => value.includes(`inputs.${input} `);
+  const { run = '', env = {} } = steps.find((step) => Object.entries(step.env ?? {}).some(isInput)) ?? {};
+  const [variable = ''] = Object.entries(env).find(isInput) ?? [];
+  const runner = { GITHUB_ACTION_PATH: folder, RUNNER_TEMP: folder, PATH: `${folder}/bin:${process.env.PATH}` };
+  const { status, stdout } = spawnSync('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', run], {
+    cwd: folder,
+    env: { ...runner, HOME: '/home/ci', FLAGS: '--jobs 2', TRAP: '$(touch ran)', [variable]: text },
+    encoding: 'utf8',
+  });
+  expect(existsSync(join(folder, 'ran'))).toBe(false);
+  if (status !== 0) return stdout;
+  const all = stdout.split('\x1f').slice(0, -1);
+  return all.slice(input === 'tests' ? all.indexOf('--') + 1 : all.indexOf('--record') + 2);
+}
+
+test.each([
+  ['./manager --crds crds\n--workload resize.yaml\n', ['./manager', '--crds', 'crds', '--workload', 'resize.yaml']],
+  ['./manager \\\n  --list # only the plans\n# not this\n--json', ['./manager', '--list', '--json']],
+  [`--plan 'crash:delete web #2' --env="A=b c" '' a\\ b`, ['--plan', 'crash:delete web #2', '--env=A=b c', '', 'a b']],
+  [`--expect "a > 1 && b == \\"\\d\\"" 'two\nlines'`, ['--expect', 'a > 1 && b == "\\d"', 'two\nlines']],
+  [`'K=$KUBECONFIG $(touch ran)' \\$HOME end$`, ['K=$KUBECONFIG $(touch ran)', '$HOME', 'end$']],
+  [
+    `~/bin/m $FLAGS "$FLAGS" $\{HOME}x $UNSET "$TRAP"`,
+    ['/home/ci/bin/m', '--jobs', '2', '--jobs 2', '/home/cix', '$(touch ran)'],
+  ],
+  [`./manager-* './manager-*' a;touch ran`, ['./manager-1.2', './manager-*', 'a;touch', 'ran']],
+])('the input %j is split as a shell would split it', (text, words) => {
+  expect(argumentsOf('test-controller', text)).toEqual(words);
+});
+
+test.each([
+  ['./manager $(touch ran)', 'cannot contain $('],
+  ['./manager "`touch ran`"', 'cannot contain `'],
+  ['./manager && touch ran', 'cannot contain &'],
+  ['./manager > ran', 'cannot contain >'],
+  ["./manager --plan 'crash", "has a ' that is not closed"],
+])('the input %j is refused, and nothing of it runs', (text, error) => {
+  expect(argumentsOf('test-controller', text)).toEqual(expect.stringContaining(error));
+});
+
+test.each([
+  ["-run 'TestA|TestB$'\n./...", ['-run', 'TestA|TestB$', './...']],
+  ['-run ^Test\\d|TestB$ ./...', ['-run', '^Test\\d|TestB$', './...']],
+])('go test gets the pattern in %j as it was meant', (text, words) => {
+  expect(argumentsOf('tests', text)).toEqual(words);
+});
+
+test('no script of the action or a workflow is made from an expression', () => {
+  const jobs = readdirSync(join(root, '.github/workflows')).flatMap((file) =>
+    Object.values<{ steps: WorkflowStep[] }>(readYaml('.github/workflows', file).jobs),
+  );
+  const scripts = [...steps, ...jobs.flatMap((job) => job.steps)].flatMap(({ run }) => run ?? []);
+  expect(scripts.length).toBeGreaterThan(3);
+  expect(scripts.filter((script) => /\$\{\{|\beval\b/.test(script))).toEqual([]);
+});

@@ -10,12 +10,12 @@
 # The environment, or a file .env beside this one, can set:
 #
 #   TROUPE_IMAGE     by default troupe:latest
-#   NATS_IMAGE       by default nats:2.10; troupe-nats, which troupe image builds, needs no registry
+#   NATS_IMAGE       by default nats:2.15; troupe-nats, which troupe image builds, needs no registry
 #   NODES_PER_HOST   by default 50
 #   API_PORT_1, API_PORT_2, API_PORT_3 and NATS_PORT, where the usual ports are in use
 
 x-nats: &nats
-  image: ${NATS_IMAGE:-nats:2.10}
+  image: ${NATS_IMAGE:-nats:2.15}
   restart: unless-stopped
   entrypoint:
     - nats-server

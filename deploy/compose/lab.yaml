@@ -8,7 +8,7 @@
 # The environment, or a file .env beside this one, can set:
 #
 #   TROUPE_IMAGE     by default troupe:latest
-#   NATS_IMAGE       by default nats:2.10; troupe-nats, which troupe image builds, needs no registry
+#   NATS_IMAGE       by default nats:2.15; troupe-nats, which troupe image builds, needs no registry
 #   WORKER_MEMORY    by default 2g
 #   NATS_PORT, where 4222 is in use
 #
@@ -17,7 +17,7 @@
 
 services:
   nats:
-    image: ${NATS_IMAGE:-nats:2.10}
+    image: ${NATS_IMAGE:-nats:2.15}
     restart: unless-stopped
     entrypoint: [nats-server, --jetstream, --store_dir=/data]
     volumes: ["nats:/data"]

@@ -62,7 +62,7 @@ spec:
           labelSelector: { matchLabels: { app.kubernetes.io/name: nats } }
       containers:
         - name: nats
-          image: nats:2.10
+          image: nats:2.15
           args:
             - --config=/etc/nats/nats-server.conf
             - --server_name=$(POD_NAME)

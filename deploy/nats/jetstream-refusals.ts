@@ -33,8 +33,10 @@ const explanations: Readonly<Record<number, Explanation>> = {
     'allows no more streams in this account',
     'raise max_streams of the account: a cluster needs three, its recording one more, and each lab one',
   ],
-  10122: ['allows only smaller streams in this account', 'raise disk_max_stream_bytes of the account to 16MB or more'],
-  10113: ['wants a limit for each stream of this account', 'remove max_bytes_required from the account'],
+  10122: [
+    'allows only smaller streams in this account',
+    'raise disk_max_stream_bytes of the account: a cluster needs 16MB, a lab 8MB more than its files, and a recording its --max-bytes',
+  ],
   10054: ['takes no message of this size', 'raise max_payload of the server'],
   10008: noQuorum,
   10009: noQuorum,

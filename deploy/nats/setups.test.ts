@@ -5,6 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { hasNatsServer, NatsServer, startServerCluster } from '../../engine/nats/testing/server.ts';
+import { openTraceStream } from '../trace/hosts/trace-stream.ts';
 import {
   addMissingReplicas,
   bucketName,
@@ -13,6 +14,7 @@ import {
   openBuckets,
   removeBuckets,
 } from './cluster-buckets.ts';
+import { publishKeys } from './cluster-keys.ts';
 import type { HostsError } from './hosts-error.ts';
 import { jetStreamManager } from './kv-bucket.ts';
 import { retryWhileElecting } from './leader-election.ts';
@@ -104,6 +106,18 @@ describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
     // A host that writes a lost cluster again is not refused for the others.
     await openBuckets(local, 'c', { isFounding: true, isRestoring: true, isHost: true });
   }, 60_000);
+
+  test('works in an account that requires a size limit for every stream', async () => {
+    const { url } = await serve(`jetstream { store_dir: "$FOLDER/streams" }
+accounts { A: { jetstream: { max_bytes_required: true }, users: [ { user: a, password: p } ] } }`);
+    const connection = await connect([url], { user: 'a' });
+    await found(connection);
+    await publishKeys(connection, 'c', { 'ca.crt': '', 'ca.key': '', 'sa.key': '' });
+    await openTraceStream(connection, 'c', { bytesMax: 1_000_000, ageMaxMs: 3_600_000 });
+    const { streams } = await jetStreamManager(connection);
+    expect(await streams.names().next()).toHaveLength(4);
+    await expect(streams.add({ name: 'unlimited' })).rejects.toThrow('max bytes');
+  });
 
   test('names the limit of an account that is in the way, and the setting', async () => {
     const account = (name: string, jetstream: string) =>

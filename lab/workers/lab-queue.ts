@@ -7,7 +7,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { AckPolicy, type JetStreamManager, RetentionPolicy, type StreamInfo } from '@nats-io/jetstream';
+import { AckPolicy, DiscardPolicy, type JetStreamManager, RetentionPolicy, type StreamInfo } from '@nats-io/jetstream';
 import type { Msg, NatsConnection } from 'nats';
 import { undefinedIfNotFound, withReplication } from '../../deploy/nats/kv-bucket.ts';
 import { apiPrefixOf } from '../../engine/nats/jetstream-domain.ts';
@@ -22,6 +22,9 @@ const publishedAtOnce = 256;
 const timeoutMs = 5_000;
 /** The same for a request for a seed, which is repeated all the time. */
 const seedTimeoutMs = 2_000;
+
+/** Room for the seeds besides the job. Each takes about 100 bytes, and the queue holds only a few for each core. */
+const seedBytesMax = 8 * 1024 * 1024;
 
 /** A seed that NATS has handed to this process. */
 export interface QueuedSeed {
@@ -72,8 +75,11 @@ export class LabQueue {
     return this.#consumer;
   }
 
-  /** Creates what is missing of the queue. `description` is for people who list the streams of their servers. */
-  async create(description: string, redeliverMs: number): Promise<void> {
+  /**
+   * Creates what is missing of the queue, with room for a job of `jobBytes`. `description` is for people who list the
+   * streams of their servers.
+   */
+  async create(description: string, redeliverMs: number, jobBytes: number): Promise<void> {
     if ((await this.#find()) === undefined) {
       this.#consumer = `workers-${randomBytes(4).toString('hex')}`;
       await withReplication((num_replicas) =>
@@ -84,6 +90,10 @@ export class LabQueue {
           retention: RetentionPolicy.Workqueue,
           // A seed that is added again replaces itself.
           max_msgs_per_subject: 1,
+          // Some accounts require a limit. Each part of the job also has a subject and a header.
+          max_bytes: Math.ceil(jobBytes * 1.1) + seedBytesMax,
+          // A full queue refuses a seed; by default it would drop the job.
+          discard: DiscardPolicy.New,
           num_replicas,
         }),
       );

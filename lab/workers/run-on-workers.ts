@@ -241,7 +241,8 @@ class LabOnWorkers {
 
   async #restoreQueue(): Promise<void> {
     const { job, packed } = this.#work;
-    await this.#queue.create(`Troupe's lab of ${hostname()}: ${job.script.story.name}`, this.#redeliverMs);
+    const description = `Troupe's lab of ${hostname()}: ${job.script.story.name}`;
+    await this.#queue.create(description, this.#redeliverMs, packed.length);
     await this.#queue.restore(packed, this.#order.missingSeeds);
     this.#abandoned.check().catch(() => {});
   }

@@ -64,13 +64,17 @@ function stuckPlayers() {
 /** Returns the seeds of a range. */
 const seeds = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
+/** As at hosted NATS services, every stream needs a size limit. */
+const strictAccount = `accounts { LAB: { jetstream: { max_bytes_required: true }, users: [{ user: lab, password: p }] } }
+no_auth_user: lab`;
+
 /** A NATS server with the workers and labs of one test; all of them end with the test. */
 class Scene {
   readonly server: NatsServer;
   readonly #endings: (() => Promise<unknown>)[] = [];
 
   static async begin(onEnd: (end: () => Promise<void>) => void): Promise<Scene> {
-    const scene = new Scene(await NatsServer.start({ jetstream: true }));
+    const scene = new Scene(await NatsServer.start({ jetstream: true, config: strictAccount }));
     onEnd(async () => {
       for (const end of scene.#endings.reverse()) await end();
       await scene.server.dispose();
@@ -298,7 +302,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     const scene = await Scene.begin(onTestFinished);
     const { nats } = await scene.connect();
     const queue = new LabQueue(nats, await jetStreamManager(nats), 'dead');
-    await queue.create('a lab', 500);
+    await queue.create('a lab', 500, 0);
     await queue.restore(new Uint8Array(10), [1, 2]);
     expect(await scene.labsLeft()).toEqual(['dead']);
     await scene.startWorker({ abandonedMs: 100 });

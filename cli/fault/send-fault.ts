@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { describeFault } from '../../deploy/faults/describe-fault.ts';
 import type { FaultDuration } from '../../deploy/faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog } from '../../deploy/faults/fault-catalog.ts';
+import { type FaultKind, faultCatalog, formOf } from '../../deploy/faults/fault-catalog.ts';
 import { askAllHosts, type FaultClient, type HostAnswers } from '../../deploy/faults/fault-client.ts';
 import {
   commandRenewMs,
@@ -18,7 +18,7 @@ import { makeFaultId } from '../../deploy/faults/host-faults.ts';
 import { InputError } from '../../lab/story/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { printLine } from '../shared/terminal.ts';
+import { printLine, printWarning } from '../shared/terminal.ts';
 
 type AppliedFault = Extract<FaultAnswer, { id: string }>;
 
@@ -40,23 +40,25 @@ export function makeFaultCommand(fault: FaultSpec, { forMs, isForever }: FaultDu
 /**
  * Sends a fault to all hosts. Without a duration it is renewed until the signal fires, and then healed.
  *
- * Returns the exit code: 1 if a host does not answer.
+ * Returns the exit code: 1 if a host does not answer, or refuses what others have done.
  *
- * @throws InputError if no host can apply the fault, or if it has no target
+ * @throws InputError if a host cannot apply a lasting fault, or if it has no target; then it is in force nowhere
  */
 export async function sendFault(hosts: FaultClient, command: FaultCommand, signal: AbortSignal): Promise<number> {
   const replies = await askAllHosts(hosts, { do: 'fault', command });
   const applied = appliedFaults(command, replies);
   const missed = replies.unansweredHosts.length === 0 ? targetError(command.fault, applied) : undefined;
-  if (missed !== undefined) {
-    // Otherwise a mistyped pattern would also affect whatever is started there later.
+  const refusal = refusalError(command.fault, replies.answers.filter(isAboutParameter));
+  if (missed !== undefined || (refusal !== undefined && applied.some(isLasting))) {
+    // Otherwise the fault would be half in force, or a mistyped pattern would affect whatever is started there later.
     await askAllHosts(hosts, { do: 'heal', ids: [command.id] });
-    throw refusalError(command.fault, replies.answers.filter(isAboutParameter)) ?? missed;
+    throw refusal ?? missed;
   }
   const isHeld = applied.some(isLasting) && command.forMs === undefined && command.isForever !== true;
   printLine(describeOutcome(command, applied));
   for (const line of hostLines(command, replies)) printLine(`  ${line}`);
-  if (!isHeld) return replies.unansweredHosts.length === 0 ? 0 : 1;
+  for (const caveat of new Set(applied.flatMap(({ caveat }) => caveat ?? []))) printWarning(caveat);
+  if (!isHeld) return replies.unansweredHosts.length === 0 && refusal === undefined ? 0 : 1;
   printLine('Ctrl-C heals it; it also ends when this process does.');
   return keepInForce(hosts, command, signal);
 }
@@ -98,6 +100,10 @@ function hasTarget(fault: FaultSpec): fault is Extract<FaultSpec, TargetName> {
 
 /** Returns what is wrong with a fault whose target no host knows. */
 export function targetError(fault: FaultSpec, applied: readonly AppliedFault[]): InputError | undefined {
+  if (formOf(fault.kind) === 'cloud' && applied.every(({ met }) => met.length === 0)) {
+    const fix = 'start the host of the first controller manager, which also runs the cloud';
+    return new InputError([{ file: `troupe fault ${optionName(fault.kind)}`, what: 'the cloud is not running', fix }]);
+  }
   const missing = missingNameIn(fault, applied);
   return missing === undefined ? undefined : noTargetError(fault.kind, missing, applied);
 }
@@ -144,7 +150,7 @@ function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostA
 }
 
 function describeHostOutcome(fault: FaultSpec, { did, met }: AppliedFault): string {
-  if (hasTarget(fault) && met.length === 0) return 'nobody there';
+  if ((hasTarget(fault) || formOf(fault.kind) === 'cloud') && met.length === 0) return 'nobody there';
   const status = { begun: 'in force', done: 'done', known: 'in force', healed: 'healed', over: 'over' }[did];
   return met.length === 0 ? status : `${status}: ${joinNames(met)}`;
 }

@@ -51,19 +51,19 @@ function describeTarget({ whom, container }: TargetName): string {
   return container === undefined ? whom : `${container} of ${whom}`;
 }
 
-/** Describes the messages that a selector chooses: `5% of object.patch from c.node.n7.>`. */
+/** Describes the messages that a selector chooses: `5% of object.patch from c.node.n7.>`, `the first 3 requests`. */
 function describeSelector(selector: MessageSelector, noun: string): string {
   const { from, to, message = noun, resource, between, oneWay, share, skip, count } = selector;
   return joinWords(
-    share && `${share} of`,
-    count !== undefined && `the ${skip === undefined ? '' : 'next '}${count} of`,
-    message,
+    count !== undefined && `the ${skip === undefined ? 'first' : 'next'}${count === 1 ? '' : ` ${count}`}`,
+    share && `${count === undefined ? '' : 'of '}${share} of`,
+    count === 1 && share === undefined && message === noun ? noun.slice(0, -1) : message,
     resource && `for ${resource}`,
     from && `from ${from}`,
     to && `to ${to}`,
     between &&
       `${oneWay ? 'from' : 'between'} ${describeLink({ a: between[0], b: between[1], ...(oneWay && { oneWay }) })}`,
-    skip !== undefined && `after ${skip}`,
+    skip !== undefined && `after the first${skip === 1 ? '' : ` ${skip}`}`,
   );
 }
 

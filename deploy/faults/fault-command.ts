@@ -20,9 +20,9 @@ export interface MessageSelector {
   readonly oneWay?: boolean;
   /** The part of the messages that is chosen at random: `5%`. */
   readonly share?: string;
-  /** Lets this many messages pass first, on each host. */
+  /** Lets this many messages pass first. With several hosts, `from` must select senders on one of them. */
   readonly skip?: number;
-  /** Affects no more than this many messages, on each host. */
+  /** Affects no more than this many messages; with several hosts, as for `skip`. */
   readonly count?: number;
   readonly pods?: FoundPods;
 }

@@ -48,4 +48,6 @@ export interface AffectedTargets {
   readonly near?: string;
   /** The names at the ends of a link that no process of this host has. */
   readonly missingEnds?: readonly string[];
+  /** What the fault does differently because the cluster has several hosts. */
+  readonly caveat?: string;
 }

@@ -180,7 +180,7 @@ describe('the effects of faults', () => {
     time.advance(10);
     expect(bodies('n3')).toEqual(['late']);
     faults.answer({ do: 'heal', all: true });
-    command({ kind: 'reorder', message: 'thing.said', by: '50ms', count: 1 }, { id: 'overtaken' });
+    command({ kind: 'reorder', message: 'thing.said', by: '50ms', from: 'node.n1.>', count: 1 }, { id: 'overtaken' });
     for (const word of ['first', 'second']) externalActors.n1.send(externalActors.n3.address, 'thing.said', word);
     time.advance(10);
     expect(bodies('n3')).toEqual(['second', 'first']);

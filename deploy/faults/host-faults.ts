@@ -10,6 +10,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
+import { checkAcrossHosts } from './across-hosts.ts';
 import { type AimedFault, applyFault, isInstant, readFault } from './apply-fault.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { type ClusterInventory, type InventoryMachine, parseFaultTarget } from './cluster-inventory.ts';
@@ -49,6 +50,7 @@ export interface HostFaultsOptions {
 interface FaultOnHost extends ActiveFault {
   /** Where no target was found: an existing address close to the one in the command. */
   readonly near?: string;
+  readonly caveat?: string | undefined;
 }
 
 /** A fault that is in force. */
@@ -201,7 +203,8 @@ export class HostFaults {
     const aimedFault = readFault(context.inventory, fault);
     const isOver = isInstant(aimedFault);
     if (isOver) checkInstant(command);
-    const activeFault = applyHere(context, command, aimedFault, forMs);
+    const caveat = this.#checkAcrossHosts(context.inventory, aimedFault);
+    const activeFault = { ...applyHere(context, command, aimedFault, forMs), caveat };
     if (isOver) {
       this.#remember(id, { command, activeFault, is: 'done' });
       if (fault.kind === 'restart') this.#endRestarted();
@@ -221,6 +224,14 @@ export class HostFaults {
     else if (command.isForever !== true) this.#renewLease(inForce, leaseLeftMs ?? commandLeaseMs);
     this.#log(`begins: ${describeFault(fault)} (${id}, by ${command.by})`);
     return activeFault;
+  }
+
+  /** Returns what the fault does differently because there are several hosts. @throws FaultError */
+  #checkAcrossHosts(inventory: ClusterInventory, fault: AimedFault): string | undefined {
+    if (inventory.hosts.length < 2) return undefined;
+    const { host, ownNodes } = this.#options;
+    const ofCloud = (ownNodes?.() ?? []).filter(({ name }) => !inventory.machines.has(name));
+    return checkAcrossHosts(inventory, fault, { host, cloudZones: ofCloud.map(({ zone = '' }) => zone) });
   }
 
   /** Returns the names that a fault can use. One of messages needs all hosts, so it cannot use what only this one knows. */
@@ -289,12 +300,13 @@ export class HostFaults {
   }
 
   #answerFor({ id, fault }: FaultCommand, activeFault: FaultOnHost, did: FaultCommandOutcome): FaultAnswer {
-    const { targets, near, missingEnds = [] } = activeFault;
+    const { targets, near, caveat, missingEnds = [] } = activeFault;
     const words = describeFault(fault);
     const affected = {
       met: targets.slice(0, listedTargetsMax),
       ...(near !== undefined && { near }),
       ...(missingEnds.length > 0 && { missingEnds }),
+      ...(caveat !== undefined && { caveat }),
     };
     return { host: this.host, did, id, words, touched: activeFault.affectedCount(), ...affected };
   }

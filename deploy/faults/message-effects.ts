@@ -4,10 +4,11 @@ import type { MessageVerdict } from '../../engine/core/faults.ts';
 import type { MessageMatch } from '../../engine/core/message-matcher.ts';
 import type { PathEnd, PathSelector } from '../../engine/core/message-path.ts';
 import { findByAnyName, groupResource } from '../../protocol/kubernetes/resources.ts';
-import { podOf } from '../../protocol/subjects.ts';
+import { matchesSubject, podOf } from '../../protocol/subjects.ts';
 import { machinesOf } from './cluster-inventory.ts';
 import type { ActiveFault, FaultContext } from './fault-context.ts';
 import type { MessageChoice } from './fault-definition.ts';
+import { FaultError } from './fault-error.ts';
 import { addressesOf, type FaultLink, isPlace, isPod, type NamedTarget } from './fault-target.ts';
 import { matchProcesses } from './match-targets.ts';
 
@@ -77,5 +78,18 @@ function endsAt(context: FaultContext, { target, title }: NamedTarget, missingEn
   const found = isKnown ? addresses : matchProcesses(context, target, { evenDown: true });
   if (found.length === 0) missingEnds.push(title);
   // The process at an address may run on another host.
-  return (found.length === 0 ? addresses : found).map((process) => ({ process }));
+  const ends = (found.length === 0 ? addresses : found).map((process) => ({ process }));
+  if (!('address' in target) || context.inventory.hosts.length < 2) return ends;
+  const actors = actorPatterns(target.address);
+  const unnamed = found.find((root) => !actors.some((pattern) => matchesSubject(pattern, root)));
+  if (unnamed === undefined) return ends.map((end, i) => (i === 0 ? { ...end, actors } : end));
+  const what = `${title} is only a part of a process, and other hosts cannot tell of which`;
+  throw new FaultError('fault.between', what, `name the process: ${unnamed}`);
+}
+
+/** Returns patterns for all actors in the processes at an address: those below it, and the pod workers of a kubelet. */
+function actorPatterns(address: string): string[] {
+  if (address.endsWith('>')) return [address];
+  const workers = address.endsWith('.kubelet') ? [`${address.slice(0, -'kubelet'.length)}pod.*`] : [];
+  return [address, `${address}.>`, ...workers];
 }

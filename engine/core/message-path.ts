@@ -1,12 +1,14 @@
 /** The paths of messages between machines and processes. */
 
 import type { Machine } from './machines.ts';
+import { isUnder } from './subscription-table.ts';
 
 /**
  * One end of a path: a machine by its name, a process by the address of its root (a kubelet with its pod workers), or
- * `*` for everything that is not at the other end.
+ * `*` for everything that is not at the other end. A host knows the roots of its own actors only, so with several hosts
+ * `actors` has patterns for the addresses in the process.
  */
-export type PathEnd = string | { readonly process: string };
+export type PathEnd = string | { readonly process: string; readonly actors?: readonly string[] };
 
 /**
  * The paths between two sets of ends. Within one machine it selects only messages to or from a process that is named.
@@ -57,12 +59,14 @@ export function makePathMatcher(processes: ProcessTable, { a, b, isOneWay = fals
 class EndSet {
   private readonly machines: ReadonlySet<string>;
   private readonly processes: ReadonlySet<string>;
+  private readonly actors: readonly string[];
   private readonly isRest: boolean;
   private readonly processTable: ProcessTable;
 
   constructor(ends: readonly PathEnd[], processTable: ProcessTable) {
     this.machines = new Set(ends.filter((end) => typeof end === 'string'));
     this.processes = new Set(ends.flatMap((end) => (typeof end === 'string' ? [] : [end.process])));
+    this.actors = ends.flatMap((end) => (typeof end === 'string' ? [] : (end.actors ?? [])));
     this.isRest = this.machines.has('*');
     this.processTable = processTable;
   }
@@ -76,6 +80,7 @@ class EndSet {
 
   #named(machine: Machine | undefined, address: string): 'process' | 'machine' | undefined {
     if (this.processes.size > 0 && this.processes.has(this.processTable.rootOf(address))) return 'process';
+    for (const pattern of this.actors) if (isUnder(pattern, address)) return 'process';
     return machine !== undefined && this.machines.has(machine.name) ? 'machine' : undefined;
   }
 }

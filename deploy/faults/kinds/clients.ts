@@ -4,6 +4,7 @@ import type { ClientFaults, WithheldWrite } from '../client-faults.ts';
 import { parseWriteSelector } from '../client-write.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
 
 const writeParameter = {
   format: 'clientWrite',
@@ -29,8 +30,8 @@ export const clientFaults = {
     ],
     apply(context, client, { resource, revision, skip = false }) {
       const options = { isSkipped: skip, ...(revision && { revision: Number(revision) }) };
-      const end = context.clientFaults?.freeze(client, resource, options);
-      return end === undefined ? activeFaultOn([]) : activeFaultOn([client], end);
+      const clients = clientFaultsOf(context, 'lag master.apiserver.0 --by 30s');
+      return activeFaultOn([client], clients.freeze(client, resource, options));
     },
     describe: ({ resource, revision }, client) =>
       `freeze ${resource} for ${client}${revision === undefined ? '' : ` at ${revision}`}`,
@@ -44,7 +45,9 @@ export const clientFaults = {
     parameters: { write: { ...writeParameter, example: 'delete statefulsets/web #2' } },
     examples: ["withhold manager --write 'delete statefulsets/web #2' --for 1m"],
     apply: (context, client, { write }) =>
-      affectWrite(context, client, write, (clients, selected) => clients.withhold(selected)),
+      affectWrite(client, write, (selected) =>
+        clientFaultsOf(context, 'hold --to host.NAME.gateway').withhold(selected),
+      ),
     describe: ({ write }, client) => `withhold the answer to "${write}" from ${client}`,
     endedBy: 'heal',
     impact: 'requests',
@@ -60,29 +63,34 @@ export const clientFaults = {
     },
     examples: ["fail-write manager --write 'update statefulsets/web' --error 409 --for 1m"],
     apply: (context, client, { write, error, done = false }) =>
-      affectWrite(context, client, write, (clients, selected) =>
-        clients.failWrite({ ...selected, error, isCarriedOut: done }),
-      ),
+      affectWrite(client, write, (selected) => {
+        const clients = clientFaultsOf(context, `refuse --from host.NAME.gateway --error ${error} --count 1`);
+        return clients.failWrite({ ...selected, error, isCarriedOut: done });
+      }),
     describe: ({ write, error }, client) => `answer "${write}" of ${client} with ${error}`,
     endedBy: 'heal',
     impact: 'requests',
   }),
 };
 
-/** Begins a fault of one write. Without a gateway on this host it touches nothing. */
-function affectWrite(
-  context: FaultContext,
-  client: string,
-  write: string,
-  begin: (clients: ClientFaults, selected: WithheldWrite) => () => void,
-): ActiveFault {
-  if (context.clientFaults === undefined) return activeFaultOn([]);
+/** Returns the faults of the gateway's clients. @throws FaultError that suggests a similar fault where there are none */
+function clientFaultsOf({ clientFaults }: FaultContext, similar: string): ClientFaults {
+  if (clientFaults !== undefined) return clientFaults;
+  throw new FaultError(
+    'fault.client',
+    'faults of a single client only work in a cluster of one process',
+    `use troupe up without --nats, or affect all clients: troupe fault ${similar}`,
+  );
+}
+
+/** Begins a fault of one write. */
+function affectWrite(client: string, write: string, begin: (selected: WithheldWrite) => () => void): ActiveFault {
   const selector = parseWriteSelector(write);
   if (selector === undefined) throw new Error(`the write was not checked: ${write}`);
   let count = 0;
   const onDone = () => {
     count++;
   };
-  const end = begin(context.clientFaults, { ...selector, client, onDone });
+  const end = begin({ ...selector, client, onDone });
   return { targets: [], affectedCount: () => count, end };
 }

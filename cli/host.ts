@@ -19,6 +19,9 @@ import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { repeatedValues } from './shared/repeated-options.ts';
 
+/** The options that describe the nodes of `--nodes`. */
+const nodeOptions = ['prefix', 'zones', 'labels', 'cpu', 'memory', 'gpus', 'pods'] as const;
+
 /** The command. */
 export const command = defineCommand({
   description:
@@ -102,7 +105,7 @@ export const command = defineCommand({
   async run({ args, rawArgs }) {
     const name = args.name ?? hostname();
     const nats = parseNatsOptions(args, `troupe host ${name}`);
-    const roles = explainErrors(() => parseRoles(args.role ?? ''));
+    const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(',')));
     const nodes: NodeGroup[] = args.nodes === undefined ? [] : [parseNodeGroup(args)];
     const options = {
       nats,
@@ -126,6 +129,8 @@ export const command = defineCommand({
     return runWithLog(args, logOptions, (output) =>
       untilSignal(
         async (signal) => {
+          for (const option of args.nodes === undefined ? nodeOptions : [])
+            if (args[option] !== undefined) output.warn(`--${option} has no effect without --nodes`);
           const find = { inboxPrefix: inboxOf(name), warn: output.warn };
           const cluster = args.cluster ?? (await findCluster(nats, signal, find));
           await new HostSession({ ...options, cluster }, { ...output, ready: () => {} }, signal).run();

@@ -228,6 +228,7 @@ export const command = defineCommand({
     };
     return runWithLog(args, logOptions, (commandOutput) => {
       const output = { ...commandOutput, ready: () => {}, describe };
+      if (first === undefined && args.name !== undefined) output.warn('--name has no effect without --nats');
       return untilSignal(
         (signal) =>
           first === undefined
@@ -293,11 +294,22 @@ function firstHostOptions(options: UpOptions, args: NatsArgs & { name?: string |
     const fix = 'leave it away, and use kubectl port-forward';
     throw new UsageError('--load-balancers is not for several hosts', fix);
   }
+  if (options.serverPort !== undefined) {
+    const fix = 'leave it out: each host with an API server has its own --port';
+    throw new UsageError('--server-port is not for several hosts', fix);
+  }
   const host = args.name ?? hostname();
   const nats = parseNatsOptions(args, `troupe up ${host}`);
   const { requested, ...first } = decideFirstHost(options);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
-  return { ...options, ...first, manifests, nats, host, takeOver: [], releasesAtEnd: false };
+  const isNodeCountDefault =
+    options.nodes === undefined && (requested.nodes === undefined || !isCountedElsewhere(options));
+  return { ...options, ...first, isNodeCountDefault, manifests, nats, host, takeOver: [], releasesAtEnd: false };
+}
+
+/** Returns whether a file or `--set` may have given the number of nodes. */
+function isCountedElsewhere({ cluster, set }: ClusterOptions): boolean {
+  return cluster !== undefined || set.some((setting) => /^cluster\.nodes\b/.test(setting));
 }
 
 function parseSpeed(text: string | undefined): number | 'max' {

@@ -46,6 +46,11 @@ export interface HostOptions extends GatewayFiles, ListenOptions {
   readonly newCluster?: InitialCluster | undefined;
   readonly roles: ReturnType<typeof parseRoles>;
   readonly nodes: readonly NodeGroup[];
+  /** The user gave no number of nodes. */
+  readonly isNodeCountDefault?: boolean;
+  /** The seed that the user gave. */
+  readonly seed?: string | undefined;
+  readonly reachableHosts?: readonly string[];
   readonly takeOver: readonly string[];
   /** Releases the roles and nodes of the host at the end, so that other hosts can have them. */
   readonly releasesAtEnd: boolean;
@@ -153,12 +158,12 @@ export class HostSession extends LiveSession<HostOptions> {
   }
 
   async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
-    const { cluster, host, newCluster, roles, nodes, takeOver, releasesAtEnd } = this.options;
+    const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
     const membership = await Membership.join(client.nats, {
       cluster,
       host,
       code: currentCode(version()),
-      request: { roles, nodes, takeOver, data: folder?.memberData() ?? {} },
+      request: { roles, nodes, isNodeCountDefault, takeOver, data: folder?.memberData() ?? {} },
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
       onLoss: async () => {
@@ -171,6 +176,8 @@ export class HostSession extends LiveSession<HostOptions> {
       await membership.leave({ release: releasesAtEnd }).catch((error) => this.output.warn((error as Error).message));
     });
     const { entry, document } = membership;
+    if (seed !== undefined && seed !== String(document.seed))
+      this.output.warn(`--seed ${seed} has no effect: cluster ${cluster} already has the seed ${document.seed}`);
     const parts = [
       `cluster ${cluster}`,
       `host ${host}`,
@@ -210,8 +217,12 @@ export class HostSession extends LiveSession<HostOptions> {
     folder: HostFolder | undefined,
     tracer: RequestTracer | undefined,
   ) {
-    if ((part.masters.apiserver ?? []).length === 0) return undefined;
-    const { port, listen, advertise } = this.options;
+    const { port, listen, advertise, reachableHosts = [] } = this.options;
+    if ((part.masters.apiserver ?? []).length === 0) {
+      for (const name of ['kubeconfig', 'listen', 'advertise'] as const)
+        if (this.options[name] !== undefined) this.output.warn(`--${name} has no effect: this host has no API server`);
+      return undefined;
+    }
     const { close, ...files } = readGatewayOptions(this.options);
     if (close !== undefined) this.atEnd(close);
     const traceRequest: LiveGatewayOptions['traceRequest'] =
@@ -220,7 +231,7 @@ export class HostSession extends LiveSession<HostOptions> {
     // Hosts that only have nodes start sooner without it.
     const { openHostGateway } = await import('./host-gateway.ts');
     const gateway = await openHostGateway(client, liveCluster.cluster, {
-      ...{ port, listen, advertise, kubeconfig, gatewayOptions: { ...files, traceRequest } },
+      ...{ port, listen, advertise, kubeconfig, gatewayOptions: { ...files, traceRequest, reachableHosts } },
       copies: folder?.keys,
     });
     this.atEnd(() => gateway.gateway.close());

@@ -1,5 +1,8 @@
 /** Tests of the options that describe a live cluster. */
 
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type ClusterOptions, parseClusterOptions } from './cluster-options.ts';
 
@@ -37,4 +40,26 @@ test('stored data open with a zone that is refused on the command line', () => {
   const stored = { zones: ['Zone A'] };
   expect(parseClusterOptions({ set: [] }, stored).requested.zones).toEqual(['Zone A']);
   expect(() => parseClusterOptions({ set: [], zones: 'Zone B' }, stored)).toThrow('--zones: "Zone B"');
+});
+
+// Regression: --memory alone made three nodes of any number, and --nodes alone forgot their size.
+test.each<[Partial<ClusterOptions>, number, string, string]>([
+  [{}, 5, '8', '8Gi'],
+  [{ memory: '16Gi' }, 5, '8', '16Gi'],
+  [{ nodes: '2' }, 2, '8', '8Gi'],
+  [{ nodes: '2', cpu: '1' }, 2, '1', '8Gi'],
+])('%j changes only what it names of stored nodes', (options, count, cpu, memory) => {
+  const stored = { nodes: [{ count: 5, prefix: 'big-', capacity: { cpu: '8' } }] };
+  const { nodes } = parseClusterOptions({ set: [], ...options }, stored).spec;
+  expect(nodes).toHaveLength(count);
+  expect(nodes[0]).toMatchObject({ name: 'big-1', capacity: { cpu, memory } });
+});
+
+test('--cpu keeps the number of nodes in a file', ({ onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-cluster-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const cluster = join(folder, 'cluster.yaml');
+  writeFileSync(cluster, 'cluster: { nodes: 10 }');
+  const { nodes } = parseClusterOptions({ set: [], cluster, cpu: '2' }, undefined).spec;
+  expect(nodes.map(({ capacity }) => capacity.cpu)).toEqual(Array(10).fill('2'));
 });

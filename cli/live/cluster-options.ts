@@ -1,8 +1,8 @@
 /** The cluster that `troupe up` starts: made from a file or from its saved data, and then from the other options. */
 
 import { dirname } from 'node:path';
-import { isMap, stringify } from 'yaml';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import { isMap, isSeq, stringify } from 'yaml';
+import type { ClusterSpec, NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
 import { FileError } from '../../deploy/file-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
@@ -58,7 +58,7 @@ export function parseClusterOptions(options: ClusterOptions, stored: StoryCluste
     parseStory(
       text,
       { file, folder },
-      { set: fieldAssignments(options, stored), isStored: options.cluster === undefined },
+      { set: fieldAssignments(options, text), isStored: options.cluster === undefined },
     ),
   );
   const requested = withMoreImages(story.cluster ?? {}, options);
@@ -118,15 +118,33 @@ function readBaseStory(path: string | undefined, stored: StoryCluster | undefine
   return { file: path, text: isMap(contents) && !contents.has('name') ? `${text}\nname: ${name}\n` : text };
 }
 
-function fieldAssignments(options: ClusterOptions, stored: StoryCluster | undefined): string[] {
-  const set: string[] = [];
-  const { zones, etcd, cpu, memory, pods, gpus } = options;
-  const nodes = parseWholeNumber('nodes', options.nodes, 0);
+/**
+ * Returns the nodes of the base story with the changes of the options; undefined without any. What no option names stays
+ * as it is, except that `--nodes` replaces several groups by one.
+ */
+function changedNodes({ cpu, memory, pods, gpus, ...options }: ClusterOptions, base: string): unknown {
+  const count = parseWholeNumber('nodes', options.nodes, 0);
   const capacity = { ...(cpu && { cpu }), ...(memory && { memory }), ...(pods && { pods }) };
-  if (Object.keys(capacity).length > 0 || gpus !== undefined) {
-    const count = nodes ?? (typeof stored?.nodes === 'number' ? stored.nodes : 3);
-    set.push(`cluster.nodes=${JSON.stringify([{ count, capacity, gpus }])}`);
-  } else if (nodes !== undefined) set.push(`cluster.nodes=${nodes}`);
+  const hasCapacity = Object.keys(capacity).length > 0;
+  if (count === undefined && !hasCapacity && gpus === undefined) return undefined;
+  const document = parseOnlyDocument(base);
+  const written = document.getIn(['cluster', 'nodes']);
+  const listed: NodeGroup[] | undefined = isSeq(written) ? written.toJS(document) : undefined;
+  const kept = count === undefined || listed?.length === 1 ? listed : undefined;
+  if (kept === undefined && !hasCapacity && gpus === undefined) return count;
+  return (kept ?? [{ count: typeof written === 'number' ? written : 3 }]).map((group: NodeGroup) => ({
+    ...group,
+    ...(count !== undefined && { count }),
+    ...(hasCapacity && { capacity: { ...group?.capacity, ...capacity } }),
+    ...(gpus !== undefined && { gpus }),
+  }));
+}
+
+function fieldAssignments(options: ClusterOptions, base: string): string[] {
+  const set: string[] = [];
+  const { zones, etcd } = options;
+  const nodes = changedNodes(options, base);
+  if (nodes !== undefined) set.push(`cluster.nodes=${JSON.stringify(nodes)}`);
   if (zones !== undefined) set.push(`cluster.zones=${JSON.stringify(parseZones(zones))}`);
   const masters = parseWholeNumber('control-plane', options.controlPlane, 1);
   if (masters !== undefined) {

@@ -4,7 +4,15 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeAddressOf } from '../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { checkClusterSettings, forgetMember, leaveHost, releaseHost, resumeHost, startMember } from './claims.ts';
+import {
+  checkClusterSettings,
+  forgetMember,
+  type JoinRequest,
+  leaveHost,
+  releaseHost,
+  resumeHost,
+  startMember,
+} from './claims.ts';
 import {
   type ClusterDocument,
   describeNodes,
@@ -335,3 +343,18 @@ function check(before: ClusterDocument, after: ClusterDocument, living: Readonly
     expect(after.hosts[host]).toEqual(before.hosts[host]);
   }
 }
+
+test('a host that returns without a number of nodes keeps those that it had', async () => {
+  const byDefault = (more: object = {}) =>
+    joinRequest('', 0, { nodes: [{ count: 3, ...more }], isNodeCountDefault: true });
+  const countAfter = (first: object, again: JoinRequest) => {
+    const document = withJoinedHost(emptyDocument, 'a', joinRequest('', 0, { nodes: [{ count: 1, ...first }] }));
+    return nodesOfHost(withJoinedHost(document, 'a', again).hosts.a).length;
+  };
+  expect(nodesOfHost(withJoinedHost(emptyDocument, 'a', byDefault()).hosts.a)).toHaveLength(3);
+  expect(countAfter({}, byDefault())).toBe(1);
+  expect(countAfter({ count: 0 }, byDefault())).toBe(0);
+  expect(countAfter({ count: 5, capacity: { cpu: '8' } }, byDefault())).toBe(5);
+  expect(countAfter({ zones: ['a'] }, byDefault({ zones: ['a'] }))).toBe(1);
+  expect((await refusalOf(() => countAfter({}, byDefault({ zones: ['a'] })))).code).toBe('differs');
+});

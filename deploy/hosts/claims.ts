@@ -13,7 +13,7 @@ import {
   type HostProcess,
   type HostRoles,
 } from './cluster-document.ts';
-import { claimNodes } from './node-claims.ts';
+import { claimNodes, withCountOf } from './node-claims.ts';
 import { claimRoles, type MemberData, type parseRoles } from './role-claims.ts';
 import { unreadableVersion } from './version-skew.ts';
 
@@ -21,6 +21,8 @@ import { unreadableVersion } from './version-skew.ts';
 export interface JoinRequest {
   readonly roles: ReturnType<typeof parseRoles>;
   readonly nodes: readonly NodeGroup[];
+  /** The user gave no number of nodes. A host that returns then keeps as many as it had. */
+  readonly isNodeCountDefault?: boolean | undefined;
   /** Hosts that are gone, whose roles and nodes this host takes over. */
   readonly takeOver: readonly string[];
   /** The IDs of the etcd data in its data folder. */
@@ -55,7 +57,11 @@ export function addHost(
     starts: (before?.starts ?? 0) + 1,
     returns: 0,
     roles: claimRoles(claimable, host, request.roles, request.data),
-    nodes: claimNodes(claimable, host, request.nodes),
+    nodes: claimNodes(
+      claimable,
+      host,
+      request.isNodeCountDefault && before ? withCountOf(before.nodes, request.nodes) : request.nodes,
+    ),
   };
   return withHost(claimable, host, entry);
 }
@@ -227,7 +233,7 @@ export function checkClusterSettings({ frame }: ClusterDocument, settings: Clust
     'differs',
     `cluster ${frame.name}`,
     `is there already, and was founded with other ${differing.join(', ')}`,
-    'ask for the same again, or found another one: --name NAME',
+    'use the options of its first start, or join it as it is: troupe host --name NAME; for a second cluster, add --set cluster.name=NAME',
   );
 }
 

@@ -148,11 +148,17 @@ async function claim(buckets: ClusterBuckets, context: ClaimContext): Promise<Do
     const document = saved === undefined ? latest : addSavedDocument(latest, saved, copy?.path ?? host);
     if (initialCluster !== undefined) checkClusterSettings(document, initialCluster.frame);
     for (const name of [host, ...request.takeOver]) await awaitLeaseExpiry(leases, document, name, host);
+    const strangers = hostsThatCannotMix(document, host, process.code).filter(
+      (name) => !hasEnded(document.hosts[name] as HostEntry),
+    );
+    // Those of another version may have died just now, too.
+    const maybeAlive = strangers.filter((name) => mayBeAlive(document.hosts[name]));
+    await Promise.all(maybeAlive.map((name) => awaitLeaseExpiry(leases, document, name, host)));
     // A host that takes nothing from another process need not know whether that process is alive.
     const takesFromLive = [host, ...request.takeOver].some((name) => mayBeAlive(document.hosts[name]));
-    const needsNoCheck = !takesFromLive && hostsThatCannotMix(document, host, process.code).length === 0;
+    const needsNoCheck = !takesFromLive && strangers.length === 0;
     const living = needsNoCheck ? new Set<string>() : await leases.certainlyAlive(document, host, process);
-    checkVersionSkew(document, host, process.code, living);
+    checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
     const joined = addHost({ ...document, code }, host, process, request, living, Date.now());
     // Waiting for other hosts may have taken long.
     if (lease.ageMs > leases.maxAgeMs / 4) await lease.acquire();

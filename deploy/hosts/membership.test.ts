@@ -201,6 +201,17 @@ describe.skipIf(!hasNatsServer)('on one server', () => {
     expect(Object.keys((await b.refresh()).hosts)).toEqual(['a', 'b']);
   });
 
+  test('a host waits for the leases of hosts of another version that have just died', async () => {
+    const a = await join('a', { initialCluster: newCluster() as never });
+    await a.startRenewing(recordingObserver());
+    // Until the bucket is as old as a lease, every host waits anyway.
+    const renewedAfterMs = performance.now() + leaseMaxAgeMs;
+    await waitUntil(() => performance.now() > renewedAfterMs);
+    a.lease.stop();
+    const b = await join('b', { exchange: { writes: 2, reads: [1, 2] } });
+    expect(Object.keys(b.document.hosts)).toEqual(['a', 'b']);
+  });
+
   test('a lease bucket that is younger than a lease says nothing about which hosts are gone', async () => {
     const a = await join('a', { initialCluster: newCluster() as never });
     await a.startRenewing(recordingObserver());

@@ -45,6 +45,12 @@ export function claimNodes(
   return claimed;
 }
 
+/** Returns the request of a returning host for as many nodes as it has; for none if the request does not describe them. */
+export function withCountOf(own: readonly NodeRange[], requested: readonly NodeGroup[]): NodeGroup[] {
+  const isDescribed = (group: NodeGroup) => Object.keys(group).some((field) => field !== 'count');
+  return requested.filter(isDescribed).map((group) => ({ ...group, count: total(own) }));
+}
+
 function freeRange(taken: readonly NodeRange[], group: NodeGroup, count: number): NodeRange {
   const prefix = group.prefix ?? defaultPrefix;
   // node-1 with a 0 after it would be node-10 too.

@@ -43,6 +43,17 @@ describe('a file of users', () => {
     ['hosts: { a: { nodes: a-1..b-9 } }', 'hosts.a.nodes: "a-1..b-9" is no range: write node-1..node-250'],
     ['hosts: { a: { control: yes please } }', 'hosts.a.control: is neither true nor false'],
     ['hosts: { a: {} }\nreaders: [a]', 'a: is there twice: give each user a name of its own'],
+    ['readers: ["a, b"]', 'readers: is no list of names'],
+    [
+      'hosts: { a: { nodes: 250 } }',
+      'must name the nodes, not count them: for --prefix a- --nodes 250, write a-1..a-250',
+    ],
+    ['hosts: { a: { nodes: "a-1, a-2" } }', '"a-1, a-2" is not one name or range'],
+    ['hosts: { a: { nodes: } }', 'hosts.a.nodes: is empty'],
+    ['hosts: { a: { nodes: { count: 3 } } }', 'must be a name, a range or a list of them'],
+    ['hosts: { a: { nodes: a-* } }', '"a-*" is not a valid node name'],
+    ['hosts: { a: { nodes: a-01..a-10 } }', 'has leading zeros, which the names of nodes do not: write a-1..a-10'],
+    ['hosts:\n  a, b: { control: true }', '"a, b" is not a host name'],
     ['readers: a', 'readers: is no list of names: write readers: [NAME]'],
   ])('refuses %s', (text, words) => {
     expect(() => parseUsers(text)).toThrow(words);

@@ -2,6 +2,7 @@
  * The users of a NATS server: parsed from a file that lists them, and written as a part of the server's configuration.
  */
 
+import { dns1123Subdomain } from '../../protocol/kubernetes/names.ts';
 import { parseSmallYaml } from '../manifests/yaml-parser.ts';
 import {
   hostPermissions,
@@ -52,7 +53,8 @@ const nodesMax = 100_000;
 export function parseUsers(text: string): NatsUser[] {
   const file = fieldsOf(parseSmallYaml(text) ?? {}, 'the file', ['cluster', 'hosts', 'operators', 'readers']);
   const { cluster = 'c' } = file;
-  if (typeof cluster !== 'string') throw new UsersError('cluster', 'is no name', 'write the one that troupe up has');
+  if (typeof cluster !== 'string' || !isName(cluster))
+    throw new UsersError('cluster', 'is no name', 'write the one that troupe up has');
   const hosts = Object.entries(fieldsOf(file.hosts ?? {}, 'hosts')).map(([name, entry]) => parseHost(name, entry));
   const users = [
     ...hosts.map((host) => ({ name: host.name, permissions: hostPermissions(cluster, host) })),
@@ -95,12 +97,36 @@ function parseHost(name: string, entry: unknown): PermittedHost {
   const { control, nodes } = fieldsOf(entry ?? {}, field, ['control', 'nodes']);
   if (control !== undefined && typeof control !== 'boolean')
     throw new UsersError(`${field}.control`, 'is neither true nor false', 'write control: true');
+  if (!isName(name))
+    throw new UsersError('hosts', `${JSON.stringify(name)} is not a host name`, 'write what the host has as --name');
   const ranges = nodes === undefined ? [] : [nodes].flat();
-  return {
-    name,
-    isControl: control === true,
-    nodes: ranges.flatMap((range) => nodesIn(String(range), `${field}.nodes`)),
-  };
+  return { name, isControl: control === true, nodes: ranges.flatMap((range) => parseNodes(range, name)) };
+}
+
+/** Parses one entry of the nodes of a host. */
+function parseNodes(entry: unknown, host: string): string[] {
+  const field = `hosts.${host}.nodes`;
+  if (typeof entry === 'number') {
+    const fix = `for --prefix ${host}- --nodes ${entry}, write ${host}-1..${host}-${entry}`;
+    throw new UsersError(field, 'must name the nodes, not count them', fix);
+  }
+  if (typeof entry !== 'string') {
+    const fix = `write a range such as ${host}-1..${host}-250, or leave the field out for a host without nodes`;
+    throw new UsersError(field, entry === null ? 'is empty' : 'must be a name, a range or a list of them', fix);
+  }
+  if (/[\s,]/.test(entry)) {
+    const fix = `write a list, such as [${host}-1, ${host}-5..${host}-9], with no spaces in a range`;
+    throw new UsersError(field, `${JSON.stringify(entry)} is not one name or range`, fix);
+  }
+  const nodes = nodesIn(entry, field);
+  if (dns1123Subdomain(nodes.at(-1) ?? '').length === 0) return nodes;
+  const fix = 'list each node or range in lower case; NATS has no wildcard for a part of a name';
+  throw new UsersError(field, `${JSON.stringify(entry)} is not a valid node name`, fix);
+}
+
+/** Returns whether a text is one name, and not several or none. */
+function isName(text: string): boolean {
+  return text !== '' && !/[,\p{Cc}]/u.test(text);
 }
 
 /** Returns the nodes of a range: one node, or the first and the last of several: `a-1..a-250`. */
@@ -112,13 +138,17 @@ function nodesIn(text: string, field: string): string[] {
   const count = Number(to) - Number(from) + 1;
   if (prefix === undefined || prefix !== lastPrefix || more.length > 0 || count < 1)
     throw new UsersError(field, `"${text}" is no range`, 'write node-1..node-250');
+  if ([from, to].some((digits) => /^0\d/.test(digits ?? ''))) {
+    const fix = `write ${prefix}${Number(from)}..${prefix}${Number(to)}`;
+    throw new UsersError(field, `"${text}" has leading zeros, which the names of nodes do not`, fix);
+  }
   if (count > nodesMax) throw new UsersError(field, `"${text}" has ${count} nodes`, `write at most ${nodesMax}`);
   return Array.from({ length: count }, (_, i) => `${prefix}${Number(from) + i}`);
 }
 
 function namesOf(file: Fields, field: string): string[] {
   const names = file[field] ?? [];
-  if (Array.isArray(names) && names.every((name) => typeof name === 'string')) return names;
+  if (Array.isArray(names) && names.every((name) => typeof name === 'string' && isName(name))) return names;
   throw new UsersError(field, 'is no list of names', `write ${field}: [NAME]`);
 }
 

@@ -1,17 +1,18 @@
 /** `troupe import`: makes a story from a recording or the experiments of another tool. */
 
 import { existsSync } from 'node:fs';
-import { join, parse, resolve } from 'node:path';
+import { basename, join, parse, resolve } from 'node:path';
 import { hasExperiments } from '../lab/import/chaos/read-experiments.ts';
 import { experimentsFormat, formatNames, readRecording } from '../lab/import/formats/formats.ts';
 import { importRecording } from '../lab/import/import.ts';
-import { importError, openSource, type RecordingFile } from '../lab/import/source.ts';
+import { filesAt, importError, openSource } from '../lab/import/source.ts';
 import { parseNodeGroup } from './hosts/node-group.ts';
 import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';
 import { writeImport } from './import/write-import.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
+import { repeatedValues } from './shared/repeated-options.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The command. */
@@ -20,7 +21,7 @@ export const command = defineCommand({
     'Converts a real cluster into a story, from what kubectl get prints: the same nodes and the same load. Or converts a recording of another tool: the same objects are created, changed and deleted at the same times, on a cluster of your choice. Or converts the experiments of Chaos Mesh and Litmus: the same faults in virtual time. Exit code: 0 done, 1 the recording cannot be read, 2 bad usage.',
   examples: `EXAMPLES
 
-  kubectl get nodes,deploy,sts,ds,cronjobs,pods,svc,cm -A -o yaml | troupe import -   writes cluster.yaml: a real cluster
+  kubectl get nodes,deploy,sts,ds,cronjobs,pods,svc,cm,pvc -A -o yaml | troupe import -   writes cluster.yaml: a real cluster
   troupe import prod.sktrace                         writes prod.yaml and prod.changes.jsonl
   troupe run prod.yaml                               plays it
   troupe import prod.sktrace -o day --speed 10       writes day/prod.yaml, which goes ten times as fast
@@ -39,7 +40,7 @@ FORMATS
     file: {
       type: 'positional',
       description:
-        'The recording, or files with the objects of a cluster; gzip is unpacked, and - is the standard input',
+        'The recording, or files and folders with the objects of a cluster; gzip is unpacked, and - is the standard input',
       required: false,
     },
     output: {
@@ -63,12 +64,12 @@ FORMATS
     memory: { type: 'string', description: 'Memory of each node', valueHint: 'QUANTITY' },
     manifests: {
       type: 'string',
-      description: 'For experiments: the manifests of the application that they break',
+      description: 'For experiments: the manifests of the application that they break; may be repeated',
       valueHint: 'PATH',
     },
   },
-  async run({ args }) {
-    const [path, ...more] = args._;
+  async run({ args, rawArgs }) {
+    const [path] = args._;
     if (path === undefined) throw new UsageError('troupe import needs a file', 'write troupe import FILE');
     if (args._.indexOf('-') !== args._.lastIndexOf('-'))
       throw new UsageError('the standard input can be read once', 'write - once');
@@ -76,20 +77,24 @@ FORMATS
     const { count, capacity } = parseNodeGroup({ ...args, nodes: args.nodes ?? '1' });
     const story = storyPath(args._, args.output);
     const { dir, name } = parse(story);
-    const source = await openSource(path);
+    const { files, unread } = filesAt(args._);
+    const [first = path, ...more] = files;
+    const source = await openSource(first);
     const nodes = { ...(args.nodes !== undefined && { count }), ...(capacity && { capacity }) };
     if (args.from === experimentsFormat || (args.from === undefined && hasExperiments(source))) {
-      if (more.length > 0) throw new UsageError('experiments are read from one file', `leave ${more[0]} out`);
+      if (more.length > 0)
+        throw new UsageError('experiments are read from one file', `name only ${first}, or join the files with ---`);
       if (args.speed !== undefined) throw new UsageError('experiments keep their times', 'leave --speed out');
-      const lines = await importExperiments(source, { name, story, nodes, manifests: args.manifests });
+      const manifests = repeatedValues(rawArgs, 'manifests');
+      const lines = await importExperiments(source, { name, story, nodes, manifests });
       for (const line of lines) printLine(line);
       return 0;
     }
     if (args.manifests !== undefined) throw new UsageError('--manifests is for experiments', 'leave it out');
     const changes = `${name}.changes.jsonl`;
-    const others: RecordingFile[] = [];
-    for (const one of more) others.push(await openSource(one));
-    const recording = await readRecording(source, args.from, others);
+    const recording = await readRecording(source, args.from, more);
+    for (const file of unread)
+      recording.skipped.add('as only YAML and JSON files of a folder are read', `file ${file}`);
     const imported = importRecording(recording, {
       name: name.replace(/\.story$/, ''),
       source: path,
@@ -121,7 +126,7 @@ function parseSpeed(text = '1'): number {
 function storyPath(paths: readonly string[], output = '.'): string {
   const [path = ''] = paths;
   const isNamed = /\.ya?ml$/.test(output);
-  const { name, ext } = parse(path === '-' ? 'cluster' : path.replace(/\.gz$/, ''));
+  const { name, ext } = parse(path === '-' ? 'cluster' : basename(resolve(path)).replace(/\.gz$/, ''));
   const story = isNamed ? output : join(output, `${name}${/^\.ya?ml$/.test(ext) ? '.story' : ''}.yaml`);
   if (paths.some((one) => resolve(story) === resolve(one)))
     throw new UsageError(`${story} is what is to be read`, 'name another with -o');

@@ -254,6 +254,27 @@ describe('an experiment of Litmus', () => {
     expect(output.out).toContain('kubectl delete pod/front-');
   });
 
+  test('says in the report and in the story where it differs from the original', async () => {
+    const { report, story } = await importObjects(
+      'different',
+      engine(
+        ['pod-delete', { TOTAL_CHAOS_DURATION: '120', CHAOS_INTERVAL: '10' }],
+        ['container-kill', {}],
+        ['pod-cpu-hog', {}],
+      ),
+      chaos('PodChaos', { action: 'pod-failure', ...podsOf('back'), duration: '5m' }),
+    );
+    const comments = readFileSync(story, 'utf8').match(/^#.*/gm)?.join('\n');
+    for (const text of [report, comments]) {
+      expect(text).toContain('every 10s, 12 times in all, while Litmus also waits each time until all pods');
+      expect(text).toContain('Litmus also waits each time until the container has restarted');
+      expect(text).toContain('Litmus keeps to those that it chose first');
+      expect(text).toContain('PodChaos it: a liveness probe restarts the container and so ends the fault early');
+      expect(text).toContain('pod-cpu-hog of ChaosEngine engine: there is no such fault here');
+    }
+    expect(loadStory([story]).story.about).toContain('The comments in this story say where it differs');
+  });
+
   test('breaks only workloads of its kind', async () => {
     // Regression: a StatefulSet with the same label lost its pods too.
     const path = join(folder, 'kinds.yaml');

@@ -16,8 +16,8 @@ interface ExperimentOptions {
   /** The path of the story to write. */
   readonly story: string;
   readonly nodes: Partial<NodeGroup>;
-  /** The path of the application's manifests. */
-  readonly manifests: string | undefined;
+  /** The paths of the application's manifests. */
+  readonly manifests: readonly string[];
 }
 
 const defaultNodes = 3;
@@ -33,7 +33,7 @@ export async function importExperiments(
     name: name.replace(/\.story$/, ''),
     source: source.path,
     nodes: capacity === undefined ? count : { count, capacity },
-    manifests: manifests === undefined ? undefined : relative(dirname(story), manifests) || '.',
+    manifests: manifests.map((path) => relative(dirname(story), path) || '.'),
   });
   writeStory(story, text);
   const { actions, differences, leftOut } = file.plan;
@@ -43,7 +43,7 @@ export async function importExperiments(
     ...differences.map((one) => ['different', `${one.experiment}: ${one.text}`]),
     ...leftOut.map((one) => ['left out', `${one.experiment}: ${one.text}`]),
   ];
-  if (manifests === undefined && file.objects.length === 0)
+  if (manifests.length === 0 && file.objects.length === 0)
     rows.push(['missing', 'the application: name its manifests with --manifests, or in the story']);
   return [
     ...rows.map(([title = '', rest]) => `${title.padEnd(11)}${rest}`),

@@ -1,6 +1,6 @@
 /** Tests the import of plans and dumps: nodes, and what is to run on them. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -285,5 +285,97 @@ describe('a real cluster, from what kubectl get prints', () => {
     expect(output.out).toContain('use       CPU and memory as measured of 2 pods');
     const changes = readFileSync(join(folder, 'used.changes.jsonl'), 'utf8');
     expect(changes).toContain(JSON.stringify(JSON.stringify({ idleCpuMilli: 200, memoryBytes: 128 * 2 ** 20 })));
+  });
+});
+
+describe('an incomplete dump', () => {
+  const write = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const listOf = (...items: object[]) => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+
+  /** Imports files. Returns the text of the story, and the CPU that the first pod template uses. */
+  async function importFiles(...paths: string[]): Promise<{ story: string; cpuMilli: number }> {
+    output.out = '';
+    expect(await runTroupe(['import', ...paths, '-o', join(folder, 'part.yaml')]), output.err).toBe(0);
+    const changes = readFileSync(join(folder, 'part.changes.jsonl'), 'utf8');
+    const story = readFileSync(join(folder, 'part.yaml'), 'utf8');
+    return { story, cpuMilli: Number(/idleCpuMilli\\":(\d+)/.exec(changes)?.[1] ?? 0) };
+  }
+
+  test.each([
+    ['all namespaces', 'NAMESPACE NAME CPU(cores) MEMORY(bytes)\ndefault web-56db8f6d74-2x8r2 250m 30Mi'],
+    ['one namespace', 'NAME CPU(cores) MEMORY(bytes)\nweb-56db8f6d74-2x8r2 250m 30Mi'],
+    [
+      'containers',
+      'POD NAME CPU(cores) MEMORY(bytes)\nweb-56db8f6d74-2x8r2 a 200m 1Mi\nweb-56db8f6d74-2x8r2 b 50m 1Mi',
+    ],
+  ])('without pods takes measurements of %s by the names of the pods', async (_, top) => {
+    const { cpuMilli } = await importFiles(write('no-pods.json', listOf(web(2))), write('top.txt', top));
+    expect(cpuMilli).toBe(250);
+    expect(output.out).toContain('use       CPU and memory as measured of 1 pod\n');
+  });
+
+  test('names the measurements and the files that it does not use', async () => {
+    const twins = listOf(web(1), { ...web(1), metadata: { name: 'web', namespace: 'test' } });
+    const top = 'NAME CPU(cores) MEMORY(bytes)\nweb-56db8f6d74-2x8r2 250m 30Mi\nother-0 1m 1Mi';
+    const nodes = write('nodes.txt', 'NAME CPU(cores) CPU(%) MEMORY(bytes) MEMORY(%)\na 1m 0% 1Mi 0%');
+    const { story, cpuMilli } = await importFiles(
+      write('twins.json', twins),
+      write('top.txt', top),
+      nodes,
+      write('empty', ''),
+    );
+    expect(cpuMilli).toBe(0);
+    expect(output.out).toContain('no measurement matches a workload');
+    for (const text of [output.out, story]) {
+      expect(text).toContain('1 measurements of pods: as they match no imported workload');
+      expect(text).toContain('1 measurements of pods: as they match workloads in several namespaces');
+      expect(text).toContain(`${nodes}: as it is neither an API object nor the output of kubectl top pods`);
+      expect(text).toContain('empty: as it is empty');
+    }
+  });
+
+  test('without ReplicaSets does not run the pods of a Deployment twice', async () => {
+    const ownerReferences = [
+      { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-56db8f6d74', uid: 'u', controller: true },
+    ];
+    const metadata = { name: 'web-56db8f6d74-2x8r2', ownerReferences };
+    const pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata,
+      spec: web(1).spec.template.spec,
+      status: { phase: 'Running' },
+    };
+    await importFiles(write('no-sets.json', listOf(web(1), pod)));
+    expect(output.out).toContain('objects   1 Deployment\n');
+    expect(output.out).toContain('pods      1\n');
+  });
+
+  test('without claims gets them, says so, and passes', async () => {
+    const { template } = web(1).spec;
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'pages' } }];
+    const wiki = workload('Deployment', 'web', { template: { ...template, spec: { ...template.spec, volumes } } });
+    const { story } = await importFiles(write('no-claims.json', listOf(node('a', {}), wiki)));
+    expect(output.out).toContain('different missing claims (default/pages) get 1Gi');
+    expect(story).toContain('# Different: missing claims (default/pages) get 1Gi');
+    expect(await runTroupe(['run', join(folder, 'part.yaml')]), output.out).toBe(0);
+  });
+
+  test('in a folder is read with its subfolders, except the logs of pods', async () => {
+    mkdirSync(join(folder, 'dump/default/web-1'), { recursive: true });
+    expect(await runTroupe(['import', join(folder, 'dump'), '-o', join(folder, 'part.yaml')])).toBe(1);
+    expect(output.err).toContain('dump: is a folder without YAML or JSON files');
+    write('dump/nodes.json', listOf(node('a', {})));
+    write('dump/default/deployments.json', listOf(web(1)));
+    write('dump/default/web-1/logs.txt', 'started');
+    const notes = write('dump/notes.md', 'to do');
+    await importFiles(join(folder, 'dump'));
+    expect(output.out).toMatch(/objects +1 Deployment\n.*nodes +1 with 4 CPUs and 8Gi: as recorded/s);
+    expect(output.out.match(/left out.*/g)).toEqual([
+      expect.stringContaining(`1 file ${notes}: as only YAML and JSON`),
+    ]);
   });
 });

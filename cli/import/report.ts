@@ -3,6 +3,7 @@
 import { defaultCapacity, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
 import type { ImportResult } from '../../lab/import/import.ts';
 import type { ImportedRecording, ObjectVersion } from '../../lab/import/recording.ts';
+import { plural } from '../../lab/text/counts.ts';
 import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import type { WrittenImport } from './write-import.ts';
@@ -28,9 +29,10 @@ export function importReport(
     ['pods', recording.isSnapshot ? String(imported.peakPods) : describePods(imported)],
     ['nodes', describeNodes(imported)],
   ];
-  if (recording.isSnapshot) rows.push(['use', describeUse(recording)]);
+  if (recording.isSnapshot) rows.push(['use', describeUse(recording, imported)]);
   if (imported.placeholders.length > 0)
     rows.push(['added', `${countByKind(imported.placeholders)}: named, but not recorded`]);
+  for (const text of imported.differences) rows.push(['different', text]);
   for (const kind of imported.kindsWithoutController) rows.push(['idle', `${kind}: no controller here acts on it`]);
   if (options.speed !== 1 && imported.objects.some(({ kind }) => kind.kind === 'CronJob'))
     rows.push(['idle', 'CronJobs keep to the clock, whatever the speed']);
@@ -55,8 +57,9 @@ function halfOfPool(groups: readonly NodeGroup[], story: string): string[] {
   return [`what if ${name} had ${half} nodes instead of ${most}: troupe run ${story} --set ${setting}`];
 }
 
-function describeUse({ podUse }: ImportedRecording): string {
-  if (podUse.size > 0) return `CPU and memory as measured of ${podUse.size} pods`;
+function describeUse({ podUse }: ImportedRecording, { measuredPods }: ImportResult): string {
+  if (measuredPods > 0) return `CPU and memory as measured of ${plural(measuredPods, 'pod', 'pods')}`;
+  if (podUse.size > 0) return 'pods ask for what they did, but use little: no measurement matches a workload';
   return 'pods ask for what they did, but use little: add the output of kubectl top pods -A as a second file';
 }
 

@@ -12,7 +12,7 @@ import { type ChangeLine, nameOf } from '../story/changes/change-line.ts';
 import type { Story } from '../story/format/story.ts';
 import type { PodCountSample } from '../story/play/pod-counts.ts';
 import type { ImportNodeOptions } from './nodes.ts';
-import { withPlaceholders } from './placeholder-objects.ts';
+import { describePlaceholders, withPlaceholders } from './placeholder-objects.ts';
 import { type PodChange, podChanges, runningPods } from './pod-changes.ts';
 import { withPodUse } from './pod-use.ts';
 import { lifetimesByOwner, type ObjectsWithPrograms, withPrograms } from './programs.ts';
@@ -41,6 +41,10 @@ export interface ImportResult {
   /** The objects that are played, and the placeholders for those that pods need and the recording lacks. */
   readonly objects: readonly ObjectVersion[];
   readonly placeholders: readonly ObjectVersion[];
+  /** Where the story differs from the recording, besides what is left out. */
+  readonly differences: readonly string[];
+  /** The number of pods whose measured use counts. */
+  readonly measuredPods: number;
   readonly programs: ObjectsWithPrograms;
   readonly nodes: RecordedNodes;
   /** The most pods that ran at once; or the kinds for which the recording does not say how long their pods ran. */
@@ -60,7 +64,9 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
   const selectedVersions = selectRecordedObjects(recording);
   const lifetimes = lifetimesByOwner(recording, selectedVersions);
   const programs = withPrograms(selectedVersions, lifetimes, speed);
-  const { standings, added } = withPlaceholders(withPodUse(programs.versions, recording), recording.priorities);
+  const { versions, measuredPods } = withPodUse(programs.versions, recording);
+  const { standings, added } = withPlaceholders(versions, recording.priorities);
+  const differences = describePlaceholders(added);
   const pods = podChanges(recording, selectedVersions, lifetimes);
   // Of one moment there is nothing to compare over time: there, every pod must find a node.
   const running = recording.isSnapshot ? [] : runningPods(pods);
@@ -71,6 +77,7 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
   const { fromMs } = recording;
   return {
     story: formatStory(recording, options, machines, {
+      differences,
       isCounted: counts.length > 0,
       pods: countPods(pods),
       end: storyTime(recording.toMs + tailMs * speed),
@@ -78,6 +85,8 @@ export function importRecording(recording: ImportedRecording, options: ImportOpt
     lines: linesOf({ versions: standings, podCounts: counts, programLists: programs.programLists, fromMs, speed }),
     objects: selectedVersions,
     placeholders: added,
+    differences,
+    measuredPods,
     programs,
     nodes: machines,
     peakPods: recording.isSnapshot
@@ -110,7 +119,12 @@ function formatStory(
   { isDated, fromMs, format, isSnapshot, skipped }: ImportedRecording,
   { name, source, changes, speed }: ImportOptions,
   { groups, zones, steps }: RecordedNodes,
-  { isCounted, end, pods }: { isCounted: boolean; end: string; pods: number },
+  {
+    differences,
+    isCounted,
+    end,
+    pods,
+  }: { differences: readonly string[]; isCounted: boolean; end: string; pods: number },
 ): string {
   const [only, ...others] = groups;
   const isPlain = only !== undefined && others.length === 0 && Object.keys(only).length === 1;
@@ -141,6 +155,7 @@ function formatStory(
   const document = new Document(story);
   document.commentBefore = [
     'Written by troupe import, and yours to change: steps can be added, such as faults. See docs/stories.md.',
+    ...differences.map((text) => `Different: ${text}`),
     ...skipped.lines.map((text) => `Left out: ${text}`),
   ]
     .map((line) => ` ${line}`)

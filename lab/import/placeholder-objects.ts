@@ -1,4 +1,4 @@
-/** Placeholders for objects that pods need and the recording lacks: namespaces, accounts, settings, priorities. */
+/** Placeholders for objects that pods need and the recording lacks: namespaces, accounts, settings, claims, priorities. */
 
 import { findKind, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, PodSpec } from '../../protocol/objects.ts';
@@ -90,6 +90,19 @@ function classesOf(
   return needs as KubernetesObject[];
 }
 
+const placeholderClaim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+
+/** Returns how these placeholders can change a result, if they can. */
+export function describePlaceholders(added: readonly ObjectVersion[]): string[] {
+  const claims = added.filter(({ kind }) => kind.kind === 'PersistentVolumeClaim');
+  if (claims.length === 0) return [];
+  const names = claims.slice(0, 3).map(({ namespace, name }) => `${namespace}/${name}`);
+  const more = claims.length > names.length ? ` and ${claims.length - names.length} more` : '';
+  return [
+    `missing claims (${names.join(', ')}${more}) get 1Gi on one node each, so pods that share one run on the same node; their real size, zone and access mode are unknown`,
+  ];
+}
+
 function podDependenciesOf(spec: PodSpec, namespace: string): KubernetesObject[] {
   const { serviceAccountName } = spec;
   const needs: KubernetesObject[] = [];
@@ -99,6 +112,11 @@ function podDependenciesOf(spec: PodSpec, namespace: string): KubernetesObject[]
     needs.push(makeObjectWithKeys('ConfigMap', name, namespace, keys));
   for (const [name, keys] of referencedKeysOf(spec, 'Secret'))
     needs.push(makeObjectWithKeys('Secret', name, namespace, keys));
+  for (const { persistentVolumeClaim } of spec.volumes ?? []) {
+    if (!persistentVolumeClaim?.claimName) continue;
+    const claim = makeObject('PersistentVolumeClaim', persistentVolumeClaim.claimName, namespace);
+    needs.push({ ...claim, spec: placeholderClaim } as KubernetesObject);
+  }
   return needs;
 }
 

@@ -85,8 +85,8 @@ export class ImportedRecording {
   readonly controllers = new Map<string, string>();
   /** The values of priority classes, by name. */
   readonly priorities = new Map<string, number>();
-  /** What pods used when they were measured, by their keys. */
-  readonly podUse = new Map<string, PodUse>();
+  /** What pods used when they were measured, by their keys. The namespace is empty where the measurement has none. */
+  readonly podUse = new Map<string, PodUse & ObjectIdentity>();
   /** The name of the format, for people: `SimKube trace, version 2`. */
   format: string;
   /** Whether its times are dates. */
@@ -142,7 +142,8 @@ export class ImportedRecording {
   /** Records what a pod used. */
   recordPodUse(metrics: PodMetrics): void {
     const { namespace = 'default', name } = metrics.metadata;
-    this.podUse.set(keyOf({ kind: podKind, namespace, name }), podUseOf(metrics));
+    const pod = { kind: podKind, namespace, name };
+    this.podUse.set(keyOf(pod), { ...pod, ...podUseOf(metrics) });
   }
 
   /** Records that an object was deleted. */

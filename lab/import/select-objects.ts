@@ -32,6 +32,7 @@ export function hasController(kind: string): boolean {
 export function selectRecordedObjects(recording: ImportedRecording): ObjectVersion[] {
   const { versions, controllers, skipped } = recording;
   const kinds = new Map(versions.map(({ key, kind }) => [key, kind.kind]));
+  linkPodsToDeployments(controllers, kinds);
   const counted = new Set<string>();
   const selected = versions.filter((version) => {
     const owner = controllers.get(version.key);
@@ -44,6 +45,18 @@ export function selectRecordedObjects(recording: ImportedRecording): ObjectVersi
   });
   // The sort is stable: versions of the same time stay in order.
   return recording.isSnapshot ? prepareSnapshot(recording, selected) : selected.sort((a, b) => a.atMs - b.atMs);
+}
+
+/**
+ * Makes a Deployment the owner of its pods where its ReplicaSet was not recorded. Otherwise they would run twice. The
+ * name of a ReplicaSet is that of its Deployment and a hash.
+ */
+function linkPodsToDeployments(controllers: Map<string, string>, recorded: ReadonlyMap<string, string>): void {
+  for (const [key, owner] of controllers) {
+    if (recorded.has(owner) || !owner.startsWith('replicasets.apps ')) continue;
+    const deployment = `deployments.apps ${owner.slice(owner.indexOf(' ') + 1, owner.lastIndexOf('-'))}`;
+    if (recorded.has(deployment)) controllers.set(key, deployment).set(owner, deployment);
+  }
 }
 
 function whyLeftOut(recording: ImportedRecording, version: ObjectVersion): string {

@@ -1,6 +1,7 @@
 /** The file to import: opened once, unpacked if it is gzip, with its beginning available before it is read. */
 
-import { createReadStream } from 'node:fs';
+import { createReadStream, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { FileError } from '../../deploy/file-error.ts';
@@ -14,6 +15,39 @@ export interface RecordingFile {
   readonly head: Buffer;
   /** The whole content, with the head. It can be read once. */
   readonly chunks: AsyncIterable<Buffer>;
+}
+
+/**
+ * Returns the files that paths stand for. A folder stands for all YAML and JSON files below it, as
+ * `kubectl cluster-info dump --output-directory` writes them. `unread` has its other files, except the logs of pods.
+ *
+ * @throws InputError for a folder without any
+ */
+export function filesAt(paths: readonly string[]): { files: string[]; unread: string[] } {
+  const unread: string[] = [];
+  const files = paths.flatMap((path) => {
+    const all = path === '-' ? undefined : filesBelow(path);
+    if (all === undefined) return [path];
+    const isRead = (file: string) => /\.(ya?ml|json)(\.gz)?$/.test(file);
+    if (!all.some(isRead)) throw importError(path, 'is a folder without YAML or JSON files', 'name the files to read');
+    for (const file of all) if (!isRead(file) && basename(file) !== 'logs.txt') unread.push(file);
+    return all.filter(isRead);
+  });
+  return { files, unread: unread.filter((file) => !paths.some((path) => join(path) === file)) };
+}
+
+/** Returns the files below a folder, without hidden ones; undefined where the path is no folder. @throws InputError */
+function filesBelow(path: string): string[] | undefined {
+  try {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return undefined;
+    return readdirSync(path, { withFileTypes: true })
+      .filter(({ name }) => !name.startsWith('.'))
+      .flatMap((entry) => (entry.isDirectory() && filesBelow(join(path, entry.name))) || join(path, entry.name))
+      .sort();
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    throw importError(path, `cannot be read: ${(error as Error).message}`, 'check its name and its permissions');
+  }
 }
 
 /** Opens a file; `-` is the standard input. @throws InputError where it cannot be read */

@@ -98,7 +98,10 @@ function convertPodChaos(spec: ChaosSpec, context: ConversionContext): StoryActi
   if (action !== 'pod-failure')
     throw new NoCounterpartError(action === '' ? 'has no action' : `there is no action ${action}`);
   ignoreFields(spec, 'gracePeriod');
-  context.differs('the programs answer nothing, and their containers are not replaced');
+  context.differs('the programs hang, while Chaos Mesh replaces their images, so that connections are refused');
+  context.differs(
+    'a liveness probe restarts the container and so ends the fault early, while Chaos Mesh keeps the pod down for the whole duration',
+  );
   return [{ hang: { pod } }];
 }
 

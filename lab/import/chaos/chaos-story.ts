@@ -16,8 +16,8 @@ export interface ExperimentStoryOptions {
   readonly source: string;
   /** The nodes of the cluster. */
   readonly nodes: number | NodeGroup;
-  /** The path of the application's manifests, as the story's file sees it. */
-  readonly manifests?: string | undefined;
+  /** The paths of the application's manifests, as the story's file sees them. */
+  readonly manifests: readonly string[];
 }
 
 /** Time from the moment when all is ready to the first fault. */
@@ -28,18 +28,24 @@ export function formatExperimentStory(
   { plan, objects }: ExperimentFile,
   { name, source, nodes, manifests }: ExperimentStoryOptions,
 ): string {
-  const applied: (string | KubernetesObject)[] = [...(manifests === undefined ? [] : [manifests]), ...objects];
+  const applied: (string | KubernetesObject)[] = [...manifests, ...objects];
+  const notes = [
+    ...plan.differences.map(({ experiment, text }) => `Different: ${experiment}: ${text}`),
+    ...plan.leftOut.map(({ experiment, text }) => `Left out: ${experiment}: ${text}`),
+  ];
+  const caveat = notes.length === 0 ? '' : ' The comments in this story say where it differs from them.';
   const story: Story = {
     name,
-    about: `The experiments of ${basename(source)}.`,
+    about: `The experiments of ${basename(source)}.${caveat}`,
     cluster: { nodes: typeof nodes === 'number' ? nodes : [nodes] },
     ...(applied.length > 0 && { manifests: applied }),
     story: [{ when: { ready: 'all' } }, ...stepsOf(plan.actions)],
     expect: [{ ready: 'all', within: '5m' }],
   };
   const document = new Document(story);
-  document.commentBefore =
-    ' Written by troupe import, and yours to change: add traffic and what you expect. See docs/stories.md.';
+  const heading =
+    'Written by troupe import, and yours to change: add traffic and what you expect. See docs/stories.md.';
+  document.commentBefore = [heading, ...notes].map((line) => ` ${line}`).join('\n');
   return document.toString({ lineWidth: 110 });
 }
 

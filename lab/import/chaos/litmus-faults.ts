@@ -20,14 +20,19 @@ interface LitmusExperiment {
 export const litmusFaults: Readonly<Record<string, (experiment: LitmusExperiment) => TimedAction[]>> = {
   'pod-delete': (one) => {
     one.settings.ignore('TARGET_CONTAINER');
-    return repeated(one, {
+    const action: StoryAction = {
       delete: { pod: podOf(one), ...(one.settings.text('FORCE') === 'true' && { force: true }) },
-    });
+    };
+    return repeated(one, action, 'all pods of the workload are ready');
   },
   'container-kill': (one) => {
     const signal = one.settings.text('SIGNAL', 'SIGKILL');
     if (signal !== 'SIGKILL') one.differs(`killed at once, and not with ${signal}`);
-    return repeated(one, { crash: { pod: podOf(one), container: containerOf(one) } });
+    const pod = podOf(one);
+    const actions = repeated(one, { crash: { pod, container: containerOf(one) } }, 'the container has restarted');
+    if (typeof pod !== 'string' && pod.pick !== 'all' && actions[0]?.times !== 1)
+      one.differs('the pods are chosen anew each time, while Litmus keeps to those that it chose first');
+    return actions;
   },
   'pod-network-loss': (one) =>
     lasting(one, { lose: { ...packetsOf(one), share: percentOf(one, 'NETWORK_PACKET_LOSS_PERCENTAGE') } }),
@@ -88,11 +93,21 @@ function lasting({ lengthMs }: LitmusExperiment, action: StoryAction): TimedActi
   return [{ atMs: 0, action: { ...action, for: formatMs(lengthMs) } }];
 }
 
-/** Repeats an action in each interval of the experiment. */
-function repeated({ settings, lengthMs, differs }: LitmusExperiment, action: StoryAction): TimedAction[] {
+/** Repeats an action in each interval of the experiment. After an interval, Litmus also waits for a recovery. */
+function repeated(
+  { settings, lengthMs, differs }: LitmusExperiment,
+  action: StoryAction,
+  recovery: string,
+): TimedAction[] {
   const everyMs = Math.max(1, settings.number('CHAOS_INTERVAL', 10)) * 1000;
   if (settings.text('RANDOMNESS') === 'true') differs(`always every ${formatMs(everyMs)}, and not at random`);
-  return [{ atMs: 0, action, everyMs, times: Math.max(1, Math.ceil(lengthMs / everyMs)) }];
+  const times = Math.max(1, Math.ceil(lengthMs / everyMs));
+  if (times > 1) {
+    differs(
+      `it runs every ${formatMs(everyMs)}, ${times} times in all, while Litmus also waits each time until ${recovery}; if recovery takes longer than the interval, the story does more harm than the experiment`,
+    );
+  }
+  return [{ atMs: 0, action, everyMs, times }];
 }
 
 /** Returns the packets that leave the pods: the experiments change the queue of their network interface. */

@@ -16,7 +16,7 @@ import { isSimKube, readSimKube } from './simkube.ts';
 interface Format {
   /** Returns whether a file with this beginning has the format. */
   readonly is: (head: Buffer) => boolean;
-  readonly read: (source: RecordingFile, ...others: readonly RecordingFile[]) => Promise<ImportedRecording>;
+  readonly read: (source: RecordingFile, others: readonly string[]) => Promise<ImportedRecording>;
 }
 
 const matchText = (is: (head: string) => boolean) => (head: Buffer) => is(decodeBeginning(head));
@@ -36,19 +36,21 @@ export const experimentsFormat = 'experiments';
 export const formatNames: readonly string[] = Object.keys(formats);
 
 /**
- * Reads a file in the named format; by default the format is detected. The objects of a cluster may be in several files.
+ * Reads a file in the named format; by default the format is detected. The objects of a cluster may be in several files:
+ * `others` has the paths of the rest.
+ *
  * @throws InputError
  */
 export async function readRecording(
   source: RecordingFile,
   from: string | undefined,
-  others: readonly RecordingFile[] = [],
+  others: readonly string[] = [],
 ): Promise<ImportedRecording> {
   const format = from === undefined ? Object.values(formats).find(({ is }) => is(source.head)) : formats[from];
   if (format === undefined) throw unknownFormat(source, from);
   if (others.length > 0 && format !== formats.kwok)
     throw importError(source.path, 'is a recording, which is read alone', 'name one file only');
-  const recording = await format.read(source, ...others);
+  const recording = await format.read(source, others);
   if (Number.isFinite(recording.fromMs)) return recording;
   const reasons = recording.skipped.lines.map((text) => `\n    left out: ${text}`).join('');
   throw importError(source.path, `nothing happened in it${reasons}`, 'name another file, or record again');

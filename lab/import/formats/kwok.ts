@@ -5,6 +5,7 @@ import { yamlOptions } from '../../../deploy/manifests/manifests.ts';
 import { decodeBeginning, type TextLine } from '../../../deploy/manifests/text-file.ts';
 import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
 import { explainParserError } from '../../../deploy/manifests/yaml-text.ts';
+import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { QuantityError } from '../../../protocol/kubernetes/quantity.ts';
 import { apiVersionOf, findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -15,7 +16,7 @@ import { applyRecordedPatch } from '../apply-patch.ts';
 import { isPrintedUse, type PodMetrics, readPrintedUse } from '../pod-use.ts';
 import { anyMap, anyValue, fieldsOf, findFormError, listOf, text as textForm } from '../record-form.ts';
 import { ImportedRecording } from '../recording.ts';
-import { checkObject, importError, linesOf, type RecordingFile } from '../source.ts';
+import { checkObject, importError, linesOf, openSource, type RecordingFile } from '../source.ts';
 
 /** A change in a recording, of the API group `action.kwok.x-k8s.io`. */
 interface ResourcePatch {
@@ -144,20 +145,22 @@ function withGeneratedName(object: KubernetesObject): KubernetesObject {
 }
 
 /** Reads a recording, which may be in several files. One without changes is a snapshot. @throws InputError */
-export async function readKwok(...sources: readonly RecordingFile[]): Promise<ImportedRecording> {
+export async function readKwok(source: RecordingFile, others: readonly string[] = []): Promise<ImportedRecording> {
   const recording = new ImportedRecording('KWOK recording', { isDated: false });
   recording.extendTo(0);
-  for (const source of sources) {
-    if (isPrintedUse(decodeBeginning(source.head))) {
-      await readPrintedUses(recording, source);
-      continue;
-    }
-    for await (const { line, text } of documentsOf(source)) {
-      if (text.trim() !== '' && !ignoredKinds.test(text)) readDocument(recording, source.path, line, text);
-    }
-  }
+  await readFile(recording, source);
+  // One at a time: a folder may have more files than can be open.
+  for (const path of others) await readFile(recording, await openSource(path));
   if (recording.toMs === 0) recording.format = 'snapshot of API objects';
   return recording;
+}
+
+async function readFile(recording: ImportedRecording, source: RecordingFile): Promise<void> {
+  if (source.head.length === 0) recording.skipped.add('as it is empty', `file ${source.path}`);
+  if (isPrintedUse(decodeBeginning(source.head))) return readPrintedUses(recording, source);
+  for await (const { line, text } of documentsOf(source)) {
+    if (text.trim() !== '' && !ignoredKinds.test(text)) readDocument(recording, source.path, line, text);
+  }
 }
 
 function readDocument(recording: ImportedRecording, path: string, line: number, text: string): void {
@@ -165,10 +168,13 @@ function readDocument(recording: ImportedRecording, path: string, line: number, 
   const value = parseText(path, line, dated) as
     | (KubernetesObject & ResourcePatch & { items?: KubernetesObject[] })
     | null;
-  if (value === null || typeof value !== 'object') return;
-  if (typeof value.apiVersion !== 'string' || !value.apiVersion.startsWith(actionGroup)) {
+  if (value === null || value === undefined) return;
+  if (typeof value !== 'object')
+    recording.skipped.add('as it is neither an API object nor the output of kubectl top pods', `text in ${path}`);
+  else if (typeof value.apiVersion !== 'string' || !value.apiVersion.startsWith(actionGroup)) {
     for (const object of itemsOf(value)) recordInitialObject(recording, path, line, object);
   } else if (value.kind === 'ResourcePatch') recordPatch(recording, path, line, value);
+  else recording.skipped.add('as Troupe does not have such kinds', String(value.kind));
 }
 
 /** Parses JSON or YAML. JSON is valid YAML too, but the JSON parser is much faster. */
@@ -217,15 +223,19 @@ function recordPodMetrics(recording: ImportedRecording, path: string, line: numb
   }
 }
 
-/** Reads what `kubectl top pods -A` printed. */
+/** Reads what `kubectl top pods` printed. With `--containers`, a pod has a line for each container. */
 async function readPrintedUses(recording: ImportedRecording, source: RecordingFile): Promise<void> {
   const fix = 'write what kubectl top pods -A prints into a file of its own';
+  const hasNamespaces = decodeBeginning(source.head).startsWith('NAMESPACE');
+  const pods = new Map<string, PodMetrics>();
   for await (const { line, text } of linesOf(source)) {
     if (line === 1 || text.trim() === '') continue;
-    const metrics = readPrintedUse(text);
+    const metrics = readPrintedUse(text, hasNamespaces);
     if (metrics === undefined) throw importError(source.path, 'is no measurement of a pod', fix, { line });
-    recording.recordPodUse(metrics);
+    const key = objectKey(metrics);
+    pods.set(key, { ...metrics, containers: [...(pods.get(key)?.containers ?? []), ...(metrics.containers ?? [])] });
   }
+  for (const metrics of pods.values()) recording.recordPodUse(metrics);
 }
 
 function recordPatch(recording: ImportedRecording, path: string, line: number, patch: ResourcePatch): void {

@@ -11,7 +11,7 @@ import {
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { PodLifetimes } from './pod-lifetimes.ts';
-import { type PodMetrics, type PodUse, podUseOf } from './pod-use.ts';
+import type { PodUse } from './pod-use.ts';
 import { unknownFields, withoutNulls } from './record-form.ts';
 import { stripServerFields } from './strip-server-fields.ts';
 
@@ -140,10 +140,10 @@ export class ImportedRecording {
   }
 
   /** Records what a pod used. */
-  recordPodUse(metrics: PodMetrics): void {
-    const { namespace = 'default', name } = metrics.metadata;
+  recordPodUse({ metadata }: KubernetesObject, use: PodUse): void {
+    const { namespace = 'default', name } = metadata;
     const pod = { kind: podKind, namespace, name };
-    this.podUse.set(keyOf(pod), { ...pod, ...podUseOf(metrics) });
+    this.podUse.set(keyOf(pod), { ...pod, ...use });
   }
 
   /** Records that an object was deleted. */

@@ -13,7 +13,7 @@ import { toRfc3339Micro } from '../../../protocol/time.ts';
 import { InputError } from '../../story/input-error.ts';
 import { parseJson } from '../../text/parse-json.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';
-import { isPrintedUse, type PodMetrics, readPrintedUse } from '../pod-use.ts';
+import { isPrintedUse, type PodMetrics, podUseOf, readPrintedUse } from '../pod-use.ts';
 import { anyMap, anyValue, fieldsOf, findFormError, listOf, text as textForm } from '../record-form.ts';
 import { ImportedRecording } from '../recording.ts';
 import { checkObject, importError, linesOf, openSource, type RecordingFile } from '../source.ts';
@@ -216,7 +216,7 @@ function recordPodMetrics(recording: ImportedRecording, path: string, line: numb
   const error = findFormError(metricsForm, metrics);
   if (error !== undefined) throw refuse(error);
   try {
-    recording.recordPodUse(metrics);
+    recording.recordPodUse(metrics, podUseOf(metrics));
   } catch (error) {
     if (error instanceof QuantityError) throw refuse(error.message);
     throw error;
@@ -235,7 +235,7 @@ async function readPrintedUses(recording: ImportedRecording, source: RecordingFi
     const key = objectKey(metrics);
     pods.set(key, { ...metrics, containers: [...(pods.get(key)?.containers ?? []), ...(metrics.containers ?? [])] });
   }
-  for (const metrics of pods.values()) recording.recordPodUse(metrics);
+  for (const metrics of pods.values()) recording.recordPodUse(metrics, podUseOf(metrics));
 }
 
 function recordPatch(recording: ImportedRecording, path: string, line: number, patch: ResourcePatch): void {

@@ -1,10 +1,13 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledSources, showSource } from './test/compiled-sources.ts';
-import { findRealTimeTests } from './test/real-time-tests.ts';
+import { findProcessTests, findRealTimeTests } from './test/test-groups.ts';
 
 const folders = ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'cli', 'page', 'test'];
 const realTimeTests = findRealTimeTests(folders);
+/** `test/run.mjs` runs the tests that start no process a second time, on another version of Node. */
+const leftOut = process.env.TROUPE_TEST_NO_PROCESSES ? findProcessTests(folders) : [];
 
 /** Tests of whole clusters, which take longest. */
 const usesClusters = (file: TestSpecification) => file.moduleId.startsWith(`${import.meta.dirname}/test/`);
@@ -38,15 +41,21 @@ export default defineConfig({
         test: {
           name: 'troupe',
           include: [`{${folders.join(',')}}/**/*.test.ts`],
-          exclude: realTimeTests,
+          exclude: [...realTimeTests, ...leftOut],
           // Twice the cores of the smallest supported machine, since tests of real processes often wait.
-          maxWorkers: 4,
+          maxWorkers: leftOut.length === 0 ? 4 : availableParallelism(),
         },
       },
       {
         extends: true,
         // These come after the others, when the machine is quiet.
-        test: { name: 'real-time', include: realTimeTests, maxWorkers: 2, sequence: { groupOrder: 1 } },
+        test: {
+          name: 'real-time',
+          include: realTimeTests,
+          exclude: leftOut,
+          maxWorkers: 2,
+          sequence: { groupOrder: 1 },
+        },
       },
     ],
   },

@@ -1,13 +1,15 @@
 /**
  * Runs the whole test: lint, types, tests. It ends with the line `N passed, N failed`, and with exit code 1 unless all
  * passed. With `--quick` it runs only the tests of the components and the engine, without the slowest ones.
+ *
+ * Where `OTHER_NODE` names another Node, the tests that start no process then run on that one too, and count twice.
  */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
 
 // On Debian, servers are in a folder that is only in root's PATH.
 process.env.PATH += ':/usr/sbin';
@@ -15,8 +17,12 @@ process.env.PATH += ':/usr/sbin';
 const counts = { passed: 0, failed: 0, skipped: 0 };
 
 /** Runs one of the project's tools, and shows its output as it comes. */
-async function run(tool, ...args) {
-  const [code] = await once(spawn('npx', ['--no-install', tool, ...args], { stdio: 'inherit' }), 'exit');
+function run(tool, ...args) {
+  return succeeds(spawn('npx', ['--no-install', tool, ...args], { stdio: 'inherit' }));
+}
+
+async function succeeds(child) {
+  const [code] = await once(child, 'exit');
   return code === 0;
 }
 
@@ -117,19 +123,16 @@ function printSlowest(files) {
     console.log(`${secondsOf(file).toFixed(1).padStart(7)} s  ${relative(process.cwd(), file.name)}`);
 }
 
-/** Runs vitest and adds its counts. A run that crashes before it reports counts as one failure. */
-async function runTests() {
+/** The arguments for vitest, such as words in the paths of test files. */
+const chosen = process.argv.slice(2).filter((option) => option !== '--quick');
+
+/** Runs vitest with a Node, and adds its counts. A run that crashes before it reports counts as one failure. */
+async function runTests(node, options, variables = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-test-'));
   const file = join(folder, 'results.json');
-  const ended = await run(
-    'vitest',
-    'run',
-    '--reporter=default',
-    '--reporter=json',
-    `--outputFile=${file}`,
-    ...(isQuick ? quickTests : withoutAbsent()),
-    ...process.argv.slice(2).filter((option) => option !== '--quick'),
-  );
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${file}`];
+  const args = [join('node_modules', 'vitest', 'vitest.mjs'), 'run', ...reporters, ...options, ...chosen];
+  const ended = await succeeds(spawn(node, args, { stdio: 'inherit', env: { ...process.env, ...variables } }));
   try {
     const results = JSON.parse(readFileSync(file, 'utf8'));
     counts.passed += results.numPassedTests;
@@ -142,6 +145,17 @@ async function runTests() {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Runs the tests that start no process on the other Node, if there is one. */
+async function runOnOtherNode() {
+  const { OTHER_NODE, PATH } = process.env;
+  const { status, stdout } = spawnSync(OTHER_NODE || 'OTHER_NODE', ['--version'], { encoding: 'utf8' });
+  if (status !== 0) return;
+  console.log(`\nThe tests that start no process, on Node ${stdout.trim()}:`);
+  const variables = { TROUPE_TEST_NO_PROCESSES: '1', PATH: `${dirname(OTHER_NODE)}${delimiter}${PATH}` };
+  // The chosen files may all start processes.
+  await runTests(OTHER_NODE, chosen.length > 0 ? ['--passWithNoTests'] : [], variables);
 }
 
 /** Whether this user may have network namespaces. */
@@ -186,8 +200,9 @@ await Promise.all([
   checkTypes('tsconfig.json').then((passed) => count('types', passed)),
   checkTypes('tsconfig.page.json').then((passed) => count('types of the page of a trace', passed)),
 ]);
-await runTests();
+await runTests(process.execPath, isQuick ? quickTests : withoutAbsent());
 await soakEnd;
+if (!isQuick) await runOnOtherNode();
 if (process.env.CI && counts.skipped > 0) count(`nothing is skipped in CI (${counts.skipped} were)`, false);
 
 const skipped = counts.skipped > 0 ? `, ${counts.skipped} skipped` : '';

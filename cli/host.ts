@@ -46,7 +46,7 @@ export const command = defineCommand({
     role: {
       type: 'string',
       description:
-        'The control-plane components that run here: etcd, apiserver, scheduler, controller-manager, dns, metrics-server, or control-plane for one of each; =N selects a replica',
+        'The control-plane components that run here: etcd, apiserver, scheduler, controller-manager, dns, metrics-server, or control-plane for one of each; =N selects a replica; may be repeated',
       valueHint: 'ROLES',
     },
     nodes: { type: 'string', description: 'The number of nodes on this host', valueHint: 'N' },

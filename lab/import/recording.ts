@@ -11,7 +11,7 @@ import {
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { PodLifetimes } from './pod-lifetimes.ts';
-import { type PodMetrics, type PodUse, podUseOf } from './pod-use.ts';
+import type { PodUse } from './pod-use.ts';
 import { unknownFields, withoutNulls } from './record-form.ts';
 import { stripServerFields } from './strip-server-fields.ts';
 
@@ -85,8 +85,8 @@ export class ImportedRecording {
   readonly controllers = new Map<string, string>();
   /** The values of priority classes, by name. */
   readonly priorities = new Map<string, number>();
-  /** What pods used when they were measured, by their keys. */
-  readonly podUse = new Map<string, PodUse>();
+  /** What pods used when they were measured, by their keys. The namespace is empty where the measurement has none. */
+  readonly podUse = new Map<string, PodUse & ObjectIdentity>();
   /** The name of the format, for people: `SimKube trace, version 2`. */
   format: string;
   /** Whether its times are dates. */
@@ -140,9 +140,10 @@ export class ImportedRecording {
   }
 
   /** Records what a pod used. */
-  recordPodUse(metrics: PodMetrics): void {
-    const { namespace = 'default', name } = metrics.metadata;
-    this.podUse.set(keyOf({ kind: podKind, namespace, name }), podUseOf(metrics));
+  recordPodUse({ metadata }: KubernetesObject, use: PodUse): void {
+    const { namespace = 'default', name } = metadata;
+    const pod = { kind: podKind, namespace, name };
+    this.podUse.set(keyOf(pod), { ...pod, ...use });
   }
 
   /** Records that an object was deleted. */

@@ -12,7 +12,7 @@ resources:
   - nats.yaml
   - troupe.yaml
 images:
-  # Change newName to where your cluster pulls the image from: troupe image --tag NAME:0.2.0 && docker push NAME:0.2.0
+  # Change newName to where your cluster pulls the image from: troupe image --tag NAME:0.3.0 && docker push NAME:0.3.0
   - name: troupe
     newName: troupe
-    newTag: 0.2.0
+    newTag: 0.3.0

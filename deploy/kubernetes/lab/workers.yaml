@@ -1,6 +1,6 @@
 # Workers for labs. They end when there was no lab for ten minutes.
 #
-# Change `image` to where your cluster pulls it from: troupe image --tag NAME:0.2.0 && docker push NAME:0.2.0
+# Change `image` to where your cluster pulls it from: troupe image --tag NAME:0.3.0 && docker push NAME:0.3.0
 #
 #   kubectl -n troupe create -f deploy/kubernetes/lab/workers.yaml
 #   kubectl -n troupe port-forward service/nats 4222 &
@@ -37,7 +37,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: troupe
-          image: troupe:0.2.0
+          image: troupe:0.3.0
           args:
             - lab
             - worker

@@ -42,3 +42,5 @@ expect:
     say: no node became NotReady
   - traffic: { of: visitors, success: ">= 99.5%" }
     say: at least 99.5 % of the requests are answered
+
+assume: [api-connections, uncalled-services, unknown-images]

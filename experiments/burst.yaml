@@ -59,3 +59,5 @@ expect:
     say: every pod was scheduled at the first attempt
   - pods: { matching: job-name=render, status: Completed, count: 200 }
     say: exactly 200 pods ran to completion
+
+assume: [unknown-images]

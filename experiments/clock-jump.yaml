@@ -37,3 +37,5 @@ expect:
     within: 1m
   - event: { reason: LeaderElection, about: lease/kube-scheduler, message: became leader, count: 1 }
     say: no other scheduler became leader
+
+assume: [unknown-images]

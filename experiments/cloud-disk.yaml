@@ -58,3 +58,5 @@ story:
 
 expect:
   - endpoints: { db: 1 }
+
+assume: [unknown-images]

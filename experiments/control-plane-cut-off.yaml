@@ -29,3 +29,5 @@ expect:
     say: no pod was evicted
   - ready: all
   - answers: all
+
+assume: [uncalled-services, unknown-images]

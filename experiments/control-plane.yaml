@@ -52,3 +52,5 @@ expect:
     say: every Service answers
   - traffic: { of: visitors, success: ">= 99.5%" }
     say: at least 99.5 % of the requests are answered
+
+assume: [uncalled-services, unknown-images]

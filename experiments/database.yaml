@@ -50,3 +50,5 @@ sometimes:
 
 expect:
   - ready: all
+
+assume: [unknown-images]

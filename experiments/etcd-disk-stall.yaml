@@ -51,3 +51,5 @@ expect:
   - event: { reason: NodeNotReady, count: 0 }
     pods: { restarts: ">= 1", count: 0 }
     say: no node became NotReady, and no container restarted
+
+assume: [api-connections, unknown-images]

@@ -71,3 +71,5 @@ expect:
     say: every Service answers
   - traffic: { success: ">= 99.9%" }
     say: at least 99.9 % of the requests are answered
+
+assume: [unknown-images]

@@ -19,3 +19,5 @@ story:
 expect:
   - { ready: all, say: everything that was applied is ready }
   - { answers: all, within: 30s, say: every Service answers }
+
+assume: [api-connections, uncalled-services, unknown-images]

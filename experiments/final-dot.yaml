@@ -51,3 +51,5 @@ expect:
     say: the usual name fails for more than a tenth of the visitors
   - traffic: { of: dotted, success: "> 92%" }
     say: the name with a final dot fails for few
+
+assume: [outside-servers]

@@ -62,3 +62,5 @@ story:
 expect:
   - ready: all
   - cel: size(nodes) == 4
+
+assume: [unknown-images]

@@ -95,3 +95,5 @@ expect:
   - traffic: { of: visitors, success: "100%" }
     over: 1m
     say: visitors are served again as soon as the shop has pods
+
+assume: [proxies, unknown-images, catalogue-images]

@@ -49,3 +49,5 @@ expect:
     within: 2m
   - event: { reason: Started, about: pod/bill-*, count: 2 }
     say: the customers were billed twice
+
+assume: [api-connections]

@@ -31,3 +31,5 @@ expect:
     say: every Service answers again
   - pods: { restarts: 0, status: Running, count: 6 }
     say: the pods ran all the time
+
+assume: [uncalled-services, unknown-images]

@@ -45,3 +45,5 @@ expect:
     within: 2m
   - pods: { node: node-3, count: 0 }
     say: no pod is left on the deleted node
+
+assume: [unknown-images]

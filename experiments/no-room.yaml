@@ -37,3 +37,5 @@ expect:
   - pods: { matching: app=database, node: ssd-1, ready: true }
     within: 30s
     say: the pod runs on the node that fits
+
+assume: [unknown-images]

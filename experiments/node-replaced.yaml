@@ -37,3 +37,5 @@ expect:
   - pods: { node: node-3, matching: app=web, status: Running, count: 1 }
     within: 10s
     say: the third pod runs on the new node
+
+assume: [unknown-images]

@@ -51,3 +51,5 @@ story:
 
 expect:
   - { answers: all, within: 30s }
+
+assume: [traffic]

@@ -33,3 +33,5 @@ expect:
     within: 1m
     pods: { matching: tier=frontend, restarts: 0, count: 3 }
     say: the same frontends still run
+
+assume: [uncalled-services, unknown-images]

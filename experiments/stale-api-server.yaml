@@ -47,3 +47,5 @@ expect:
   - event: { reason: Started, about: pod/db-0, count: 2 }
     say: the old db-0 was not started again
   - pods: { node: node-2, status: Running, count: 1 }
+
+assume: [api-connections, unknown-images]

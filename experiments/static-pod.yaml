@@ -39,3 +39,5 @@ expect:
   - pods: { matching: app=web, count: 0 }
     within: 1m
     say: the pod stops without its file
+
+assume: [unknown-images]

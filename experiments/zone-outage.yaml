@@ -69,3 +69,5 @@ expect:
     say: at least 60 % of the requests are answered in the first 90 seconds
   - traffic: { of: from then on, success: ">= 99.5%" }
     say: at least 99.5 % of the requests are answered after that
+
+assume: [unknown-images]

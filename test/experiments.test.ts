@@ -94,7 +94,10 @@ describe('the shipped story', () => {
   // Another major version of Node, if there is one: a run is the same in all versions.
   const { OTHER_NODE = process.execPath } = process.env;
 
-  test.each(stories)('%s passes', (file) => expectPassed(playShipped(file)));
+  test.each(stories)('%s passes, and accepts all that it assumes', (file) => {
+    expectPassed(playShipped(file));
+    expect(playShipped(file).outcome.assumptions).toEqual([]);
+  });
 
   test.each(stories)('%s is listed in the index, with its page', (file) => {
     const index = readFileSync(join(pages, 'README.md'), 'utf8');

@@ -1,9 +1,11 @@
 /** Prints the progress of an exploration, and its results at the end. */
 
 import type { Log } from '../../deploy/log/log.ts';
+import { type AssumptionSummary, commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import { countTransitions } from '../../lab/coverage/component-coverage.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
 import type { Explorer } from '../../lab/explore/explorer.ts';
+import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../lab/text/text-output.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
@@ -21,6 +23,8 @@ export class ExplorationProgress {
   runs = 0;
   messages = 0;
   virtualMs = 0;
+  /** What at least one run has assumed. */
+  assumptions: readonly AssumptionSummary[] = [];
   readonly #line: StatusLine;
   readonly #colours: StatusOutput['colours'];
   readonly #explorer: Explorer;
@@ -38,7 +42,9 @@ export class ExplorationProgress {
   }
 
   /** Counts a run that has ended. `found` is its failure if that is a new one, or a known one with a shorter story. */
-  countTrial({ messages, virtualMs }: Trial, found: DistinctFailure | undefined): void {
+  countTrial(trial: Trial, found: DistinctFailure | undefined): void {
+    const { messages, virtualMs } = trial;
+    this.assumptions = commonAssumptions([this, trial]);
     this.runs += 1;
     this.messages += messages;
     this.virtualMs += virtualMs;
@@ -84,14 +90,16 @@ export function printDistinctFailure(
   print(`  replay: troupe run ${shellQuote(file)}`);
 }
 
-/** Prints how many runs, messages and transitions there were. */
+/** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
-  { print, colours }: TextOutput,
-  { runs, messages, virtualMs }: ExplorationProgress,
+  output: TextOutput,
+  { runs, messages, virtualMs, assumptions }: ExplorationProgress,
   explorer: Explorer,
 ): void {
+  const { print, colours } = output;
   const counted = (count: number) => count.toLocaleString('en-US');
   print('');
+  printAssumptions(output, assumptions);
   print(
     colours.dim(
       `${counted(runs)} runs, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time; ` +

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import type { Log } from '../../deploy/log/log.ts';
+import { assumptionsSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
 import { type BaseStory, defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/explore/base-story.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
@@ -162,7 +163,10 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     printCoverage(output, componentCoverage(explorer.coverage), options);
   printEffort(output, progress, explorer);
   if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run was over in that time`);
-  else if (found.length === 0) print(`${colours.bold(colours.green('PASSED'))}   nothing failed`);
+  else if (found.length === 0)
+    print(
+      `${colours.bold(colours.green('PASSED'))}   nothing failed${assumptionsSuffix(progress.assumptions.length, ', ')}`,
+    );
   else
     print(
       `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,

@@ -82,3 +82,5 @@ measure:
 always:
   - cel: pods.filter(p, p.status.phase == 'Pending' && now - p.metadata.creationTimestamp > duration('1m')).size() == 0
     say: every database is back within a minute
+
+assume: [catalogue-images]

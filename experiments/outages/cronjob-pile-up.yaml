@@ -111,3 +111,5 @@ end: 9m30s
 expect:
   - traffic: { of: logins, success: ">= 99%" }
     say: customers can log in, whatever the CronJob does
+
+assume: [proxies, unknown-images]

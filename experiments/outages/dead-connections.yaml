@@ -70,3 +70,5 @@ expect:
   - ready: all
   - event: { reason: TaintManagerEviction, count: 0 }
     say: no pod is evicted
+
+assume: [api-connections, unknown-images]

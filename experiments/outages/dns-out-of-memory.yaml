@@ -88,3 +88,5 @@ end: 4m
 expect:
   - traffic: { success: ">= 99%" }
     say: product pages are shown without the unimportant service
+
+assume: [unused-images, outside-servers, unknown-images]

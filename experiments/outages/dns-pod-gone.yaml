@@ -85,3 +85,5 @@ story:
 expect:
   - traffic: { of: events, success: ">= 99.9%" }
     say: no event of the visitors is lost
+
+assume: [unknown-images]

@@ -111,3 +111,5 @@ end: 6m
 expect:
   - traffic: { of: payments, success: ">= 99%" }
     say: payments go on while the proxies restart
+
+assume: [proxies, uncalled-services, unknown-images]

@@ -83,3 +83,5 @@ end: 12m
 expect:
   - traffic: { success: ">= 90%" }
     say: nine of ten searches are answered while the index is rebuilt
+
+assume: [unknown-images]

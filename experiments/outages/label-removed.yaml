@@ -85,3 +85,5 @@ end: 6m30s
 expect:
   - traffic: { of: page views, success: ">= 99%" }
     say: the site stays up during the upgrade
+
+assume: [unknown-images]

@@ -71,3 +71,5 @@ measure:
 always:
   - cel: pods.filter(p, p.spec.nodeName == '' && now - p.metadata.creationTimestamp > duration('3m')).size() == 0
     say: every pod gets a node within three minutes
+
+assume: [unknown-images]

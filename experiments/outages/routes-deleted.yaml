@@ -82,3 +82,5 @@ end: 7m
 expect:
   - traffic: { of: uploads, success: ">= 99%" }
     say: customers can upload their metrics during the update
+
+assume: [unknown-images]

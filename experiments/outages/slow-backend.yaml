@@ -115,3 +115,5 @@ end: 8m
 expect:
   - traffic: { of: orders, success: ">= 99%" }
     say: the shop takes orders while the reports are slow
+
+assume: [proxies, unknown-images]

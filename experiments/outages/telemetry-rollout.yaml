@@ -95,3 +95,5 @@ story:
 expect:
   - traffic: { success: ">= 99%" }
     say: services find each other
+
+assume: [unused-images, unknown-images]

@@ -85,3 +85,5 @@ end: 8m30s
 expect:
   - traffic: { of: job starts, success: ">= 99%" }
     say: jobs start while pods are replaced
+
+assume: [unknown-images]

@@ -90,3 +90,5 @@ expect:
     say: the applications of the teams answer
   - ready: all
     within: 10m
+
+assume: [webhooks, unknown-images]

@@ -32,7 +32,8 @@ export function defaultBaseStory(): string {
 /** Loads a base story from a story's file or from manifests. @throws InputError */
 export function loadBaseStory(paths: readonly string[], set: readonly string[] = []): BaseStory {
   const preparedStory = loadStory(paths, { set });
-  const expectations = preparedStory.story.expect ?? [];
+  // The faults of a schedule restart containers on purpose.
+  const expectations = (preparedStory.story.expect ?? []).filter(({ stable }) => stable === undefined);
   const expect = expectations.filter(isLasting).map((one) => ({ ...one, within: expectationTimeout }));
   return {
     file: preparedStory.file,
@@ -52,7 +53,7 @@ function isLasting({ traffic, event, played, nodes, pods }: Expectation): boolea
 
 /** Returns the story of a schedule. */
 export function storyOf({ preparedStory, expect }: BaseStory, schedule: Schedule, seed: number): Story {
-  const { name, date, cluster, traffic, always, eventually } = preparedStory.story;
+  const { name, date, cluster, traffic, always, eventually, assume } = preparedStory.story;
   return {
     name,
     seed,
@@ -64,19 +65,20 @@ export function storyOf({ preparedStory, expect }: BaseStory, schedule: Schedule
     ...(always && { always }),
     ...(eventually && { eventually }),
     expect,
+    ...(assume && { assume }),
   };
 }
 
 /** Returns the prepared story of a schedule. The objects are known to be valid. */
 export function scriptOf(world: BaseStory, schedule: Schedule, seed: number): PreparedStory {
-  const { first } = world.preparedStory.manifests;
+  const { first, leftOut } = world.preparedStory.manifests;
   const story = storyOf(world, schedule, seed);
   const applied = (story.story ?? []).filter(({ apply }) => apply !== undefined).map((step) => [step, first] as const);
   return {
     ...world.preparedStory,
     text: '',
     story,
-    manifests: { first, applied: new Map(applied), placed: new Map(), leftOut: [] },
+    manifests: { first, applied: new Map(applied), placed: new Map(), leftOut },
     changes: new Map(),
     seed,
     set: [],

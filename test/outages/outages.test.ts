@@ -40,7 +40,7 @@ describe.each(outages)('$name', (outage) => {
 
   test('fails as it is written, by its own claims alone, and passes with its fix', { timeout: 300_000 }, () => {
     const [published, fixed] = play(outage).map(({ outcome }) => outcome);
-    const whole = { stop: undefined, invariants: { violations: [] }, impact: expect.any(Object) };
+    const whole = { stop: undefined, assumptions: [], invariants: { violations: [] }, impact: expect.any(Object) };
     expect(published).toMatchObject({ ...whole, passed: false });
     expect(fixed?.verdicts.filter(({ holds }) => !holds)).toEqual([]);
     expect(fixed).toMatchObject({ ...whole, passed: true });

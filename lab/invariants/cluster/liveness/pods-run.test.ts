@@ -33,7 +33,7 @@ test('it violates no invariant, and the kubelet records no event about its wait'
     end: '4m',
     expect: [
       { event: { reason: 'FailedAttachVolume', message: 'Multi-Attach', count: '>= 1' } },
-      { event: { reason: 'FailedMount', count: 0 } },
+      { event: { reason: 'FailedMount', message: 'Unable to attach', count: 0 } },
     ],
   };
   const result = runOnce(parseStory(JSON.stringify(story), { file: 'a.yaml', folder: '' }), silentReporter);

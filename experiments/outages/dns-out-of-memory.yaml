@@ -89,4 +89,4 @@ expect:
   - traffic: { success: ">= 99%" }
     say: product pages are shown without the unimportant service
 
-assume: [unused-images, outside-servers, unknown-images]
+assume: [outside-servers, unknown-images]

@@ -96,4 +96,4 @@ expect:
   - traffic: { success: ">= 99%" }
     say: services find each other
 
-assume: [unused-images, unknown-images]
+assume: [unknown-images]

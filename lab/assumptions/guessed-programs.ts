@@ -114,9 +114,9 @@ function findClosedPorts(services: ServiceIndex): Omission[] {
   });
 }
 
-/** Finds the descriptions of images that no container uses. */
-export function findUnusedImages({ images, containers }: Inventory): Omission[] {
-  const used = [...new Set(containers.map(({ container }) => container.image ?? ''))];
+/** Finds the descriptions of images that nothing uses. `ofPods` are the images of all pods that were created. */
+export function findUnusedImages({ images, containers }: Inventory, ofPods: Iterable<string>): Omission[] {
+  const used = [...new Set([...ofPods, ...containers.map(({ container }) => container.image ?? '')])];
   const repositories = new Set(used.map(withoutVersion));
   const bases = images.flatMap(({ base }) => base ?? []);
   return images.flatMap((entry): Omission[] => {

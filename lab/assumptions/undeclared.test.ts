@@ -19,8 +19,13 @@ const nginx = [
 ];
 
 test('a cluster assumes nothing about what it brings itself', () => {
-  const cluster = { nodes: [{ count: 1, gpus: '1 × h100' }], dns: 'pods', nodeGroups: [{ name: 'more', min: 1, max: 2 }] };
-  expect(play([], { cluster, end: '1m' }).assumptions).toEqual([]);
+  const cluster = {
+    nodes: [{ count: 1, gpus: '1 × h100' }],
+    dns: 'pods',
+    nodeGroups: [{ name: 'more', min: 1, max: 2 }],
+  };
+  const images = [{ image: 'registry.k8s.io/coredns/coredns', workload: { dnsServer: {} } }];
+  expect(play([], { cluster: { ...cluster, images }, end: '1m' }).assumptions).toEqual([]);
 });
 
 test('nor about the fields that the API server and the controllers fill in', () => {

@@ -4,7 +4,7 @@ import { parseTarget } from '../../../actors/client/traffic/target.ts';
 import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
 import type { Omission } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import type { KubernetesObject } from '../../../protocol/objects.ts';
+import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { type Assumption, assumptionsOf } from '../../assumptions/assumption.ts';
 import { findUnusedImages, isGrpc } from '../../assumptions/guessed-programs.ts';
 import { Inventory, isUserObject, type ResourceObject } from '../../assumptions/inventory.ts';
@@ -23,6 +23,8 @@ export class StoryAssumptions {
   readonly #spec: ClusterSpec;
   /** Each object of a user, in every version that asks for something else than the one before. */
   readonly #versions: ResourceObject[] = [];
+  /** The images of all pods. These include what a webhook has injected, and the cluster's own DNS servers. */
+  readonly #images = new Set<string>();
 
   constructor(story: PreparedStory, spec: ClusterSpec) {
     this.#story = story;
@@ -32,9 +34,15 @@ export class StoryAssumptions {
 
   /** Handles the next write that etcd has committed. */
   handleWrite({ resource, now, before }: ObjectWrite): void {
+    if (resource === 'pods' && before === undefined && now !== undefined) this.#addImages(now as Pod);
     if (now === undefined || !isUserObject({ resource, object: now })) return;
     if (before === undefined || !deepEqual(requestOf(now), requestOf(before)))
       this.#versions.push({ resource, object: now });
+  }
+
+  #addImages({ spec }: Pod): void {
+    for (const { image = '' } of [...(spec.initContainers ?? []), ...spec.containers]) this.#images.add(image);
+    for (const { image } of spec.volumes ?? []) if (image?.reference) this.#images.add(image.reference);
   }
 
   /** Returns the assumptions that the story does not accept. `unstarted` is the traffic that has not begun. */
@@ -46,7 +54,7 @@ export class StoryAssumptions {
     const omissions: Omission[] = [
       ...[...unstarted].map(describeUnstarted),
       ...manifests.leftOut.map(({ title }): Omission => ({ name: 'left-out', subject: title })),
-      ...findUnusedImages(inventory),
+      ...findUnusedImages(inventory, this.#images),
       ...findOmissions(inventory, { visited, watched: this.recorder.watched }),
       ...traffic.filter(({ client }) => isGrpc(client)).map(({ name }): Omission => ({ name: 'grpc', subject: name })),
       ...this.recorder.all,

@@ -232,6 +232,7 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   // Only when all seeds are played is it certain that none of them showed it.
   const unseen = missing > 0 ? [] : summary.sometimes.filter((one) => one.trials === 0).map(({ what }) => what);
   const { failed, assumptions } = summary;
+  if (assumptions.length > 0) print('');
   printAssumptions(output, assumptions);
   print(describeResult(colours, { failed, played: trials.length, missing, unseen, assumed: assumptions.length }));
   if (summary.failed > 0 || unseen.length > 0) return 1;

@@ -67,13 +67,13 @@ export interface ProcessStatus {
   log?: ContainerLog;
 }
 
-/**
- * The parts of a container's log that cannot be computed again:
- * the output of its program, and the replies to its command.
- */
+/** The parts of a container's log that cannot be computed again. */
 export interface ContainerLog {
   readonly lines: readonly LogLine[];
+  /** Always empty. It is part of the fingerprints of recorded runs. */
   readonly answers: readonly CommandAnswer[];
+  /** The ms after which its command became the image's program, if that logs lines periodically. */
+  readonly servesFromMs?: number;
 }
 
 /** The reply that a command got from the cluster. */

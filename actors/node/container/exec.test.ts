@@ -94,7 +94,7 @@ describe('a command run from outside', () => {
     expect(outside.sh('for i in 1 2 3; do if [ $i = 2 ]; then continue_; fi; done 2>/dev/null; echo end')).toContain(
       'end',
     );
-    expect(outside.sh('echo saved > /tmp/f; cat < /tmp/f; echo lost 2>/dev/null >&2')).toBe('saved\n!lost\n=0');
+    expect(outside.sh('echo saved > /tmp/f; cat < /tmp/f; echo kept >&2 2>/dev/null')).toBe('saved\n!kept\n=0');
   });
 
   test('is refused with the runtime’s message if the image does not have it', () => {
@@ -181,6 +181,31 @@ describe('a command run from outside', () => {
     expect(outside.world.containerStatus(outside.containerId)).toMatchObject({ state: 'exited', exitCode: 0 });
   });
 
+  test('uses the CPU while others are answered, and ends when its client has gone', () => {
+    const outside = new ExecClient({ resources: { cpuLimitMilli: 100 } });
+    const usedMs = () => outside.world.request(web, 'usage.describe', undefined).body.usedCpuMs;
+    const loops = 'for a in $(seq 1000); do for b in $(seq 1000); do for c in $(seq 1000); do :; done; done; done';
+    const stream = outside.open(['sh', '-c', loops]);
+    const before = usedMs();
+    outside.wait(1000);
+    expect(outside.run('echo', 'here')).toBe('here\n=0');
+    expect(usedMs() - before).toBeGreaterThan(90);
+    expect(usedMs() - before).toBeLessThan(120);
+    outside.world.kubelet.close(stream);
+    outside.wait(50);
+    const after = usedMs();
+    outside.wait(1000);
+    expect(usedMs() - after).toBeLessThan(2);
+  });
+
+  test('fails if it grows without end, and leaves its container running', () => {
+    const outside = new ExecClient();
+    outside.open(['sh', '-c', 'a=x; while true; do a=$a$a; done']);
+    outside.wait(500);
+    expect(outside.take()).toBe('!sh: Troupe does not simulate a text of more than 16 MiB\n=2');
+    expect(outside.world.containerStatus(outside.containerId).state).toBe('running');
+  });
+
   test('ends with its container', () => {
     const outside = new ExecClient();
     outside.open(['sleep', '1000']);
@@ -216,6 +241,20 @@ describe('an interactive shell', () => {
     expect(outside.take()).toBe('/ # sleep 100; echo no\r\n^C\r\n/ # echo $?\r\n130\r\n/ # ');
     outside.type('exit 4\r');
     expect(outside.take()).toBe('exit 4\r\n=4');
+  });
+
+  test('ends a busy loop with Ctrl-C and the input of a command with Ctrl-D, and keeps its jobs', () => {
+    const outside = new ExecClient();
+    outside.open(['sh'], { stdin: true, tty: true });
+    outside.type('(sleep 5; echo late) &\r');
+    outside.type('while :; do i=$((i+1)); done\r');
+    outside.type('\u0003');
+    outside.type('cat > /tmp/f\r');
+    outside.type('typed\r\u0004');
+    outside.take();
+    outside.type('cat /tmp/f\r');
+    outside.wait(5000);
+    expect(outside.take()).toBe('cat /tmp/f\r\ntyped\r\n/ # late\r\n');
   });
 
   test('can be the container’s own process, and then ends the container with itself', () => {

@@ -32,6 +32,9 @@ describe('a container reports what it did not run', () => {
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
     [sh('cat /sys/fs/cgroup/memory.max'), 'command fails the file /sys/fs/cgroup/memory.max'],
+    [sh('set -e; false; sleep 9'), 'command succeeds set -e after a command that failed'],
+    [sh('echo `date`'), 'command succeeds a command in backquotes'],
+    [sh('printf %99999999s x'), 'command fails printf with a text of more than 16 MiB'],
     [sh('echo a | sed y/a/b/'), "command fails sed 'y/a/b/'"],
   ])('%j: %s', (command, report) => {
     expect(start({ command }).reports).toEqual([report]);

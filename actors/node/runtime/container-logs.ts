@@ -2,7 +2,6 @@
 
 import type { ContainerLog } from '../../../protocol/messages/container.ts';
 import type { LogLine, LogRead, LogWritten } from '../../../protocol/messages/streaming.ts';
-import { filePaths, fileReader } from '../container/app/files.ts';
 import { composeLog, selectLines } from '../container/app/log-lines.ts';
 import type { RuntimeContainer, RuntimeSelf } from './state.ts';
 
@@ -31,29 +30,16 @@ export function serveLog(self: RuntimeSelf, event: LogRead): void {
     self.endStream(event, 'gone');
     return;
   }
-  const lines = selectLines(linesOf(self, container), event.body);
+  const lines = selectLines(linesOf(container), event.body);
   if (lines.length > 0) self.sendToStream<LogWritten>(event, 'log.written', { lines: [...lines] });
   self.endStream(event, 'ended');
 }
 
-function linesOf(self: RuntimeSelf, { record, log }: RuntimeContainer): readonly LogLine[] {
+function linesOf({ record, log }: RuntimeContainer): readonly LogLine[] {
   const { config, workload, status } = record;
-  const { startedAt, finishedAt, sandboxId } = status;
-  const { lines = [], answers = [] } = log ?? {};
-  const sandbox = self.state.sandboxes.get(sandboxId)?.record;
-  if (startedAt === 0 || sandbox === undefined) return lines;
-  const { hostname, namespace, names } = sandbox.config;
-  const identity = { hostname, namespace, ip: sandbox.status.ip, workload, ...(names !== undefined && { names }) };
-  return composeLog({
-    config,
-    image: workload,
-    hostname,
-    startedAt,
-    untilMs: Math.max(0, finishedAt - startedAt),
-    hasEnded: status.state === 'exited',
-    answers,
-    readFile: fileReader(config, undefined, {}, identity),
-    listFiles: () => filePaths({ ...identity, config }, undefined, {}),
-    lines,
-  });
+  const { startedAt, finishedAt } = status;
+  const { lines = [], servesFromMs } = log ?? {};
+  if (startedAt === 0) return lines;
+  const untilMs = Math.max(0, finishedAt - startedAt);
+  return composeLog({ config, image: workload, servesFromMs, startedAt, untilMs }, lines);
 }

@@ -57,6 +57,7 @@ import * as calling from './outgoing-calls.ts';
 import * as life from './process.ts';
 import { commandOf } from './process-plan.ts';
 import { updateResources } from './resources.ts';
+import { storeVolumes } from './script-files.ts';
 import * as serving from './serve-requests.ts';
 import { type AppContainerSelf, type AppContainerState, initialState } from './state.ts';
 import * as content from './streamed-content.ts';
@@ -188,19 +189,18 @@ export const container = defineActor<AppContainerState, ContainerInput>({
         dns.dropLookups(self);
       },
       resumeWork: serving.resumeWork,
-      exec: (self, question: ContainerExec) => execs.startCommand(self, { question, isHung: false }),
-      execHung: (self, question: ContainerExec) => execs.startCommand(self, { question, isHung: true }),
+      exec: (self, question: ContainerExec) => execs.startExec(self, { question, isHung: false }),
+      execHung: (self, question: ContainerExec) => execs.startExec(self, { question, isHung: true }),
       execMounted: (self, event: VolumesListed) => {
-        self.state.volumes = event.body;
+        storeVolumes(self, event);
         const { exec, run } = (event.note ?? {}) as { exec?: execs.ExecRequest; run?: number };
         if (exec !== undefined) execs.runExec(self, exec);
-        if (run !== undefined) lives.continueSession(self, run);
+        if (run !== undefined) work.releaseSession(self, run);
       },
       changeMountedFile: (self, event: VolumeWrite) => {
         const { volume, path, content } = event.body;
-        const change = { atMs: self.monotonic() - self.state.startedMs, path };
-        self.state.fileChanges ??= [];
-        self.state.fileChanges.push(content === undefined ? change : { ...change, content });
+        const others = self.state.fileChanges?.filter((change) => change.path !== path) ?? [];
+        self.state.fileChanges = [...others, content === undefined ? { path } : { path, content }];
         dns.handleFileChange(self, path);
         self.reply<VolumeWritten>(event, 'volume.written', { volume, path });
       },

@@ -6,10 +6,10 @@ import type { ContainerProgram } from '../../../../protocol/container-program.ts
 import type { ProcessInspect, ProcessStart, SignalSend } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { container } from './actor.ts';
-import { simulateCommand } from './command/simulate-command.ts';
+import { simulateCommand } from './command/testing/simulate-command.ts';
 import { nextDependency, targetOf } from './dependency.ts';
 import { bytesAt, changeGrowthRate, crossesAt } from './growth.ts';
-import { commandOf, planProcess } from './process-plan.ts';
+import { commandOf, planProcess, scriptPlan } from './process-plan.ts';
 import { exponential } from './serve-requests.ts';
 
 function config(change: Partial<ContainerConfig> = {}): ContainerConfig {
@@ -19,8 +19,8 @@ function config(change: Partial<ContainerConfig> = {}): ContainerConfig {
 describe('the plan of a process', () => {
   const plan = (change: Partial<ContainerConfig>, image = {}) => {
     const argv = commandOf(config(change));
-    const surroundings = { env: {}, readFile: () => undefined, answers: [] };
-    return planProcess(config(change), image, argv && simulateCommand(argv, surroundings));
+    const { end = 'serves', atMs, exitCode } = argv === undefined ? {} : simulateCommand(argv);
+    return end === 'serves' ? planProcess(config(change), image, atMs) : { ...scriptPlan, endsAfterMs: atMs, exitCode };
   };
 
   test('is its image’s program on its declared ports', () => {

@@ -1,79 +1,179 @@
-/** Running commands: each is simulated up to its next query to the cluster, and again with the result. */
+/**
+ * The scripts that run in a container, step by step. Between two steps a script waits for the container's CPU, for the
+ * end of a sleep, for input, or for the result of a query.
+ */
 
-import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
-import { systemCall } from '../system-call.ts';
 import { lacksProgram } from './busybox.ts';
-import type { ClusterQuery, CommandOutcome, FileEffect, ShellEnvironment } from './command/command-run.ts';
-import { sizeOfContent } from './command/large-files.ts';
-import { simulateCommand, simulateLine } from './command/simulate-command.ts';
-import { filePaths, fileReader, volumePathOf } from './files.ts';
+import type { ClusterQuery, CommandOutcome, ShellEnvironment } from './command/command-run.ts';
+import { makeScript } from './command/script.ts';
+import { answerQuery, stepScript } from './command/script-steps.ts';
+import { beginWork, setIdleLoad } from './cpu.ts';
+import { filePaths, readContainerFile, volumePathOf } from './files.ts';
+import { reportWorkMemory, scriptRoomBytes } from './memory.ts';
 import { reportNotRun } from './not-run.ts';
-import { type CallEnd, startCall } from './outgoing-calls.ts';
+import { dropCall, startCall } from './outgoing-calls.ts';
 import { findReply, programOf } from './process-plan.ts';
-import { type AppContainerSelf, addTask, type CallAddress, type CommandSession } from './state.ts';
-import { countFile } from './written-files.ts';
+import { appendScriptFile, mayRefreshVolumes, requestVolumes, saveFiles, writeScriptFile } from './script-files.ts';
+import { type AppContainerSelf, addTask, type CallAddress, type CommandSession, dropTask } from './state.ts';
+
+/** The number of the session of the container's own command or shell. */
+export const mainSessionNumber = 0;
 
 /** The timeout of `nslookup`, `nc` and `wget` in ms. */
 const queryTimeoutMs = 5000;
+/** The most sessions for which jobs go on in the background. A probe may leave one behind every time. */
+const sessionsMax = 100;
 
-/** Simulates a command with the results it has so far, and schedules its file changes and its next query. */
-export function simulateSession(
+/** Adds a session whose script has nothing to do yet. */
+export function addSession(
+  self: AppContainerSelf,
+  place: CommandSession['place'],
+  env: Readonly<Record<string, string>>,
+  number = ++self.state.liveCount,
+): CommandSession {
+  const session: CommandSession = {
+    number,
+    place,
+    script: makeScript(env, self.monotonic()),
+    exec: undefined,
+    isHeld: false,
+    wake: undefined,
+    readsVolumes: false,
+    busyCores: 0,
+    memoryBytes: 0,
+  };
+  self.state.sessions ??= new Map();
+  self.state.sessions.set(number, session);
+  return session;
+}
+
+/** Returns the variables of a command that the kubelet starts. The runtime sets `HOSTNAME`, unless the pod does. */
+export function commandVariables({ state }: AppContainerSelf): Record<string, string> {
+  return { HOSTNAME: state.input.hostname, ...state.input.config.env };
+}
+
+/** Runs the next step of a script, and begins what it then waits for. Returns undefined if it cannot run yet. */
+export function stepSession(
   self: AppContainerSelf,
   session: CommandSession,
   overrides: Partial<ShellEnvironment> = {},
-): CommandOutcome {
-  const { input, written, volumes, fileChanges, startedMs } = self.state;
-  const readFile = fileReader(input.config, session.isMain ? undefined : written, volumes, input, fileChanges);
-  const environment: ShellEnvironment = {
-    // The container runtime sets this, unless the pod's own variables do.
-    env: { HOSTNAME: input.hostname, ...input.config.env },
-    readFile: (path, atMs) => readFile(path, session.startedAt - startedMs + atMs),
-    listFiles: () => filePaths(input, session.isMain ? undefined : written, volumes, fileChanges),
-    pathInVolume: (path) => volumePathOf(input.config, path)?.path,
-    replyOf: (argv) => findReply(programOf(input.config, input.workload), argv),
-    lacksProgram: (name) => lacksProgram(input, name),
-    hasUnknownFiles: session.exec !== undefined && self.state.plan?.handlesTerm === true,
-    answers: session.answers,
-    ...overrides,
-  };
-  const { shell, argv } = session;
-  const outcome =
-    shell === undefined ? simulateCommand(argv, environment) : simulateLine(argv[0] ?? '', shell, environment);
+): CommandOutcome | undefined {
+  if (session.isHeld) return undefined;
+  cancelWake(self, session);
+  // Other containers may have changed the files that it looks at.
+  if (session.readsVolumes && mayRefreshVolumes(self)) {
+    session.readsVolumes = false;
+    session.isHeld = true;
+    requestVolumes(self, { run: session.number });
+    return undefined;
+  }
+  const outcome = stepScript(session.script, { ...environmentOf(self, session), ...overrides });
   reportNotRun(self, session, outcome.notRun);
-  for (const effect of outcome.effects.slice(session.effects)) scheduleEffect(self, session, effect);
-  session.effects = outcome.effects.length;
-  // A command that is simulated again while it waits has already sent its query.
-  if (outcome.inquiry !== undefined && session.askedAt !== session.answers.length) {
-    session.askedAt = session.answers.length;
-    addTask(self, { at: session.startedAt + outcome.atMs, kind: 'ask', session, inquiry: outcome.inquiry });
+  saveFiles(self, outcome.end !== undefined);
+  setUsage(self, session, outcome);
+  if (outcome.end === 'out-of-memory') {
+    // With cgroup v2 the kernel kills all processes of the container.
+    session.isHeld = true;
+    self.raise({ type: 'process.exit', body: { exitCode: 137, reason: 'OOMKilled' } });
+    return outcome;
+  }
+  let { wakesAtMs } = outcome;
+  for (const { pid, query } of outcome.queries) if (sendQuery(self, session, pid, query)) wakesAtMs = self.monotonic();
+  if (outcome.cpuMs > 0) {
+    session.isHeld = true;
+    beginWork(self, outcome.cpuMs, 0, { session: session.number });
+  } else if (Number.isFinite(wakesAtMs)) {
+    session.wake = { at: wakesAtMs, kind: 'wake', session: session.number };
+    addTask(self, session.wake);
   }
   return outcome;
 }
 
-/** Sends a command's query to the cluster. Returns the result if it is known at once. */
-export function sendQuery(self: AppContainerSelf, session: CommandSession, inquiry: ClusterQuery): CallEnd | undefined {
-  const { method, host, port, path, headerHost, dnsServer } = inquiry;
+function environmentOf(self: AppContainerSelf, session: CommandSession): ShellEnvironment {
+  const { state } = self;
+  const { input } = state;
+  const program = programOf(input.config, input.workload);
+  return {
+    nowMs: self.monotonic(),
+    dateMs: self.now(),
+    readFile: (path) => {
+      session.readsVolumes ||= volumePathOf(input.config, path) !== undefined;
+      return readContainerFile(state, path);
+    },
+    writeFile: (path, content) => writeScriptFile(self, path, content),
+    appendFile: (path, text) => appendScriptFile(self, path, text),
+    listFiles: () => {
+      session.readsVolumes ||= input.config.volumes !== undefined;
+      return filePaths(state);
+    },
+    pathInVolume: (path) => volumePathOf(input.config, path)?.path,
+    memoryBytes: scriptRoomBytes(self, session),
+    ip: input.ip,
+    replyOf: (argv) => findReply(program, argv),
+    lacksProgram: (name) => lacksProgram(input, name),
+    hasUnknownFiles: session.exec !== undefined && state.plan?.handlesTerm === true,
+  };
+}
+
+function setUsage(
+  self: AppContainerSelf,
+  session: CommandSession,
+  { busyCores, memoryBytes }: Pick<CommandOutcome, 'busyCores' | 'memoryBytes'>,
+): void {
+  const before = { ...session };
+  session.busyCores = busyCores;
+  session.memoryBytes = memoryBytes;
+  if (busyCores !== before.busyCores) setIdleLoad(self);
+  if (memoryBytes !== before.memoryBytes) reportWorkMemory(self);
+}
+
+/** Sends a query to the cluster. Returns true if its result was known at once. */
+function sendQuery(self: AppContainerSelf, session: CommandSession, pid: number, query: ClusterQuery): boolean {
+  const { method, host, port, path, headerHost, dnsServer } = query;
   const target: CallAddress = { method, host, port, path, timeoutMs: queryTimeoutMs };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
-  return startCall(self, target, { session });
+  const end = startCall(self, target, { session: session.number, pid });
+  if (end !== undefined) answerQuery(session.script, pid, end.answer);
+  return end !== undefined;
 }
 
-function scheduleEffect(self: AppContainerSelf, session: CommandSession, effect: FileEffect): void {
-  const at = session.startedAt + effect.atMs;
-  if (at <= self.monotonic()) applyEffect(self, effect);
-  else addTask(self, { at, kind: 'file', effect });
+function cancelWake(self: AppContainerSelf, session: CommandSession): void {
+  if (session.wake !== undefined) dropTask(self, session.wake);
+  session.wake = undefined;
 }
 
-/** Writes or removes a file, in a volume of the pod or in the container's own layer. */
-export function applyEffect(self: AppContainerSelf, { path, content }: FileEffect): void {
-  const { state } = self;
-  const volumePath = volumePathOf(state.input.config, path);
-  state.written ??= new Map();
-  countFile(self, path, content === undefined ? 0 : sizeOfContent(content));
-  if (volumePath === undefined) state.written.set(path, content);
-  else {
-    const body = content === undefined ? volumePath : { ...volumePath, content };
-    self.request<VolumeWrite>(state.input.pause, 'volume.write', body, systemCall);
+/** Cancels the CPU time that a session waits for. */
+export function cancelWork(self: AppContainerSelf, session: CommandSession): void {
+  const isOwn = (note: unknown) => (note as { session?: number } | undefined)?.session === session.number;
+  if (session.isHeld && self.processor.cancelAll(isOwn).length > 0) session.isHeld = false;
+}
+
+/** Cancels the queries of a session's processes that have ended, or of all. */
+export function cancelQueries(self: AppContainerSelf, { number, script }: CommandSession, isAll = false): void {
+  for (const call of self.state.outgoing?.values() ?? []) {
+    const { purpose } = call;
+    if ('session' in purpose && purpose.session === number && (isAll || !script.processes.has(purpose.pid)))
+      dropCall(self, call);
   }
+}
+
+/** Kills all processes of a session. */
+export function removeSession(self: AppContainerSelf, session: CommandSession): void {
+  cancelWake(self, session);
+  cancelWork(self, session);
+  cancelQueries(self, session, true);
+  setUsage(self, session, { busyCores: 0, memoryBytes: 0 });
+  saveFiles(self, true);
+  self.state.sessions?.delete(session.number);
+}
+
+/** Removes a session whose first process has ended, unless it has left jobs in the background. */
+export function removeIfDone(self: AppContainerSelf, session: CommandSession): void {
+  const { isOver, processes } = session.script;
+  const isTooMany = session.number !== mainSessionNumber && (self.state.sessions?.size ?? 0) > sessionsMax;
+  if (!isOver || (processes.size > 0 && !isTooMany)) return;
+  if (processes.size > 0)
+    reportNotRun(self, session, [{ what: `the background jobs of more than ${sessionsMax} commands`, taken: 'fails' }]);
+  removeSession(self, session);
 }

@@ -45,10 +45,12 @@ export function isRequest(note: unknown): note is ServedRequest {
   return typeof note === 'object' && note !== null && 'packet' in note;
 }
 
-/** Sets what the program always uses. */
+/** Sets what the program always uses, with the endless loops of scripts. */
 export function setIdleLoad(self: AppContainerSelf): void {
-  const { input, plan } = self.state;
-  self.processor.setLoad(input.containerId, (plan?.workload.idleCpuMilli ?? 1) / 1000);
+  const { input, plan, sessions } = self.state;
+  let cores = (plan?.workload.idleCpuMilli ?? 1) / 1000;
+  for (const { busyCores } of sessions?.values() ?? []) cores += busyCores;
+  self.processor.setLoad(input.containerId, cores);
 }
 
 /** Leaves the processor to the others when the process ends. */

@@ -1,7 +1,7 @@
 /** The scheduled tasks of a container's process, and the continuation of work after a call. */
 
 import type { RequestExpired, WorkDone } from '../../../../protocol/messages/system.ts';
-import * as scripting from './command-sessions.ts';
+import { answerQuery } from './command/script-steps.ts';
 import { beginTask } from './cpu.ts';
 import * as dns from './dns/dns-server.ts';
 import { isLookup } from './dns/dns-state.ts';
@@ -12,7 +12,8 @@ import * as lives from './interactive-sessions.ts';
 import { readList } from './listed-objects.ts';
 import * as log from './log.ts';
 import * as calling from './outgoing-calls.ts';
-import { planCommand } from './process.ts';
+import { continueCommand } from './process.ts';
+import { saveFiles } from './script-files.ts';
 import * as serving from './serve-requests.ts';
 import {
   type AppContainerSelf,
@@ -30,12 +31,25 @@ export function continueAfterCall(self: AppContainerSelf, end: calling.CallEnd |
   if ('passed' in purpose) passBack(self, purpose.passed, answer, end.response);
   else if ('asked' in purpose) serving.continueRequest(self, purpose.asked, purpose.dependency, answer);
   else {
-    const { session } = purpose;
-    session.answers.push(answer);
-    if (session.isMain) planCommand(self, session);
-    else if (session.live !== undefined) lives.continueSession(self, session.live);
-    else execs.resumeCommand(self, session);
+    const session = self.state.sessions?.get(purpose.session);
+    if (session !== undefined) answerQuery(session.script, purpose.pid, answer);
+    continueSession(self, purpose.session);
   }
+}
+
+/** Continues a script that has got the CPU time or the volumes that it waited for. */
+export function releaseSession(self: AppContainerSelf, number: number): void {
+  const session = self.state.sessions?.get(number);
+  if (session !== undefined) session.isHeld = false;
+  continueSession(self, number);
+}
+
+function continueSession(self: AppContainerSelf, number: number): void {
+  const session = self.state.sessions?.get(number);
+  if (session === undefined) return;
+  if (session.place === 'command') continueCommand(self, session);
+  else if (session.place === 'exec') lives.continueSession(self, session);
+  else execs.continueExec(self, session);
 }
 
 /** Continues the work that waited for calls. */
@@ -48,7 +62,7 @@ export function handleTimeout(self: AppContainerSelf, event: RequestExpired): vo
   const { call, exec, run } = (event.note ?? {}) as { call?: number; exec?: execs.ExecRequest; run?: number };
   if (call !== undefined) continueAfterCall(self, calling.handleDnsSilence(self, event));
   if (exec !== undefined) execs.runExec(self, exec);
-  if (run !== undefined) lives.continueSession(self, run);
+  if (run !== undefined) releaseSession(self, run);
 }
 
 /** Continues what the processor was needed for. */
@@ -57,7 +71,7 @@ export function handleWorkDone(self: AppContainerSelf, { note }: WorkDone): void
   if (purpose === 'startup') beginTask(self);
   else if (purpose === 'task') self.raise({ type: 'process.exit', body: { exitCode: self.state.plan?.exitCode ?? 0 } });
   else if (isLookup(purpose)) dns.answerOpen(self, purpose);
-  else if ('session' in purpose) execs.resumeCommand(self, purpose.session);
+  else if ('session' in purpose) releaseSession(self, purpose.session);
   else answerRequest(self, purpose);
 }
 
@@ -83,11 +97,10 @@ function runTask(self: AppContainerSelf, task: ScheduledWork): void {
   else if (task.kind === 'read-services') dns.readServices(self);
   else if (task.kind === 'reload-corefile') dns.reloadConfig(self);
   else if (task.kind === 'list') readList(self, task.list);
-  else if (task.kind === 'file') scripting.applyEffect(self, task.effect);
-  else if (task.kind === 'ask') continueAfterCall(self, scripting.sendQuery(self, task.session, task.inquiry));
-  else if (task.kind === 'exec-end') execs.replyCommandResult(self, task.question, task.exitCode, task.output);
-  else if (task.kind === 'look') lives.continueSession(self, task.live);
+  else if (task.kind === 'wake') continueSession(self, task.session);
+  else if (task.kind === 'save-files') saveFiles(self);
   else if (task.kind === 'tell') log.sendDueLines(self);
   else if (task.kind === 'volume-full') stopVolume(self, task.volume);
-  else execs.replyTimedOut(self, task.question);
+  else if (task.kind === 'exec-timeout')
+    execs.timeOutExec(self, task.question, self.state.sessions?.get(task.session ?? -1));
 }

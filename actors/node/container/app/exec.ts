@@ -1,13 +1,14 @@
 /** Commands that the kubelet runs in a container: exec probes and lifecycle hooks. */
 
-import type { VolumesRead } from '../../../../protocol/messages/container.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
-import { foldersOf } from '../../../client/cloud/volume-files.ts';
-import { isKnownCommand } from './command/simulate-command.ts';
-import { simulateSession } from './command-sessions.ts';
+import { isKnownCommand } from './command/known-programs.ts';
+import { startCommand } from './command/script.ts';
+import { addSession, commandVariables, removeIfDone, removeSession, stepSession } from './command-sessions.ts';
 import { beginWork, commandStartMs } from './cpu.ts';
 import { mentionsVolume } from './files.ts';
+import { reportNotRun } from './not-run.ts';
 import { failsProbe } from './probes.ts';
+import { requestVolumes } from './script-files.ts';
 import { type AppContainerSelf, addTask, type CommandSession, dropTask, type ScheduledWork } from './state.ts';
 
 /** A request to run a command, and whether the program hangs now. */
@@ -17,48 +18,52 @@ export interface ExecRequest {
 }
 
 /** Runs a command. If it mentions a volume, the volume's contents are requested from the pause container first. */
-export function startCommand(self: AppContainerSelf, request: ExecRequest): void {
-  const { input } = self.state;
-  if (!mentionsVolume(input.config, request.question.body.command)) runExec(self, request);
-  else {
-    const deadlineMs = timeoutMs(request.question);
-    self.request<VolumesRead>(input.pause, 'volumes.read', foldersOf(input.config), {
-      deadlineMs,
-      note: { exec: request },
-    });
-  }
+export function startExec(self: AppContainerSelf, request: ExecRequest): void {
+  if (!mentionsVolume(self.state.input.config, request.question.body.command)) runExec(self, request);
+  else requestVolumes(self, { exec: request }, timeoutMs(request.question));
 }
+
+/** The work that a probe may do at full speed. It is far less than that of other scripts, since it runs again and again. */
+const probeWork = 30_000;
+/** The most output that the kubelet keeps of a probe. */
+const outputLengthMax = 10_240;
 
 /** Runs a command with the current contents of the volumes. */
 export function runExec(self: AppContainerSelf, { question, isHung }: ExecRequest): void {
-  const { command } = question.body;
-  const startedAt = self.monotonic();
+  const { command, isHook } = question.body;
   if (failsProbe(self, command.join(' '))) {
     replyCommandResult(self, question, 1, '');
     return;
   }
-  const timeout: ScheduledWork = { at: startedAt + timeoutMs(question), kind: 'exec-timeout', question };
+  const timeout: ScheduledWork = { at: self.monotonic() + timeoutMs(question), kind: 'exec-timeout', question };
   addTask(self, timeout);
   // A tool of the image (`redis-cli ping`) talks to the program. It succeeds unless the program hangs.
   if (isHung && !isKnownCommand(command)) return;
-  const session = { argv: command, startedAt: startedAt + commandStartMs, answers: [], effects: 0, isMain: false };
-  beginWork(self, commandStartMs, 0, { session: { ...session, exec: { question, timeout } } });
+  const session = addSession(self, isHook ? 'hook' : 'probe', commandVariables(self));
+  timeout.session = session.number;
+  session.exec = { question, output: '' };
+  session.isHeld = true;
+  if (!isHook) session.script.spareWork = probeWork;
+  startCommand(session.script, command);
+  beginWork(self, commandStartMs, 0, { session: session.number });
 }
 
-/** Continues a command after a result has come, or starts it. */
-export function resumeCommand(self: AppContainerSelf, session: CommandSession): void {
-  const { exec } = session;
-  // A command without a timeout task was killed because it took too long.
-  if (exec === undefined || !self.state.due.includes(exec.timeout)) return;
-  const { end, atMs, exitCode, output } = simulateSession(self, session);
-  const at = session.startedAt + atMs;
-  if (end === 'asks' || end === 'lasts' || at > exec.timeout.at) return;
-  dropTask(self, exec.timeout);
-  const { question } = exec;
-  // A command that runs one of the image's own tools is assumed to succeed.
-  const reportedCode = end === 'serves' ? 0 : exitCode;
-  if (at <= self.monotonic()) replyCommandResult(self, question, reportedCode, output);
-  else addTask(self, { at, kind: 'exec-end', question, exitCode: reportedCode, output });
+/** Runs the next step of a command, and replies when it has ended. */
+export function continueExec(self: AppContainerSelf, session: CommandSession): void {
+  const { exec, number } = session;
+  const outcome = stepSession(self, session);
+  if (outcome?.terminates) reportNotRun(self, session, [{ what: 'kill 1', taken: 'succeeds' }]);
+  if (outcome !== undefined && exec !== undefined) {
+    for (const { text } of outcome.printed) exec.output += text.slice(0, outputLengthMax - exec.output.length);
+    if (outcome.end === 'exits' || outcome.end === 'serves') {
+      const timeout = self.state.due.find((task) => task.kind === 'exec-timeout' && task.session === number);
+      if (timeout !== undefined) dropTask(self, timeout);
+      session.exec = undefined;
+      // A command that runs one of the image's own tools is assumed to succeed.
+      replyCommandResult(self, exec.question, outcome.end === 'serves' ? 0 : outcome.exitCode, exec.output);
+    }
+  }
+  removeIfDone(self, session);
 }
 
 /** Returns the timeout in ms. 0 stands for none, as for hooks, which may take as long as the requester waits. */
@@ -76,8 +81,13 @@ export function replyCommandResult(
   self.reply<ContainerExeced>(question, 'container.execed', { exitCode, output });
 }
 
-/** Replies that a command was killed because it took too long. */
-export function replyTimedOut(self: AppContainerSelf, question: ContainerExec): void {
+/** Kills a command that takes too long, and says so. */
+export function timeOutExec(
+  self: AppContainerSelf,
+  question: ContainerExec,
+  session: CommandSession | undefined,
+): void {
+  if (session !== undefined) removeSession(self, session);
   self.reply<CriRefused>(question, 'cri.refused', {
     code: 'DeadlineExceeded',
     message:

@@ -1,12 +1,13 @@
 /** A container's files: mounted files, files in the pod's volumes, and files that the container has written. */
 
-import type { ContainerInput, VolumeContents } from '../../../../protocol/messages/container.ts';
+import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { writeHostsFile } from '../../../client/resolver/hosts-file.ts';
 import { writeResolvConf } from '../../../client/resolver/resolv-conf.ts';
-import type { FileEffect } from './command/command-run.ts';
+import { isKnownCommand } from './command/known-programs.ts';
 import { dnsSettingsOf } from './name-lookups.ts';
 import { programOf } from './process-plan.ts';
+import type { AppContainerState } from './state.ts';
 
 /** A path in one of the pod's volumes. */
 export interface VolumePath {
@@ -28,49 +29,44 @@ function isBelow(path: string, mount: string): boolean {
   return path === mount || path.startsWith(mount.endsWith('/') ? mount : `${mount}/`);
 }
 
-/** Returns whether a command mentions a path in a volume, so that it needs the volume's contents. */
-export function mentionsVolume({ volumes }: ContainerConfig, argv: readonly string[]): boolean {
-  for (const mount in volumes) if (argv.some((word) => word.includes(mount))) return true;
+/** Returns whether a command may use a path in a volume, so that it needs the volume's contents. */
+export function mentionsVolume({ volumes, files }: ContainerConfig, argv: readonly string[]): boolean {
+  // A variable or a mounted script can name any path.
+  const isOpaque = (word: string) => isKnownCommand(argv) && (word.includes('$') || files?.[word] !== undefined);
+  for (const mount in volumes) if (argv.some((word) => word.includes(mount) || isOpaque(word))) return true;
   return false;
 }
 
-/**
- * Returns a function that reads files: first those that the container wrote, then mounted files, then volumes. Mounted
- * files change over time, counted from the start of the container.
- */
-export function fileReader(
-  config: ContainerConfig,
-  written: ReadonlyMap<string, string | undefined> | undefined,
-  volumes: VolumeContents,
-  surrounded?: ContainerIdentity & Pick<ContainerInput, 'workload'>,
-  changes?: readonly FileEffect[],
-): (path: string, atMs: number) => string | undefined {
-  return (path, atMs) => {
-    if (written?.has(path)) return written.get(path);
-    const change = changes?.findLast((one) => one.path === path && one.atMs <= atMs);
-    const mounted = change === undefined ? config.files?.[path] : change.content;
-    if (mounted !== undefined) return mounted;
-    const volumePath = volumePathOf(config, path);
-    if (volumePath !== undefined) return volumes[volumePath.volume]?.[volumePath.path];
-    if (surrounded === undefined) return undefined;
-    const system = path.startsWith('/etc/') ? systemFiles(surrounded)[path] : undefined;
-    return system ?? programOf(config, surrounded.workload).files?.[path];
-  };
+/** The parts of a container's state that have files. */
+type ContainerFiles = Pick<AppContainerState, 'input' | 'written' | 'volumes' | 'fileChanges'>;
+
+/** Returns a file's content: first of those that the container wrote, then of mounted files, volumes and the image. */
+export function readContainerFile(
+  { input, written, volumes, fileChanges }: ContainerFiles,
+  path: string,
+): string | undefined {
+  const { config, workload } = input;
+  if (written?.has(path)) return written.get(path);
+  const change = fileChanges?.findLast((one) => one.path === path);
+  const mounted = change === undefined ? config.files?.[path] : change.content;
+  if (mounted !== undefined) return mounted;
+  const volumePath = volumePathOf(config, path);
+  if (volumePath !== undefined) {
+    const volume = volumes[volumePath.volume] ?? {};
+    return Object.hasOwn(volume, volumePath.path) ? volume[volumePath.path] : undefined;
+  }
+  const system = path.startsWith('/etc/') ? systemFiles(input)[path] : undefined;
+  return system ?? programOf(config, workload).files?.[path];
 }
 
 /** Returns the paths of all files. */
-export function filePaths(
-  input: ContainerIdentity & Pick<ContainerInput, 'config' | 'workload'>,
-  written: ReadonlyMap<string, string | undefined> | undefined,
-  volumes: VolumeContents,
-  changes: readonly FileEffect[] = [],
-): string[] {
+export function filePaths({ input, written, volumes, fileChanges = [] }: ContainerFiles): string[] {
   const paths = new Set(
     [systemFiles(input), programOf(input.config, input.workload).files ?? {}, input.config.files ?? {}].flatMap(
       (files) => Object.keys(files),
     ),
   );
-  for (const { path, content } of changes) {
+  for (const { path, content } of fileChanges) {
     if (content === undefined) paths.delete(path);
     else paths.add(path);
   }
@@ -85,7 +81,7 @@ export function filePaths(
 }
 
 /** Returns the files that the kubelet and the runtime add to every container, and those that every image has. */
-export function systemFiles(identity: ContainerIdentity): Record<string, string> {
+function systemFiles(identity: ContainerIdentity): Record<string, string> {
   const { hostname, ip, names } = identity;
   return {
     '/etc/hosts': writeHostsFile(hostname, ip, names),

@@ -1,35 +1,27 @@
-/**
- * Commands run by somebody outside (`kubectl exec`), and interactive shells.
- *
- * A command is simulated with the results and the input it has so far. Its output is sent when it is due. A simulation
- * is repeated when more output is due, or when more input or results have come. A shell runs one line after the other.
- */
+/** Commands run by somebody outside (`kubectl exec`), and interactive shells, which run one line after the other. */
 
-import type { VolumesRead } from '../../../../protocol/messages/container.ts';
 import type { CommandEnded, ExecRun, InputOpen } from '../../../../protocol/messages/streaming.ts';
-import { foldersOf } from '../../../client/cloud/volume-files.ts';
 import type { ShellEnvironment } from './command/command-run.ts';
+import { killProcess, type Pipe, startCommand, stdinOf } from './command/script.ts';
+import { fullSpeedWork } from './command/script-limits.ts';
 import { isWholeScript } from './command/shell.ts';
 import { parameterVariables, parseShellArguments } from './command/shell-arguments.ts';
-import { simulateSession } from './command-sessions.ts';
-import { findExecError, hasOwnProgram, imageProgram } from './executables.ts';
-import { filePaths } from './files.ts';
-import { writeLogLine } from './log.ts';
-import { dropCall } from './outgoing-calls.ts';
-import { commandOf } from './process-plan.ts';
-import { mainSessionNumber, sendDueOutput, sendOutput, sendPrompt } from './session-output.ts';
 import {
-  type AppContainerSelf,
-  addTask,
-  type CommandSession,
-  dropTask,
-  type InteractiveSession,
-  timerToleranceMs,
-} from './state.ts';
+  addSession,
+  cancelQueries,
+  cancelWork,
+  mainSessionNumber,
+  removeIfDone,
+  removeSession,
+  stepSession,
+} from './command-sessions.ts';
+import { findExecError, hasOwnProgram, imageProgram } from './executables.ts';
+import { writeLogLine } from './log.ts';
+import { commandOf } from './process-plan.ts';
+import { requestVolumes } from './script-files.ts';
+import { sendOutput, sendPrompt } from './session-output.ts';
+import type { AppContainerSelf, CommandSession, InteractiveSession } from './state.ts';
 import { handleKeys } from './terminal.ts';
-
-/** The ms that an endless command is simulated ahead. */
-const lookaheadMs = 10_000;
 
 /** The exit code of a process that was ended by SIGINT: 128 plus the signal's number. */
 const interruptedExitCode = 130;
@@ -55,22 +47,19 @@ export function startExec(self: AppContainerSelf, event: ExecRun): void {
     self.endStream(event, 'ended');
     return;
   }
-  const live = addSession(self, command, { isInputOpen: stdin, tty });
+  const { live, running } = addLive(self, command, { isInputOpen: stdin, tty });
   live.viewers.push({ from: event.from, stream: event.stream });
   if (stdin) openInput(self, live, event.from, session);
   sendPrompt(self, live);
-  const { config, pause } = state.input;
-  if (config.volumes === undefined) continueSession(self, live.number);
-  else {
-    const note = { run: live.number };
-    self.request<VolumesRead>(pause, 'volumes.read', foldersOf(config), { deadlineMs: 10_000, note });
-  }
+  running.isHeld = state.input.config.volumes !== undefined;
+  if (running.isHeld) requestVolumes(self, { run: live.number });
+  else continueSession(self, running);
 }
 
-/** Starts a shell as the container's own process. */
+/** Starts a shell as the container's own process, for the clients that attach to it. The container ends with it. */
 export function startMainShell(self: AppContainerSelf, argv: readonly string[]): void {
   const { tty = false } = self.state.input.config;
-  sendPrompt(self, addSession(self, argv, { isInputOpen: true, tty }, mainSessionNumber));
+  sendPrompt(self, addLive(self, argv, { isInputOpen: true, tty }, mainSessionNumber).live);
 }
 
 /** Attaches somebody to the container's own shell, who sees its output and can type. */
@@ -86,39 +75,35 @@ export function attachMain(
   return true;
 }
 
-function addSession(
+function addLive(
   self: AppContainerSelf,
   argv: readonly string[],
   { isInputOpen, tty }: { isInputOpen: boolean; tty: boolean },
-  number = self.state.liveCount + 1,
-): InteractiveSession {
-  const { state } = self;
-  state.liveCount = Math.max(state.liveCount, number);
-  const variables = environmentOf(self, tty);
+  number?: number,
+): { live: InteractiveSession; running: CommandSession } {
   const isShell = isInputOpen && isBareShell(argv);
-  const parameters = parameterVariables(parseShellArguments(argv.slice(1)).parameters);
-  const session: InteractiveSession = {
-    number,
+  const parameters = isShell ? parameterVariables(parseShellArguments(argv.slice(1)).parameters) : {};
+  const running = addSession(self, 'exec', { ...variablesOf(self, tty), ...parameters }, number);
+  const terminal = tty ? { line: '' } : undefined;
+  const live: InteractiveSession = {
+    number: running.number,
     viewers: [],
     input: 0,
     argv,
-    terminal: tty ? { line: '' } : undefined,
-    typed: '',
+    terminal,
     isInputOpen,
-    shell: isShell ? { variables: { ...variables, ...parameters }, cwd: '/', status: 0 } : undefined,
-    session: undefined,
-    shown: { stdout: 0, stderr: 0 },
-    due: undefined,
-    logged: '',
+    hasInput: isInputOpen,
+    isShell,
   };
-  state.lives ??= new Map();
-  state.lives.set(number, session);
-  if (!isShell) session.session = startCommand(self, session, argv);
-  return session;
+  self.state.lives ??= new Map();
+  self.state.lives.set(live.number, live);
+  stdinOf(running.script).isOpen = isInputOpen;
+  if (!isShell) startCommand(running.script, argv);
+  return { live, running };
 }
 
 /** Returns the container's variables, with those that the runtime and the image add. */
-function environmentOf({ state }: AppContainerSelf, hasTty: boolean): Record<string, string> {
+function variablesOf({ state }: AppContainerSelf, hasTty: boolean): Record<string, string> {
   const { hostname, config } = state.input;
   return {
     PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -129,192 +114,144 @@ function environmentOf({ state }: AppContainerSelf, hasTty: boolean): Record<str
   };
 }
 
-function startCommand(self: AppContainerSelf, live: InteractiveSession, argv: readonly string[]): CommandSession {
-  live.shown = { stdout: 0, stderr: 0 };
-  const session: CommandSession = {
-    argv,
-    startedAt: self.monotonic(),
-    answers: [],
-    effects: 0,
-    isMain: false,
-    live: live.number,
-  };
-  return live.shell === undefined ? session : { ...session, shell: live.shell };
-}
-
 function openInput(self: AppContainerSelf, live: InteractiveSession, requester: string, session: number): void {
   live.input = self.openStream<InputOpen>(requester, 'input.open', { session }, { live: live.number });
 }
 
 /** Handles typed input. */
 export function handleInput(self: AppContainerSelf, event: { note: unknown; body: { text: string } }): void {
-  const live = sessionOf(self, event.note);
-  if (live === undefined) return;
-  if (live.terminal === undefined) live.typed += event.body.text;
+  const { live, running } = sessionOf(self, event.note);
+  if (live === undefined || running === undefined) return;
+  const stdin = stdinOf(running.script);
+  if (live.terminal === undefined) stdin.text += event.body.text;
   else {
     const { echo, read } = handleKeys(live.terminal, event.body.text);
     sendOutput(self, live, 'stdout', echo);
     for (const word of read) {
-      if (word === 'interrupt') interrupt(self, live);
-      else if (word === 'end') endInput(self, live);
-      else live.typed += word;
+      if (word === 'interrupt') interrupt(self, live, running);
+      else if (word !== 'end') stdin.text += word;
+      else {
+        // Ctrl-D ends the input of the running command, or the shell if no command runs.
+        stdin.isOpen = false;
+        if (running.script.isOver) live.isInputOpen = false;
+      }
     }
   }
-  continueSession(self, live.number);
+  continueSession(self, running);
 }
 
 /** Handles the end of the input. */
 export function closeInput(self: AppContainerSelf, event: { note: unknown }): void {
-  const live = sessionOf(self, event.note);
-  if (live === undefined) return;
+  const { live, running } = sessionOf(self, event.note);
+  if (live === undefined || running === undefined) return;
   live.input = 0;
   // The next client that attaches may continue to type, unless the container accepts input only once.
   if (live.number === mainSessionNumber && self.state.input.config.stdinOnce !== true) return;
   live.isInputOpen = false;
-  continueSession(self, live.number);
-  if (live.viewers.length === 0 && live.number !== mainSessionNumber) dropSession(self, live);
+  stdinOf(running.script).isOpen = false;
+  continueSession(self, running);
 }
 
-function sessionOf({ state }: AppContainerSelf, note: unknown): InteractiveSession | undefined {
-  const { live } = (note ?? {}) as { live?: number };
-  return live === undefined ? undefined : state.lives?.get(live);
-}
-
-/** Handles Ctrl-D: it ends the input of the running command, or the shell if no command runs. */
-function endInput(self: AppContainerSelf, session: InteractiveSession): void {
-  if (session.session === undefined || session.shell === undefined) session.isInputOpen = false;
-  else {
-    session.typed = '';
-    finishCommand(self, session, 0);
-  }
+function sessionOf({ state }: AppContainerSelf, note: unknown) {
+  const { live = -1 } = (note ?? {}) as { live?: number };
+  return { live: state.lives?.get(live), running: state.sessions?.get(live) };
 }
 
 /** Handles Ctrl-C: it ends the running command. */
-function interrupt(self: AppContainerSelf, session: InteractiveSession): void {
-  session.typed = '';
-  if (session.session === undefined) sendPrompt(self, session);
+function interrupt(self: AppContainerSelf, live: InteractiveSession, running: CommandSession): void {
+  const { script } = running;
+  stdinOf(script).text = '';
+  if (script.isOver) sendPrompt(self, live);
   else {
-    cancelCommand(self, session);
-    finishCommand(self, session, interruptedExitCode);
+    killProcess(script, script.shell, interruptedExitCode);
+    cancelWork(self, running);
+    cancelQueries(self, running);
   }
-}
-
-/** Cancels everything that a command waits for. */
-function cancelCommand(self: AppContainerSelf, live: InteractiveSession): void {
-  const { state } = self;
-  const { session } = live;
-  for (const call of state.outgoing?.values() ?? []) {
-    if ('session' in call.purpose && call.purpose.session === session) dropCall(self, call);
-  }
-  state.due = state.due.filter((task) => !('session' in task) || task.session !== session);
 }
 
 /** Continues a command or a shell as far as possible now. */
-export function continueSession(self: AppContainerSelf, number: number): void {
-  for (let live = self.state.lives?.get(number); live !== undefined; live = self.state.lives?.get(number)) {
-    if (live.due !== undefined) dropTask(self, live.due);
-    live.due = undefined;
-    if (live.session === undefined && !startNextLine(self, live)) return;
-    if (!updateCommand(self, live)) return;
+export function continueSession(self: AppContainerSelf, running: CommandSession): void {
+  const { script, number } = running;
+  const live = self.state.lives?.get(number);
+  if (live === undefined) {
+    // Its jobs in the background go on without anybody to watch them.
+    if (self.state.sessions?.has(number)) stepSession(self, running, { hasProgram: () => false });
+    removeIfDone(self, running);
+    return;
   }
+  while (!script.isOver || startNextLine(live, running) || script.processes.size > 0) {
+    if (!updateCommand(self, live, running)) break;
+    if (!live.isShell || script.shell.hasExited) {
+      endSession(self, live, running);
+      return;
+    }
+    stdinOf(script).isOpen = live.isInputOpen;
+    sendPrompt(self, live);
+  }
+  if (script.isOver && !live.isInputOpen) {
+    if (live.terminal !== undefined) sendOutput(self, live, 'stdout', 'exit\r\n');
+    endSession(self, live, running);
+  } else if (isAbandoned(live, running)) dropSession(self, live);
 }
 
 /** Starts the next complete line of a shell. Returns false if there is none. */
-function startNextLine(self: AppContainerSelf, session: InteractiveSession): boolean {
-  const script = readScript(session);
-  if (script !== undefined) {
-    session.session = startCommand(self, session, [script]);
-    return true;
-  }
-  if (!session.isInputOpen) {
-    if (session.terminal !== undefined) sendOutput(self, session, 'stdout', 'exit\r\n');
-    endSession(self, session, session.shell?.status ?? 0);
-  }
-  return false;
+function startNextLine(live: InteractiveSession, { script }: CommandSession): boolean {
+  const line = readScript(stdinOf(script), live.isInputOpen);
+  if (line === undefined) return false;
+  startCommand(script, ['eval', line]);
+  // What a person types is a new script.
+  if (live.terminal !== undefined) Object.assign(script, { spareWork: fullSpeedWork, isSlowed: false });
+  return true;
 }
 
-function readScript(session: InteractiveSession): string | undefined {
-  for (let at = session.typed.indexOf('\n'); at >= 0; at = session.typed.indexOf('\n', at + 1)) {
-    const script = session.typed.slice(0, at);
-    if (!isWholeScript(script)) continue;
-    session.typed = session.typed.slice(at + 1);
-    return script;
+function readScript(stdin: Pipe, isInputOpen: boolean): string | undefined {
+  const { text } = stdin;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) {
+    if (!isWholeScript(text.slice(0, at))) continue;
+    stdin.text = text.slice(at + 1);
+    return text.slice(0, at);
   }
-  const rest = session.typed;
-  if (session.isInputOpen || rest === '') return undefined;
-  session.typed = '';
-  return rest;
+  if (isInputOpen || text === '') return undefined;
+  stdin.text = '';
+  return text;
 }
 
-/** Sends the output that is due. Returns true if the command has ended. */
-function updateCommand(self: AppContainerSelf, live: InteractiveSession): boolean {
-  const session = live.session as CommandSession;
-  const ageMs = self.monotonic() - session.startedAt + timerToleranceMs;
-  const outcome = simulateSession(self, session, shellEnvironmentOf(self, live, ageMs));
-  sendDueOutput(self, live, outcome, ageMs);
-  if ((outcome.terminatesAtMs ?? Number.POSITIVE_INFINITY) <= ageMs && self.state.plan?.handlesTerm) {
+/** Runs a step and sends its output. Returns true if the command has ended. */
+function updateCommand(self: AppContainerSelf, live: InteractiveSession, running: CommandSession): boolean {
+  const outcome = stepSession(self, running, shellEnvironmentOf(self, live));
+  for (const { stream, text } of outcome?.printed ?? [])
+    sendOutput(self, live, stream, live.terminal === undefined ? text : text.replaceAll('\n', '\r\n'));
+  if (outcome?.terminates && self.state.plan?.handlesTerm) {
     writeLogLine(self, 'received SIGTERM, shutting down');
     self.raise({ type: 'process.exit', body: { exitCode: 0 } });
   }
-  if (outcome.end === 'exits' && outcome.atMs <= ageMs) {
-    if (outcome.shell !== undefined) {
-      const { variables, cwd, status, unread } = outcome.shell;
-      live.shell = { variables, cwd, status };
-      live.typed = unread;
-    }
-    if (outcome.shell?.hasExited) endSession(self, live, outcome.exitCode);
-    else finishCommand(self, live, outcome.exitCode);
-    return true;
-  }
-  const next = outcome.printed.find(({ atMs }) => atMs > ageMs)?.atMs ?? Number.POSITIVE_INFINITY;
-  const atMs = Math.min(next, outcome.end === 'exits' ? outcome.atMs : Number.POSITIVE_INFINITY);
-  const isEndless = outcome.end === 'lasts' && outcome.printed.length > 0 && atMs === Number.POSITIVE_INFINITY;
-  if (atMs < Number.POSITIVE_INFINITY || isEndless) {
-    live.due = { at: session.startedAt + (isEndless ? ageMs + lookaheadMs : atMs), kind: 'look', live: live.number };
-    addTask(self, live.due);
-  }
-  return false;
+  return outcome?.end === 'exits';
 }
 
-function shellEnvironmentOf(
-  self: AppContainerSelf,
-  live: InteractiveSession,
-  ageMs: number,
-): Partial<ShellEnvironment> {
-  const { input, written, volumes, fileChanges, startedAt, startedMs } = self.state;
-  const session = live.session as CommandSession;
-  const own = commandOf(input.config) ?? [imageProgram(input.config.image)];
+function shellEnvironmentOf({ state }: AppContainerSelf, live: InteractiveSession): Partial<ShellEnvironment> {
+  const { config } = state.input;
+  const own = commandOf(config) ?? [imageProgram(config.image)];
   return {
-    env: environmentOf(self, live.terminal !== undefined),
-    listFiles: () => filePaths(input, written, volumes, fileChanges),
-    startedAt: startedAt + (session.startedAt - startedMs),
-    stdin: { text: live.typed, isOpen: live.isInputOpen },
     hasTty: live.terminal !== undefined,
-    ip: input.ip,
     processes: [own.join(' '), ...(live.number === mainSessionNumber ? [] : [live.argv.join(' ')])],
-    hasProgram: (name) => hasOwnProgram(input.config, name),
-    untilMs: ageMs + lookaheadMs,
+    hasProgram: (name) => hasOwnProgram(config, name),
   };
 }
 
-/** Handles the end of a command: a shell waits for the next line, any other session ends. */
-function finishCommand(self: AppContainerSelf, session: InteractiveSession, exitCode: number): void {
-  session.session = undefined;
-  if (session.shell === undefined) endSession(self, session, exitCode);
-  else {
-    session.shell = { ...session.shell, status: exitCode };
-    sendPrompt(self, session);
-  }
+function endSession(self: AppContainerSelf, live: InteractiveSession, running: CommandSession): void {
+  const exitCode = running.script.shell.status;
+  closeStreams(self, live, exitCode);
+  removeIfDone(self, running);
+  if (live.number === mainSessionNumber) self.raise({ type: 'process.exit', body: { exitCode } });
 }
 
-function endSession(self: AppContainerSelf, session: InteractiveSession, exitCode: number): void {
-  self.state.lives?.delete(session.number);
-  if (session.input !== 0) self.closeStream(session.input);
-  for (const key of session.viewers) {
+function closeStreams(self: AppContainerSelf, live: InteractiveSession, exitCode: number): void {
+  self.state.lives?.delete(live.number);
+  if (live.input !== 0) self.closeStream(live.input);
+  for (const key of live.viewers) {
     self.sendToStream<CommandEnded>(key, 'command.ended', { exitCode });
     self.endStream(key, 'ended');
   }
-  if (session.number === mainSessionNumber) self.raise({ type: 'process.exit', body: { exitCode } });
 }
 
 /**
@@ -325,27 +262,26 @@ export function detachClient(self: AppContainerSelf, key: { from: string; stream
   for (const live of self.state.lives?.values() ?? []) {
     if (!live.viewers.some((one) => one.from === key.from && one.stream === key.stream)) continue;
     live.viewers = live.viewers.filter((one) => one.from !== key.from || one.stream !== key.stream);
-    if (live.number === mainSessionNumber || live.viewers.length > 0) continue;
-    if (live.input === 0 || live.terminal !== undefined) dropSession(self, live);
+    const running = self.state.sessions?.get(live.number);
+    if (running !== undefined && isAbandoned(live, running)) dropSession(self, live);
   }
 }
 
+function isAbandoned(live: InteractiveSession, { script, isHeld }: CommandSession): boolean {
+  if (live.number === mainSessionNumber || live.viewers.length > 0) return false;
+  if (live.terminal !== undefined) return true;
+  // A command that is busy with the client's last input may finish with it, as long as it is not slowed down.
+  return live.input === 0 && !(isHeld && live.hasInput && !script.isSlowed);
+}
+
 function dropSession(self: AppContainerSelf, live: InteractiveSession): void {
-  if (self.state.lives?.delete(live.number) !== true) return;
-  cancelCommand(self, live);
-  if (live.due !== undefined) dropTask(self, live.due);
-  if (live.input !== 0) self.closeStream(live.input);
+  const running = self.state.sessions?.get(live.number);
+  closeStreams(self, live, 0);
+  if (running !== undefined) removeSession(self, running);
 }
 
 /** Ends all commands when the container has ended. */
 export function endAllSessions(self: AppContainerSelf): void {
-  for (const live of [...(self.state.lives?.values() ?? [])]) {
-    self.state.lives?.delete(live.number);
-    if (live.input !== 0) self.closeStream(live.input);
-    const exitCode = live.number === mainSessionNumber ? (self.state.ended?.exitCode ?? 0) : 137;
-    for (const key of live.viewers) {
-      self.sendToStream<CommandEnded>(key, 'command.ended', { exitCode });
-      self.endStream(key, 'ended');
-    }
-  }
+  for (const live of self.state.lives?.values() ?? [])
+    closeStreams(self, live, live.number === mainSessionNumber ? (self.state.ended?.exitCode ?? 0) : 137);
 }

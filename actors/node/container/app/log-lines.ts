@@ -1,76 +1,30 @@
-/** The composition of a container's log: its command's output, its program's periodic lines, and logged requests. */
+/** The composition of a container's log: its program's periodic lines, and the lines that were logged while it ran. */
 
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import type { LogLine, LogRead } from '../../../../protocol/messages/streaming.ts';
-import { lacksProgram } from './busybox.ts';
-import type { QueryResult, ShellEnvironment, TimedOutput } from './command/command-run.ts';
-import { simulateCommand } from './command/simulate-command.ts';
-import { volumePathOf } from './files.ts';
-import { commandOf, findReply, programOf } from './process-plan.ts';
+import { commandOf, programOf } from './process-plan.ts';
 
-/** The facts that a log is composed from. Simulated lines are not stored, but simulated again for each reader. */
+/** The facts that a log is composed from. Periodic lines are not stored, but made again for each reader. */
 export interface LogFacts {
   config: ContainerConfig;
-  /** The program of the image. */
+  /** The program of the image, and the ms after which the container's command became that program. */
   image: ContainerProgram;
-  hostname: string;
+  servesFromMs: number | undefined;
   /** The start time in ms since the epoch. */
   startedAt: number;
   /** The ms since the start until which lines are wanted. */
   untilMs: number;
-  hasEnded: boolean;
-  answers: readonly QueryResult[];
-  readFile: ShellEnvironment['readFile'];
-  listFiles: () => readonly string[];
-  /** The lines that were logged while it ran. */
-  lines: readonly LogLine[];
 }
 
 /** The most lines of one kind that a program logs periodically. Older ones are left out. */
 const maxPeriodicLines = 2000;
 
-/** Composes a log, sorted by time. */
-export function composeLog(facts: LogFacts): readonly LogLine[] {
-  const { config, image, lines } = facts;
-  const argv = commandOf(config);
-  if (argv === undefined) return mergeByTime(periodicLines(programOf(config, image), facts, 0), lines);
-  const outcome = simulateCommand(argv, {
-    env: { HOSTNAME: facts.hostname, ...config.env },
-    readFile: facts.readFile,
-    listFiles: facts.listFiles,
-    pathInVolume: (path) => volumePathOf(config, path)?.path,
-    replyOf: (words) => findReply(programOf(config, image), words),
-    lacksProgram: (name) => lacksProgram({ config, workload: image }, name),
-    answers: facts.answers,
-    startedAt: facts.startedAt,
-    untilMs: facts.untilMs,
-    repeatsAnswers: true,
-  });
-  const isOver = outcome.end === 'exits' || facts.hasEnded;
-  const printed = printedLines(outcome.printed, facts, isOver);
-  return mergeByTime(
-    outcome.end === 'serves' ? [...printed, ...periodicLines(image, facts, outcome.atMs)] : printed,
-    lines,
-  );
-}
-
-/** Splits the output so far into lines. An incomplete last line is left out while more may come. */
-function printedLines(pieces: readonly TimedOutput[], { startedAt, untilMs }: LogFacts, isOver: boolean): LogLine[] {
-  const lines: LogLine[] = [];
-  const open = { stdout: '', stderr: '' };
-  let at = startedAt;
-  for (const { atMs, stream, text } of pieces) {
-    if (atMs > untilMs) continue;
-    at = startedAt + atMs;
-    const parts = (open[stream] + text).split('\n');
-    open[stream] = parts.pop() ?? '';
-    for (const part of parts) lines.push({ at, stream, text: part });
-  }
-  for (const stream of ['stdout', 'stderr'] as const) {
-    if (isOver && open[stream] !== '') lines.push({ at, stream, text: open[stream] });
-  }
-  return lines;
+/** Adds the periodic lines to those that were logged, sorted by time. */
+export function composeLog(facts: LogFacts, lines: readonly LogLine[] = []): readonly LogLine[] {
+  const { config, image, servesFromMs } = facts;
+  if (commandOf(config) === undefined) return mergeByTime(periodicLines(programOf(config, image), facts, 0), lines);
+  return servesFromMs === undefined ? lines : mergeByTime(lines, periodicLines(image, facts, servesFromMs));
 }
 
 /** Returns the lines that a program logs by itself, starting `fromMs` after the process. */

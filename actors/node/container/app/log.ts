@@ -8,17 +8,37 @@ import type {
   LogWritten,
   OutputWritten,
 } from '../../../../protocol/messages/streaming.ts';
-import { filePaths, fileReader } from './files.ts';
 import { composeLog, selectLines } from './log-lines.ts';
 import { bytesOf, type RequestLine, readableLine } from './request-line.ts';
 import { type AppContainerSelf, addTask, type LogFollower, timerToleranceMs } from './state.ts';
 
-/** The ms that lines are simulated ahead for followers. */
+/** The ms that periodic lines are made ahead for followers. */
 const lookaheadMs = 60_000;
 
 /** Logs a line of the program. */
 export function writeLogLine(self: AppContainerSelf, text: string, stream: LogLine['stream'] = 'stdout'): void {
   writeLine(self, { at: self.now(), stream, text });
+}
+
+/** The longest line. Output without line ends is broken there. */
+const lineLengthMax = 1024 * 1024;
+
+/** Logs what the container's own command prints. The rest after the last line end waits for more. */
+export function logOutput(self: AppContainerSelf, stream: LogLine['stream'], text: string): void {
+  const { state } = self;
+  state.openLines ??= { stdout: '', stderr: '' };
+  const texts = text.split('\n');
+  texts[0] = state.openLines[stream] + texts[0];
+  state.openLines[stream] = (texts.at(-1) ?? '').length < lineLengthMax ? (texts.pop() ?? '') : '';
+  const at = self.now();
+  const lines = texts.map((line) => ({ at, stream, text: line }));
+  for (const line of lines) storeLine(self, line);
+  if (lines.length > 0) sendToFollowers(self, lines);
+}
+
+/** Logs the last lines of the command, which have no line end. */
+export function closeOpenLines(self: AppContainerSelf): void {
+  for (const stream of ['stdout', 'stderr'] as const) if (self.state.openLines?.[stream]) logOutput(self, stream, '\n');
 }
 
 /** Logs a request that was answered. */
@@ -32,12 +52,16 @@ export function logRequest(
 }
 
 function writeLine(self: AppContainerSelf, line: LogLine | RequestLine): void {
+  storeLine(self, line);
+  if (self.state.followers !== undefined) sendToFollowers(self, [readableLine(line)]);
+}
+
+function storeLine(self: AppContainerSelf, line: LogLine | RequestLine): void {
   const { state } = self;
   state.log ??= [];
   state.log.push(line);
   state.logBytes += bytesOf(line);
   if (state.logBytes > state.input.logMaxBytes) rotateLog(self);
-  if (state.followers !== undefined) sendToFollowers(self, [readableLine(line)]);
 }
 
 /** Drops the older half of the log, as the kubelet rotates its files (`--container-log-max-size`). */
@@ -56,29 +80,17 @@ function loggedLines({ state }: AppContainerSelf): readonly LogLine[] {
 
 /** Returns what the runtime needs to compose the log after the container's end, or undefined if there is nothing. */
 export function storableLog(self: AppContainerSelf): ContainerLog | undefined {
-  const { state } = self;
-  const answers = state.main?.answers ?? [];
-  if (state.log === undefined && answers.length === 0) return undefined;
-  return { lines: loggedLines(self), answers };
+  const { log, plan } = self.state;
+  const servesFromMs = plan?.workload.says === undefined ? undefined : plan.servesFromMs;
+  if (log === undefined && servesFromMs === undefined) return undefined;
+  return { lines: loggedLines(self), answers: [], ...(servesFromMs !== undefined && { servesFromMs }) };
 }
 
-function linesUntil(self: AppContainerSelf, untilMs: number): readonly LogLine[] {
-  const { state } = self;
-  const { input, startedAt, main, volumes, ended } = state;
-  const lines = loggedLines(self);
+function linesUntil({ state }: AppContainerSelf, untilMs: number, lines: readonly LogLine[] = []): readonly LogLine[] {
+  const { input, startedAt, plan } = state;
   if (startedAt === 0) return lines;
-  return composeLog({
-    config: input.config,
-    image: input.workload,
-    hostname: input.hostname,
-    startedAt,
-    untilMs,
-    hasEnded: ended !== undefined,
-    answers: main?.answers ?? [],
-    readFile: fileReader(input.config, undefined, volumes, input, state.fileChanges),
-    listFiles: () => filePaths(input, undefined, volumes, state.fileChanges),
-    lines,
-  });
+  const facts = { config: input.config, image: input.workload, servesFromMs: plan?.servesFromMs, startedAt, untilMs };
+  return composeLog(facts, lines);
 }
 
 function ageMs(self: AppContainerSelf): number {
@@ -91,7 +103,7 @@ export function readLog(self: AppContainerSelf, event: LogRead): void {
     self.endStream(event, 'gone');
     return;
   }
-  const lines = selectLines(linesUntil(self, ageMs(self)), event.body);
+  const lines = selectLines(linesUntil(self, ageMs(self), loggedLines(self)), event.body);
   if (lines.length > 0) self.sendToStream<LogWritten>(event, 'log.written', { lines: [...lines] });
   if (!event.body.follow || self.state.ended !== undefined) self.endStream(event, 'ended');
   else addFollower(self, { key: { from: event.from, stream: event.stream }, isAttached: false });
@@ -115,15 +127,14 @@ export function removeFollower({ state }: AppContainerSelf, key: { from: string;
   state.followers = remaining?.length ? remaining : undefined;
 }
 
-/** Simulates the next lines of the command and the program. */
+/** Makes the program's next periodic lines. */
 function simulateOutput(self: AppContainerSelf): void {
   const { state } = self;
   const now = ageMs(self);
   const from = state.ahead?.untilMs ?? now;
   const untilMs = now + lookaheadMs;
   const since = state.startedAt + Math.max(from, now);
-  const logged = new Set(loggedLines(self));
-  const lines = linesUntil(self, untilMs).filter((line) => line.at > since && !logged.has(line));
+  const lines = linesUntil(self, untilMs).filter((line) => line.at > since);
   state.ahead = { lines: [...(state.ahead?.lines ?? []), ...lines], untilMs };
   scheduleSending(self);
 }
@@ -136,8 +147,8 @@ function scheduleSending(self: AppContainerSelf): void {
   addTask(self, { at: startedMs + inMs, kind: 'tell' });
 }
 
-/** Repeats the simulation after the command has got a result. */
-export function resimulateOutput(self: AppContainerSelf): void {
+/** Makes the periodic lines again, after the command has become the image's program. */
+export function replanOutput(self: AppContainerSelf): void {
   const { state } = self;
   if (state.followers === undefined) return;
   state.ahead = undefined;

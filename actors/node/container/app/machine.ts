@@ -229,7 +229,7 @@ export const machine = setup({
         program: {
           initial: 'scripted',
           states: {
-            // The command does something before it serves or ends, and may wait for results from the cluster.
+            // Its command runs, until it ends or becomes the image's program.
             scripted: {
               always: { guard: 'isPlanned', target: 'starting' },
               on: {

@@ -3,7 +3,8 @@
 import type { MemoryGrew, MemoryGrowth } from '../../../../protocol/messages/container.ts';
 import { dnsBytes } from './dns/dns-state.ts';
 import { bytesAt } from './growth.ts';
-import type { AppContainerSelf, AppContainerState } from './state.ts';
+import { baseMemoryBytes } from './process-plan.ts';
+import type { AppContainerSelf, AppContainerState, CommandSession } from './state.ts';
 
 /** By how much the memory of work must change until the runtime hears of it. */
 const reportStepBytes = 16 * 1024 * 1024;
@@ -13,9 +14,30 @@ export function memoryBytes(self: AppContainerSelf): number {
   return bytesAt(self.state.growth, self.monotonic()) + workBytes(self.state);
 }
 
-/** Returns the memory of the requests in progress, and of what a DNS server knows and does. */
+/** Returns the memory of the requests in progress, of what a DNS server knows and does, and of scripts. */
 function workBytes(state: AppContainerState): number {
-  return state.active * (state.plan?.workload.memoryBytesPerRequest ?? 0) + dnsBytes(state);
+  return (
+    state.active * (state.plan?.workload.memoryBytesPerRequest ?? 0) + dnsBytes(state) + Math.max(0, scriptBytes(state))
+  );
+}
+
+/** The memory of a shell itself. */
+const shellBytes = 1_000_000;
+
+/** Returns the memory of scripts beyond the base. That of a container with only a shell is a guess, which they fill first. */
+function scriptBytes({ sessions, plan, input }: AppContainerState): number {
+  if (sessions === undefined) return 0;
+  const guessedBytes = plan?.isWhole ? 0 : baseMemoryBytes({}, input.config.resources.memoryLimitBytes);
+  let bytes = -Math.max(0, guessedBytes - shellBytes);
+  for (const session of sessions.values()) bytes += session.memoryBytes;
+  return bytes;
+}
+
+/** Returns how much memory a script may use before the container exceeds its limit. A small one is never the cause. */
+export function scriptRoomBytes(self: AppContainerSelf, session: CommandSession): number {
+  const { state } = self;
+  const limit = state.input.config.resources.memoryLimitBytes ?? Number.POSITIVE_INFINITY;
+  return Math.max(shellBytes, limit - memoryBytes(self) + session.memoryBytes - Math.min(0, scriptBytes(state)));
 }
 
 /** Returns whether the program uses more memory than its limit, with all its work. */

@@ -4,9 +4,8 @@ import { type NotRun, notRunMax } from './command/command-run.ts';
 import type { AppContainerSelf, CommandSession } from './state.ts';
 
 /** Logs what a command did not run, once for each container. */
-export function reportNotRun(self: AppContainerSelf, session: CommandSession, entries: readonly NotRun[]): void {
+export function reportNotRun(self: AppContainerSelf, { place }: CommandSession, entries: readonly NotRun[]): void {
   const { state } = self;
-  const place = placeOf(session);
   for (const entry of entries) {
     // Only the container's own command becomes the image's program. A probe or hook that reaches one succeeds.
     const taken = entry.taken === 'serves' && place !== 'command' ? 'succeeds' : entry.taken;
@@ -16,10 +15,4 @@ export function reportNotRun(self: AppContainerSelf, session: CommandSession, en
     state.notRun.add(key);
     self.log('debug', 'not run', { notRun: { what: entry.what, taken, in: place } });
   }
-}
-
-function placeOf({ isMain, exec }: CommandSession): 'command' | 'probe' | 'hook' | 'exec' {
-  if (isMain) return 'command';
-  if (exec === undefined) return 'exec';
-  return exec.question.body.isHook ? 'hook' : 'probe';
 }

@@ -2,8 +2,7 @@
 
 import type { CommandReply, ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
-import type { CommandOutcome } from './command/command-run.ts';
-import { isFile } from './command/simulate-command.ts';
+import { isFile } from './command/known-programs.ts';
 import { type DependencyTarget, targetOf } from './dependency.ts';
 
 /** What a process will do if nothing happens to it. */
@@ -22,8 +21,10 @@ export interface ProcessPlan {
    * first process of a namespace. So only SIGKILL ends it.
    */
   readonly handlesTerm: boolean;
-  /** False while the command waits for a result, since the rest of the plan is not known yet. */
+  /** False while its command runs, since the rest of the plan is not known yet. */
   readonly isWhole: boolean;
+  /** The ms from the start until its command became the image's program, if it has. */
+  readonly servesFromMs?: number;
 }
 
 /** The ms that a task takes if nothing is known about its program. */
@@ -32,28 +33,26 @@ const taskMs = 5000;
 /** The default memory of a program. Most programs are small, and each stays within half of its limit. */
 const defaultMemoryBytes = 24 * 1024 * 1024;
 
+/** The plan of a process while its command runs. */
+export const scriptPlan: ProcessPlan = {
+  workload: {},
+  startupMs: 0,
+  endsAfterMs: Number.POSITIVE_INFINITY,
+  exitCode: 0,
+  ports: [],
+  targets: [],
+  handlesTerm: false,
+  isWhole: false,
+};
+
 /**
- * Plans a process. A program set for the container overrides its command, and the command overrides the image's own.
+ * Plans a program. One that is set for the container overrides its command, and the command overrides the image's own.
  *
- * @param outcome the outcome of its command, or undefined if it runs the image's program
+ * @param servesFromMs the ms after which its command became the image's program, or undefined if it has no command
  */
-export function planProcess(
-  config: ContainerConfig,
-  image: ContainerProgram,
-  outcome: CommandOutcome | undefined,
-): ProcessPlan {
-  if (outcome === undefined) return planServer(config, programOf(config, image), 0);
-  if (outcome.end === 'serves') return planServer(config, image, outcome.atMs);
-  return {
-    workload: {},
-    startupMs: 0,
-    endsAfterMs: outcome.end === 'exits' ? outcome.atMs : Number.POSITIVE_INFINITY,
-    exitCode: outcome.exitCode,
-    ports: [],
-    targets: [],
-    handlesTerm: false,
-    isWhole: outcome.end !== 'asks',
-  };
+export function planProcess(config: ContainerConfig, image: ContainerProgram, servesFromMs?: number): ProcessPlan {
+  if (servesFromMs === undefined) return planServer(config, programOf(config, image), 0);
+  return { ...planServer(config, image, servesFromMs), servesFromMs };
 }
 
 /** Returns the program that runs without a command. The container's settings override those of its image. */

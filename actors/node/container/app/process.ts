@@ -12,7 +12,7 @@ import type {
 import type { PortClose, PortListen } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { systemCall } from '../system-call.ts';
-import type { CommandOutcome } from './command/command-run.ts';
+import { startCommand } from './command/script.ts';
 import * as scripting from './command-sessions.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import * as execs from './exec.ts';
@@ -20,48 +20,59 @@ import { crossesAt } from './growth.ts';
 import * as lives from './interactive-sessions.ts';
 import * as log from './log.ts';
 import { memoryBytes, reportMemoryGrowth } from './memory.ts';
-import { baseMemoryBytes, commandOf, planProcess } from './process-plan.ts';
+import { baseMemoryBytes, commandOf, type ProcessPlan, planProcess, scriptPlan } from './process-plan.ts';
+import { saveFiles } from './script-files.ts';
 import * as serving from './serve-requests.ts';
 import { type AppContainerSelf, type CommandSession, timerToleranceMs } from './state.ts';
 import { endAllContent } from './streamed-content.ts';
 import { addMemoryVolumes, planFiles, reportFiles } from './written-files.ts';
 
-/** Starts the process. Its command is simulated, which also shows how it will end. */
+/** Starts the process: its program, a shell for those who attach, or the first step of its command. */
 export function startProcess(self: AppContainerSelf, event: { type: string; body?: unknown }): void {
   const { state } = self;
-  const { config } = state.input;
+  const { config, workload } = state.input;
   if (event.type === 'volumes.listed') state.volumes = event.body as VolumesListed['body'];
   state.startedAt = self.now();
   state.startedMs = self.monotonic();
   const argv = commandOf(config);
-  if (argv === undefined) setPlan(self, undefined);
-  else if (config.stdin === true && lives.isBareShell(argv)) startShell(self, argv);
-  else planCommand(self, { argv, startedAt: state.startedMs, answers: [], effects: 0, isMain: true });
+  setPlan(self, argv === undefined ? planProcess(config, workload) : scriptPlan);
+  if (argv !== undefined && config.stdin === true && lives.isBareShell(argv)) lives.startMainShell(self, argv);
+  else if (argv !== undefined) {
+    const session = scripting.addSession(
+      self,
+      'command',
+      scripting.commandVariables(self),
+      scripting.mainSessionNumber,
+    );
+    startCommand(session.script, argv);
+    continueCommand(self, session);
+  }
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
 }
 
-/** Plans the container's own command as far as it is known. */
-export function planCommand(self: AppContainerSelf, session: CommandSession): void {
-  self.state.main = session;
-  setPlan(self, scripting.simulateSession(self, session));
-  if (session.answers.length === 0) return;
-  log.resimulateOutput(self);
+/** Runs the next step of the container's own command. The process ends with it, or becomes the image's program. */
+export function continueCommand(self: AppContainerSelf, session: CommandSession): void {
+  const { state } = self;
+  const { end, exitCode, printed = [] } = scripting.stepSession(self, session) ?? {};
+  for (const { stream, text } of printed) log.logOutput(self, stream, text);
+  scripting.removeIfDone(self, session);
+  if (end === 'exits') self.raise({ type: 'process.exit', body: { exitCode } });
+  if (end !== 'serves') return;
+  setPlan(self, planProcess(state.input.config, state.input.workload, self.monotonic() - state.startedMs));
+  // Until the start is confirmed, the runtime learns the plan from that reply.
+  if (state.question !== undefined) return;
+  log.replanOutput(self);
   reportMemoryGrowth(self);
   reportFiles(self);
+  self.raise({ type: 'memory.reckoned' });
   self.raise({ type: 'plan.made' });
 }
 
-/** Starts an interactive shell for the clients that attach to the container. The container ends with it. */
-function startShell(self: AppContainerSelf, argv: readonly string[]): void {
-  setPlan(self, { end: 'lasts', atMs: 0, exitCode: 0, output: '', printed: [], effects: [], notRun: [] });
-  lives.startMainShell(self, argv);
-}
-
-function setPlan(self: AppContainerSelf, outcome: CommandOutcome | undefined): void {
+function setPlan(self: AppContainerSelf, plan: ProcessPlan): void {
   const { state } = self;
-  const { config, workload } = state.input;
-  state.plan = planProcess(config, workload, outcome);
+  const { config } = state.input;
+  state.plan = plan;
   setIdleLoad(self);
   state.growth = {
     bytes: baseMemoryBytes(state.plan.workload, config.resources.memoryLimitBytes),
@@ -167,6 +178,7 @@ export function exitWhenDue(self: AppContainerSelf): void {
 export function recordExit(self: AppContainerSelf, exit: { exitCode: number; reason: string; message: string }): void {
   // The content of this file is the container's termination message (the default terminationMessagePath).
   const message = exit.message || (self.state.written?.get('/dev/termination-log') ?? '');
+  log.closeOpenLines(self);
   logExit(self, exit);
   self.state.ended = { finishedAt: self.now(), ...exit, message };
 }
@@ -176,9 +188,9 @@ function logExit(
   self: AppContainerSelf,
   { exitCode, reason, message }: { exitCode: number; reason: string; message: string },
 ): void {
-  const { plan, main } = self.state;
+  const { plan, input } = self.state;
   if (plan === undefined || reason === 'OOMKilled' || exitCode === 137) return;
-  if (main !== undefined && plan.startupMs === 0) return;
+  if (commandOf(input.config) !== undefined && plan.startupMs === 0) return;
   if (exitCode === 0) log.writeLogLine(self, 'exiting');
   else log.writeLogLine(self, `fatal: ${message === '' ? `exit status ${exitCode}` : message}`, 'stderr');
 }
@@ -191,9 +203,10 @@ export function reportExit(self: AppContainerSelf): void {
   lives.endAllSessions(self);
   endAllContent(self);
   for (const task of state.due) {
-    if (task.kind === 'exec-end' || task.kind === 'exec-timeout')
-      execs.replyCommandResult(self, task.question, 137, '');
+    if (task.kind === 'exec-timeout') execs.replyCommandResult(self, task.question, 137, '');
   }
+  saveFiles(self, true);
+  state.sessions?.clear();
   state.due = [];
   leaveProcessor(self);
   closePorts(self);

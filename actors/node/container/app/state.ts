@@ -15,7 +15,7 @@ import type { Packet, Payload } from '../../../../protocol/messages/network.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { ConnectionPool, PooledRequest } from '../../../client/connections/connection-pool.ts';
 import type { HttpClient } from '../../../client/connections/http-client.ts';
-import type { ClusterQuery, FileEffect, QueryResult, ShellState } from './command/command-run.ts';
+import type { Script } from './command/script.ts';
 import type { DnsServerState, OpenLookup } from './dns/dns-state.ts';
 import type { IngressState } from './ingress/ingress-state.ts';
 import type { PassedRequest } from './ingress/pass-on.ts';
@@ -53,7 +53,7 @@ export interface ServedRequest {
 export type CallPurpose =
   | { asked: ServedRequest; dependency: number }
   | { asked: ServedRequest; passed: PassedRequest }
-  | { session: CommandSession };
+  | { session: number; pid: number };
 
 /** A call in progress. */
 export interface OutgoingCall extends PooledRequest {
@@ -69,24 +69,38 @@ export interface OutgoingCall extends PooledRequest {
   lookup: number;
 }
 
-/** A command in progress that may query the cluster: the container's own, or one that is run in it. */
+/** A script that runs in the container. */
 export interface CommandSession {
-  readonly argv: readonly string[];
-  readonly startedAt: number;
-  /** The results of its queries, in order. */
-  answers: QueryResult[];
-  /** The number of its file changes that are already scheduled. */
-  effects: number;
-  readonly isMain: boolean;
-  readonly exec?: { question: ContainerExec; timeout: ScheduledWork };
-  /** The number of its interactive session, if it has one, and the shell's state if it is a line typed into a shell. */
-  readonly live?: number;
-  readonly shell?: ShellState;
-  /** The number of results that it had when it sent its last query. */
-  askedAt?: number;
+  readonly number: number;
+  /** Whether it is the container's own command, one of the kubelet, or one of somebody outside. */
+  readonly place: 'command' | 'probe' | 'hook' | 'exec';
+  readonly script: Script;
+  /** The kubelet's request until it is answered, and the output for it. */
+  exec: { readonly question: ContainerExec; output: string } | undefined;
+  /** Whether it waits for the CPU or for the contents of volumes. */
+  isHeld: boolean;
+  wake: ScheduledWork | undefined;
+  /** Whether it has looked into a volume since their contents came. */
+  readsVolumes: boolean;
+  busyCores: number;
+  memoryBytes: number;
 }
 
-/** A command that somebody outside watches, or a shell that runs one command after the other. */
+/** The accounts of the files that scripts have written. */
+export interface ScriptFiles {
+  /** The length of each file's text, and their sum. */
+  readonly sizes: Map<string, number>;
+  bytes: number;
+  /** The files that are still to be counted and sent. */
+  readonly changed: Set<string>;
+  /** The last write of each file to its volume, and when the next may follow. */
+  readonly sent: Map<string, { readonly number: number; readonly againAtMs: number }>;
+  sendCount: number;
+  /** When the contents of the volumes may be fetched again. */
+  listsAtMs: number;
+}
+
+/** The clients and the terminal of a session that somebody outside watches. It has that session's number. */
 export interface InteractiveSession {
   readonly number: number;
   /** The clients that see the output, and the stream that brings the input (0 if there is none). */
@@ -94,17 +108,11 @@ export interface InteractiveSession {
   input: number;
   readonly argv: readonly string[];
   readonly terminal: TerminalLine | undefined;
-  /** Typed input that is not read yet. */
-  typed: string;
+  /** Whether the client sends input at all, and whether more may come. */
+  readonly hasInput: boolean;
   isInputOpen: boolean;
-  /** The state of the shell between two lines. */
-  shell: ShellState | undefined;
-  /** The command in progress, and how many characters of its output were sent. */
-  session: CommandSession | undefined;
-  shown: { stdout: number; stderr: number };
-  /** When to continue, and the sent text that is not yet a complete line of the log. */
-  due: ScheduledWork | undefined;
-  logged: string;
+  /** Whether it is a shell that runs one line of its input after the other. */
+  readonly isShell: boolean;
 }
 
 /** A client that gets new lines of the log. */
@@ -119,11 +127,9 @@ export type ScheduledWork = { at: number } & (
   | { kind: 'timeout'; call: number }
   | { kind: 'volume-full'; volume: FillingVolume }
   | { kind: 'retry'; call: number }
-  | { kind: 'file'; effect: FileEffect }
-  | { kind: 'ask'; session: CommandSession; inquiry: ClusterQuery }
-  | { kind: 'exec-end'; question: ContainerExec; exitCode: number; output: string }
-  | { kind: 'exec-timeout'; question: ContainerExec }
-  | { kind: 'look'; live: number }
+  | { kind: 'wake'; session: number }
+  | { kind: 'save-files' }
+  | { kind: 'exec-timeout'; question: ContainerExec; session?: number }
   | { kind: 'read-ingresses' }
   | { kind: 'read-services' }
   | { kind: 'reload-corefile' }
@@ -132,10 +138,10 @@ export type ScheduledWork = { at: number } & (
 );
 
 /**
- * What the processor works for: the start of the program, its task, a request, a look-up, or a command that starts. It is
+ * What the processor works for: the start of the program, its task, a request, a look-up, or a script. It is
  * the note of that work.
  */
-export type WorkPurpose = 'startup' | 'task' | ServedRequest | OpenLookup | { readonly session: CommandSession };
+export type WorkPurpose = 'startup' | 'task' | ServedRequest | OpenLookup | { readonly session: number };
 
 /** A fault: matching probes fail until a time. */
 export interface FailingProbe {
@@ -184,21 +190,26 @@ export interface AppContainerState {
   /** The number of objects that the program still applies. It does not end before. */
   applying: number;
   failing: FailingProbe[] | undefined;
+  /** The files that scripts have written or removed. Those in volumes stay until `volumes` shows them. */
   written: Map<string, string | undefined> | undefined;
-  /** Mounted files that have changed since the start, in order. */
-  fileChanges: FileEffect[] | undefined;
+  scriptFiles?: ScriptFiles;
+  /** Mounted files that have changed since the start. One without content is gone. */
+  fileChanges: { path: string; content?: string }[] | undefined;
 
   /** What it has reported as not run. */
   notRun?: Set<string>;
-  /** The container's own command, if it has one. */
-  main: CommandSession | undefined;
+  /** The scripts that run, by number. */
+  sessions?: Map<number, CommandSession>;
+  /** What its own command has printed since the last line end. */
+  openLines?: Record<LogLine['stream'], string>;
   /** The latest lines of the log, and their size in bytes. */
   log: (LogLine | RequestLine)[] | undefined;
   logBytes: number;
   followers: LogFollower[] | undefined;
-  /** Simulated lines for the followers, and until when they reach, in ms since the start of the process. */
+  /** The program's periodic lines for the followers, and until when they reach, in ms since the start of the process. */
   ahead: { lines: LogLine[]; untilMs: number } | undefined;
   lives: Map<number, InteractiveSession> | undefined;
+  /** The number of the latest session. */
   liveCount: number;
   streamed: StreamedContent[] | undefined;
   /** What it knows as an ingress controller. */
@@ -248,7 +259,6 @@ export function initialState(input: ContainerInput): AppContainerState {
     failing: undefined,
     written: undefined,
     fileChanges: undefined,
-    main: undefined,
     log: undefined,
     logBytes: 0,
     followers: undefined,

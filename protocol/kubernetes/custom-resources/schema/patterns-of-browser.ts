@@ -35,6 +35,14 @@ export class GoRegExp {
     return this.findAll(text, 1)[0];
   }
 
+  /** Returns the first match from an index on: where it begins, and its text and that of each group. */
+  findGroups(text: string, from: number): { index: number; groups: string[] } | undefined {
+    this.#expression.lastIndex = from;
+    const found = this.#expression.exec(text);
+    this.#expression.lastIndex = 0;
+    return found === null ? undefined : { index: found.index, groups: Array.from(found, (group) => group ?? '') };
+  }
+
   /** Returns all matches in a text that do not overlap, as Go's `FindAllString`. `look` is called before each search. */
   findAll(text: string, most: number, look?: (signs: number) => void): string[] {
     const found: string[] = [];
@@ -84,7 +92,7 @@ class Translator {
         const part = this.#part();
         written += part;
         // Flags alone change nothing.
-        if (part !== '') canRepeat = part !== '|' && part !== '(?:';
+        if (part !== '') canRepeat = part !== '|' && part !== '(?:' && part !== '(';
         continue;
       }
       if (!canRepeat) throw new PatternError('missing argument to repetition operator', repetition[0]);
@@ -155,7 +163,7 @@ class Translator {
     }
     if (named === undefined) this.#at++;
     this.#groups.push(outside);
-    return '(?:';
+    return '(';
   }
 
   #letter(letter: string): string {

@@ -26,6 +26,14 @@ export class GoRegExp {
     return this.findAll(text, 1)[0];
   }
 
+  /** Returns the first match from an index on: where it begins, and its text and that of each group. */
+  findGroups(text: string, from: number): { index: number; groups: string[] } | undefined {
+    const matcher = this.#compiled.matcher(text);
+    if (!matcher.find(from)) return undefined;
+    const groups = Array.from({ length: matcher.groupCount() + 1 }, (_, i) => matcher.group(i) ?? '');
+    return { index: matcher.start(), groups };
+  }
+
   /**
    * Returns all matches in a text that do not overlap, as Go's `FindAllString`. Each search may read to the end of the
    * text. `look` receives the length of the rest before each search, and may throw.

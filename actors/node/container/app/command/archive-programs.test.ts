@@ -3,7 +3,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { decodeBytes, encodeBytes } from '../../../../../protocol/byte-text.ts';
-import { simulateCommand } from './simulate-command.ts';
+import { simulateCommand } from './testing/simulate-command.ts';
 
 const picture = decodeBytes(Uint8Array.of(0x89, 0x50, 0, 0xff, 0xfe));
 const long = `/data/${'folder/'.repeat(20)}file`;

@@ -2,20 +2,10 @@
 
 import { gunzipSync, gzipSync } from 'fflate';
 import { decodeBytes, encodeBytes } from '../../../../../protocol/byte-text.ts';
-import {
-  type CommandRun,
-  failWithMessage,
-  inputOf,
-  isDirectory,
-  listFiles,
-  operands,
-  readFile,
-  readInput,
-  resolvePath,
-  type ShellProgram,
-  writeFile,
-  writeOutput,
-} from './command-run.ts';
+import { type CommandRun, operands, type ShellProgram, spend } from './command-run.ts';
+import { isDirectory, listFiles, noSuchFile, readFile, resolvePath, writeFile } from './file-access.ts';
+import { byteCpuMs, checkSize, keptBytesMax } from './script-limits.ts';
+import { failWithMessage, readAll, readWholeFile, writeOutput } from './standard-streams.ts';
 import { readTar, type TarFile, writeTar } from './tar-format.ts';
 
 interface TarOptions {
@@ -62,25 +52,32 @@ function parseTarOptions(args: readonly string[]): TarOptions {
 
 const tar: ShellProgram = (run, args) => {
   const options = parseTarOptions(args);
-  const { cwd } = run;
   if (options.action === 'c') createArchive(run, options);
   else if (options.action === '') failWithMessage(run, 'tar: no action: write one of c, x and t');
   else readArchive(run, options);
-  run.cwd = cwd;
 };
 
 function createArchive(run: CommandRun, { archive, folder, isCompressed, isVerbose, paths }: TarOptions): void {
   run.cwd = resolvePath(run, folder || '.');
-  const files = paths.flatMap((path) => filesBelow(run, path));
+  let size = 0;
+  const files = paths
+    .flatMap((path) => filesBelow(run, path))
+    .map(({ name, path }): TarFile => {
+      const text = readWholeFile(run, path, keptBytesMax) ?? '';
+      size += text.length + 1024;
+      checkSize(size, keptBytesMax);
+      spend(run, text.length / 200);
+      return { name, content: encodeBytes(text) };
+    });
   if (isVerbose) writeOutput(run, files.map(({ name }) => `${name}\n`).join(''), 'stderr');
   const bytes = writeTar(files);
-  const text = decodeBytes(isCompressed ? gzipBytes(bytes) : bytes);
+  const text = decodeBytes(isCompressed ? gzipBytes(run, bytes) : bytes);
   if (archive === '-') writeOutput(run, text);
   else writeFile(run, archive, text);
 }
 
 /** Returns a file, or all files below a folder, with their names in the archive. */
-function filesBelow(run: CommandRun, path: string): TarFile[] {
+function filesBelow(run: CommandRun, path: string): { name: string; path: string }[] {
   const absolutePath = resolvePath(run, path);
   const content = readFile(run, path);
   const below = listFiles(run).filter((file) => file.startsWith(absolutePath === '/' ? '/' : `${absolutePath}/`));
@@ -90,18 +87,19 @@ function filesBelow(run: CommandRun, path: string): TarFile[] {
   }
   const nameOf = (file: string) => (path.replace(/\/$/, '') + file.slice(absolutePath.length)).replace(/^\/+/, '');
   const found = content === undefined ? below : [absolutePath];
-  return found.map((file) => ({ name: nameOf(file), content: encodeBytes(readFile(run, file) ?? '') }));
+  return found.map((file) => ({ name: nameOf(file), path: file }));
 }
 
 function readArchive(run: CommandRun, { action, archive, folder, isVerbose, paths }: TarOptions): void {
-  const text = archive === '-' ? readInput(run) : readFile(run, archive);
-  if (run.end === 'reads') return;
+  const text =
+    archive === '-' ? readAll(run, [], { bytesMax: keptBytesMax }) : readWholeFile(run, archive, keptBytesMax);
   if (text === undefined) {
     failWithMessage(run, `tar: can't open '${archive}': No such file or directory`);
     return;
   }
+  spend(run, text.length / 200);
   const packed = encodeBytes(text);
-  const bytes = isGzip(packed) ? gunzipBytes(packed) : packed;
+  const bytes = isGzip(packed) ? gunzipBytes(run, packed) : packed;
   const files = typeof bytes === 'string' ? undefined : readTar(bytes);
   if (files === undefined) {
     failWithMessage(run, `tar: ${typeof bytes === 'string' ? bytes : 'invalid tar magic'}`);
@@ -125,11 +123,12 @@ function packer(name: string, isPacking: boolean): ShellProgram {
     const isRestoring = !isPacking || args.some((arg) => /^-[a-z]*d/.test(arg));
     const paths = operands(args);
     const isToOutput = name === 'zcat' || args.some((arg) => /^-[a-z]*c/.test(arg)) || paths.length === 0;
+    const input = paths.length === 0 || paths.includes('-') ? readAll(run) : '';
     for (const path of paths.length === 0 ? ['-'] : paths) {
-      const text = path === '-' ? readInput(run) : inputOf(run, name, [path]);
-      if (run.end === 'reads' || run.status !== 0) return;
+      const text = path === '-' ? input : readWholeFile(run, path);
+      if (text === undefined) return failWithMessage(run, noSuchFile(run, name, path));
       const bytes = encodeBytes(text);
-      const result = isRestoring ? gunzipBytes(bytes) : gzipBytes(bytes);
+      const result = isRestoring ? gunzipBytes(run, bytes) : gzipBytes(run, bytes);
       if (typeof result === 'string') failWithMessage(run, `${name}: ${result}`);
       else if (isToOutput) writeOutput(run, decodeBytes(result));
       else {
@@ -157,16 +156,19 @@ function isGzip(bytes: Uint8Array): boolean {
 }
 
 /** Returns a gzip file with bytes. It has no time and no name, so that the same bytes always give the same file. */
-function gzipBytes(bytes: Uint8Array): Uint8Array {
+function gzipBytes(run: CommandRun, bytes: Uint8Array): Uint8Array {
+  spend(run, 100 + bytes.length / 40);
   return gzipSync(bytes, { mtime: 0 });
 }
 
 /** Returns the bytes in a gzip file, or what is wrong with it. */
-function gunzipBytes(file: Uint8Array): Uint8Array | string {
+function gunzipBytes(run: CommandRun, file: Uint8Array): Uint8Array | string {
   if (!isGzip(file)) return 'invalid magic';
   // The last four bytes are the length of the content.
   const length = file.length < 18 ? 0 : new DataView(file.buffer, file.byteOffset).getUint32(file.length - 4, true);
   if (length > restoredBytesMax) return `corrupted data, or more than ${restoredBytesMax / 1024 / 1024} MiB`;
+  // A file that lies about its length is still inflated to its end, by up to a thousand times its size.
+  spend(run, 100 + Math.max(length, Math.min(file.length * 1000, restoredBytesMax)) / 400, length * byteCpuMs);
   try {
     return gunzipSync(file, { out: new Uint8Array(length) });
   } catch {

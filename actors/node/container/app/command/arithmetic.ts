@@ -1,5 +1,7 @@
 /** The shell's integer arithmetic: `$(( ... ))` and `expr`. */
 
+import { checkNesting } from './script-limits.ts';
+
 /** Operators by precedence, lowest first. */
 const operatorLevels: readonly (readonly string[])[] = [
   ['||'],
@@ -30,13 +32,14 @@ interface Reader {
   readonly tokens: readonly string[];
   readonly numberOf: (name: string) => number;
   at: number;
+  depth: number;
 }
 
 /** Evaluates an expression. Returns NaN if it is invalid or divides by zero. An unset variable is 0. */
-export function evaluateArithmetic(text: string, variables: Readonly<Record<string, string>>): number {
+export function evaluateArithmetic(text: string, variables: ReadonlyMap<string, string>): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\|\||&&|[=!<>]=|[-+*/%()<>!]/g) ?? [];
-  const numberOf = (name: string) => Number(variables[name] ?? 0) || 0;
-  const reader: Reader = { tokens, numberOf, at: 0 };
+  const numberOf = (name: string) => Number(variables.get(name) ?? 0) || 0;
+  const reader: Reader = { tokens, numberOf, at: 0, depth: 0 };
   const value = readLevel(reader, 0);
   return reader.at === tokens.length ? value : Number.NaN;
 }
@@ -55,6 +58,13 @@ function readLevel(reader: Reader, level: number): number {
 }
 
 function readValue(reader: Reader): number {
+  checkNesting(++reader.depth);
+  const value = readOperand(reader);
+  reader.depth--;
+  return value;
+}
+
+function readOperand(reader: Reader): number {
   const token = reader.tokens[reader.at];
   reader.at += 1;
   if (token === undefined) return Number.NaN;

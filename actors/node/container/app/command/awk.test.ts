@@ -1,7 +1,7 @@
 /** Tests of the simulated `awk`. */
 
 import { expect, test } from 'vitest';
-import { simulateCommand } from './simulate-command.ts';
+import { simulateCommand } from './testing/simulate-command.ts';
 
 const table = 'name cpu mem\nweb 10 200\ndb 30 100\ncache 5 50\n';
 const surroundings = {
@@ -37,5 +37,5 @@ test('takes a separator and variables', () => {
 test('says what it does not understand', () => {
   expect(run('{ getline x < "file" }')).toMatchObject({ exitCode: 2 });
   expect(run('{ print > "/tmp/x" }').output).toBe('awk: unexpected >\n');
-  expect(run('BEGIN { while (1) x++ }').output).toBe('awk: a loop does not end\n');
+  expect(run('BEGIN { while (1) x++ }').output).toBe('awk: Troupe does not simulate so much work in one command\n');
 });

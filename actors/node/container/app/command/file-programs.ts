@@ -1,27 +1,20 @@
 /** The simulated programs that work with files. */
 
 import { matchesPattern } from '../../../../client/registry/catalogue.ts';
+import { type CommandRun, operands, type ShellProgram, spend } from './command-run.ts';
+import { formatDate } from './date-format.ts';
 import {
-  type CommandRun,
-  failWithMessage,
-  inputOf,
   isDirectory,
   listFiles,
   noSuchFile,
-  operands,
+  noteMissingFile,
   readFile,
   resolvePath,
   rootDirectories,
-  type ShellProgram,
+  sizeOfContent,
   writeFile,
-  writeOutput,
-} from './command-run.ts';
-import { formatDate } from './date-format.ts';
-import { sizeOfContent } from './large-files.ts';
-
-const cat: ShellProgram = (run, args) => {
-  writeOutput(run, inputOf(run, 'cat', operands(args)));
-};
+} from './file-access.ts';
+import { baseName, failWithMessage, writeOutput } from './standard-streams.ts';
 
 const touch: ShellProgram = (run, args) => {
   for (const path of operands(args)) writeFile(run, path, readFile(run, path) ?? '');
@@ -61,6 +54,7 @@ function transfer(run: CommandRun, args: readonly string[], complaint: string): 
     return files.flatMap(({ from, name }) => {
       const content = readFile(run, from) ?? imageFile(run, from);
       if (content === undefined) {
+        noteMissingFile(run, from);
         failWithMessage(run, `${complaint} '${from}': No such file or directory`);
         return [];
       }
@@ -80,10 +74,10 @@ function filesAt(
 ): { files: { from: string; name: string }[]; isMany: boolean } {
   const contents = /^(.*)\/[*.]$/s.exec(path)?.[1];
   const directory = resolvePath(run, contents ?? path);
-  const prefix = contents === undefined && isInto ? `${nameOf(directory)}/` : '';
+  const prefix = contents === undefined && isInto ? `${baseName(directory)}/` : '';
   const below = listFiles(run).filter((file) => file.startsWith(`${directory}/`));
   if (contents === undefined && (below.length === 0 || !isRecursive)) {
-    return { files: [{ from: path, name: nameOf(directory) }], isMany: false };
+    return { files: [{ from: path, name: baseName(directory) }], isMany: false };
   }
   const files = below.map((from) => ({ from, name: prefix + from.slice(directory.length + 1) }));
   return { files: isRecursive ? files : files.filter(({ name }) => !name.includes('/')), isMany: true };
@@ -103,10 +97,6 @@ function imageFile(run: CommandRun, path: string): string | undefined {
   if (pathInVolume?.(absolutePath) !== undefined || isDirectory(run, path) || !imageDirectories.test(absolutePath))
     return undefined;
   return hasProgram === undefined || hasProgram(absolutePath) ? '' : undefined;
-}
-
-function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 const ls: ShellProgram = (run, args) => {
@@ -160,7 +150,7 @@ function printEntries(
 
 /** Returns a file's date as `ls` shows it. All files are as old as the process that lists them. */
 function dateOf(run: CommandRun): string {
-  return formatDate('%b %e %H:%M', run.environment.startedAt ?? 0);
+  return formatDate('%b %e %H:%M', run.environment.dateMs);
 }
 
 const find: ShellProgram = (run, args) => {
@@ -178,10 +168,12 @@ const find: ShellProgram = (run, args) => {
       (file) => file === directory || file.startsWith(`${directory.replace(/\/$/, '')}/`),
     );
     if (files.length === 0 && !isDirectory(run, path)) failWithMessage(run, `find: ${path}: No such file or directory`);
+    for (const file of files) spend(run, 1 + (file.length * depthOf(directory, file)) / 200, 0);
     const folders = new Set([directory, ...files.flatMap((file) => foldersBetween(directory, file))]);
-    const found = [...(type === 'f' ? [] : folders), ...(type === 'd' ? [] : files)].filter((file, i, all) => {
-      const isNamed = name === undefined || matchesPattern(name, nameOf(file));
-      return isNamed && all.indexOf(file) === i && depthOf(directory, file) <= depth;
+    const all = new Set([...(type === 'f' ? [] : folders), ...(type === 'd' ? [] : files)]);
+    const found = [...all].filter((file) => {
+      const isNamed = name === undefined || matchesPattern(name, baseName(file));
+      return isNamed && depthOf(directory, file) <= depth;
     });
     if (args.includes('-delete')) for (const file of found) writeFile(run, file, undefined);
     else
@@ -205,4 +197,4 @@ function foldersBetween(directory: string, file: string): string[] {
 }
 
 /** The simulated programs that work with files, by name. */
-export const filePrograms: Readonly<Record<string, ShellProgram>> = { find, cat, touch, rm, cp: copy, mv: move, ls };
+export const filePrograms: Readonly<Record<string, ShellProgram>> = { find, touch, rm, cp: copy, mv: move, ls };

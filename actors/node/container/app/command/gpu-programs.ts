@@ -1,14 +1,9 @@
 /** `nvidia-smi`, which shows the GPUs that a container has. It reads them from the files of NVIDIA's driver. */
 
 import { cudaVersion, driverVersion, gpuTypes } from '../../../../../protocol/gpu-catalogue.ts';
-import {
-  type CommandRun,
-  failWithMessage,
-  listFiles,
-  readFile,
-  type ShellProgram,
-  writeOutput,
-} from './command-run.ts';
+import type { CommandRun, ShellProgram } from './command-run.ts';
+import { listFiles, readFile } from './file-access.ts';
+import { failWithMessage, writeOutput } from './standard-streams.ts';
 
 /** A GPU, or its part that the container has. */
 interface VisibleGpu {

@@ -1,7 +1,7 @@
 /** Tests of the simulated `jq`. */
 
 import { expect, test } from 'vitest';
-import { simulateCommand } from './simulate-command.ts';
+import { simulateCommand } from './testing/simulate-command.ts';
 
 const pod = '{"name":"web","ports":[{"port":80},{"port":443}],"labels":{"app/name":"x"},"node":null}';
 const surroundings = { env: {}, readFile: () => pod, answers: [] };

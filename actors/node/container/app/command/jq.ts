@@ -1,6 +1,7 @@
 /** The simulated `jq`. It knows paths, `length` and `keys`, joined with `|`. */
 
-import { failWithMessage, inputOf, noteNotRun, type ShellProgram, writeOutput } from './command-run.ts';
+import { noteNotRun, type ShellProgram, spend } from './command-run.ts';
+import { failWithMessage, readAll, writeOutput } from './standard-streams.ts';
 
 /** Matches a step of a path: `.name`, `."a name"`, `["name"]`, `[0]` or `[]`. */
 const stepPattern = /\.?\[\s*(?:(?:(-?\d+)|"([^"]*)")\s*)?\]|\.(?:"([^"]*)"|([A-Za-z_]\w*))/gy;
@@ -10,8 +11,10 @@ export const jq: ShellProgram = (run, args) => {
   const flags = args.filter((arg) => /^-[a-zA-Z]+$/.test(arg)).join('');
   const has = (letter: string, name: string) => flags.includes(letter) || args.includes(name);
   const [filter = '.', ...paths] = args.filter((arg) => !arg.startsWith('-'));
-  const text = inputOf(run, 'jq', paths);
-  if (run.end === 'reads' || text.trim() === '') return;
+  const text = readAll(run, paths, { isHeld: true });
+  if (text.trim() === '') return;
+  // Each part of the filter may visit every value.
+  spend(run, (text.length * (4 + filter.split(/[|.[]/).length)) / 100);
   let values: unknown[];
   try {
     values = [JSON.parse(text)];

@@ -5,30 +5,23 @@ import { parseResolvConf } from '../../../../client/resolver/resolv-conf.ts';
 import { isAddress, targetOf } from '../dependency.ts';
 import {
   type CommandRun,
-  failWithMessage,
+  noteNotRun,
   operands,
   type QueryResult,
   queryCluster,
-  readFile,
   type ShellProgram,
-  writeFile,
-  writeOutput,
 } from './command-run.ts';
+import { readFile, writeFile } from './file-access.ts';
+import { failWithMessage, writeOutput } from './standard-streams.ts';
 
 /** @param server the DNS server to ask, by its address; by default those in `resolv.conf` */
-function resolveName(
-  run: CommandRun,
-  host: string,
-  method: 'NAME' | 'HOST' = 'NAME',
-  server = '',
-): QueryResult | undefined {
+function resolveName(run: CommandRun, host: string, method: 'NAME' | 'HOST' = 'NAME', server = ''): QueryResult {
   return queryCluster(run, { method, host, port: 0, path: '', ...(isAddress(server) && { dnsServer: server }) });
 }
 
 const nslookup: ShellProgram = (run, args) => {
   const [host = '', asked] = operands(args);
   const answer = resolveName(run, host, 'NAME', asked);
-  if (answer === undefined) return;
   const [known = '127.0.0.1'] = parseResolvConf(readFile(run, '/etc/resolv.conf') ?? '').servers;
   const server = asked ?? known;
   writeOutput(run, `Server:\t\t${server}\nAddress:\t${server}:53\n\n`);
@@ -54,13 +47,12 @@ const dig: ShellProgram = (run, args) => {
   const server = args.find((arg) => arg.startsWith('@'))?.slice(1);
   const name = args.includes('+search') || host.endsWith('.') ? host : `${host}.`;
   const answer = resolveName(run, name, 'NAME', server);
-  if (answer !== undefined) writeOutput(run, (answer.addresses ?? []).map((address) => `${address}\n`).join(''));
+  writeOutput(run, (answer.addresses ?? []).map((address) => `${address}\n`).join(''));
 };
 
 const host: ShellProgram = (run, args) => {
   const [name = ''] = operands(args);
   const answer = resolveName(run, name);
-  if (answer === undefined) return;
   if (answer.isGood)
     writeOutput(run, (answer.addresses ?? []).map((one) => `${answer.name ?? name} has address ${one}\n`).join(''));
   else writeOutput(run, `Host ${name} not found: 3(NXDOMAIN)\n`);
@@ -69,7 +61,6 @@ const host: ShellProgram = (run, args) => {
 const getent: ShellProgram = (run, args) => {
   const [, name = ''] = operands(args);
   const answer = resolveName(run, name, 'HOST');
-  if (answer === undefined) return;
   if (!answer.isGood) run.status = 2;
   else
     for (const address of (answer.addresses ?? []).slice(0, 1))
@@ -79,17 +70,22 @@ const getent: ShellProgram = (run, args) => {
 const ping: ShellProgram = (run, args) => {
   const name = operands(args).find((arg) => !/^\d+$/.test(arg)) ?? '';
   const answer = isAddress(name) ? { isGood: true, addresses: [name] } : resolveName(run, name, 'HOST');
-  if (answer === undefined) return;
   const address = answer.addresses?.[0];
   if (!answer.isGood) failWithMessage(run, `ping: bad address '${name}'`);
   else if (address !== undefined) writeOutput(run, `PING ${name} (${address}): 56 data bytes\n`);
+  if (answer.isGood) noteNotRun(run, 'the packets of ping', 'succeeds');
 };
 
 const nc: ShellProgram = (run, args) => {
+  // Listening is not simulated, so no client ever comes.
+  if (args.some((arg) => /^-[a-z]*l/.test(arg))) {
+    run.process.wait = { for: 'ever' };
+    return;
+  }
   const values = args.filter((arg, i) => !arg.startsWith('-') && !/^-[wiq]$/.test(args[i - 1] ?? ''));
   const [name = '', port = '0'] = values;
   const answer = queryCluster(run, { method: 'CONNECT', host: name, port: Number(port), path: '' });
-  if (answer === undefined || !args.some((arg) => /^-[a-z]*v/.test(arg))) return;
+  if (!args.some((arg) => /^-[a-z]*v/.test(arg))) return;
   const destination = `${name} (${answer.addresses?.[0] ?? name}:${port})`;
   if (answer.isGood) writeOutput(run, `${destination} open\n`, 'stderr');
   else if (answer.failure === 'unknown-name') failWithMessage(run, `nc: bad address '${name}'`);
@@ -122,7 +118,6 @@ function headerHostOf(args: readonly string[]): { headerHost?: string } {
 const wget: ShellProgram = (run, args) => {
   const { host, port, path } = urlOf(args);
   const answer = queryCluster(run, { method: 'GET', host, port, path, ...headerHostOf(args) });
-  if (answer === undefined) return;
   const destination = `${host} (${answer.addresses?.[0] ?? host}:${port})`;
   const isQuiet = args.some((arg) => /^-[a-zA-Z]*q/.test(arg));
   if (answer.status === undefined && !answer.isGood) {
@@ -170,7 +165,6 @@ function statusLine(status = 200): string {
 const curl: ShellProgram = (run, args) => {
   const { host, port, path } = urlOf(args.filter((_arg, i) => !/^(-[HXdomw]|--header)$/.test(args[i - 1] ?? '')));
   const answer = queryCluster(run, { method: 'GET', host, port, path, ...headerHostOf(args) });
-  if (answer === undefined) return;
   const flags = args.filter((arg) => /^-[a-zA-Z]+$/.test(arg)).join('');
   if (answer.status === undefined && !answer.isGood) {
     const isSilent = flags.includes('s') && !flags.includes('S');

@@ -1,19 +1,25 @@
 /** Texts with `%s`, `%d` and the like, as `printf` of the shell and of awk formats them. */
 
+import { checkCount, checkSize } from './script-limits.ts';
+
 const placeholder = /%%|%([-0+ ]*)((?:[1-9]\d*)?)(?:\.(\d+))?([sdiufgexXco])/g;
 
 /** Returns how many values a format takes. */
 export function valueCount(format: string): number {
-  return [...format.matchAll(placeholder)].filter(([all]) => all !== '%%').length;
+  let count = 0;
+  for (const [all] of format.matchAll(placeholder)) if (all !== '%%') count++;
+  return count;
 }
 
-/** Formats values by a format. Missing values are empty. */
+/** Formats values by a format. Missing values are empty. @throws ScriptLimitError */
 export function formatText(format: string, values: readonly string[]): string {
-  let next = 0;
+  let [next, bytes] = [0, 0];
   return format.replace(placeholder, (all, flags, width, precision, kind) => {
     if (all === '%%') return '%';
     const text = formatValue(values[next++] ?? '', kind, precision === undefined ? undefined : Number(precision));
     const size = Number(width || 0);
+    bytes += Math.max(size, text.length);
+    checkSize(bytes);
     if (flags.includes('-')) return text.padEnd(size);
     return flags.includes('0') && kind !== 's' ? text.padStart(size, '0') : text.padStart(size);
   });
@@ -23,9 +29,10 @@ function formatValue(value: string, kind: string, precision: number | undefined)
   if (kind === 's') return precision === undefined ? value : value.slice(0, precision);
   if (kind === 'c') return value.slice(0, 1);
   const number = Number.parseFloat(value) || 0;
+  checkCount(precision ?? 0, 100, 'digits');
   if (kind === 'f') return number.toFixed(precision ?? 6);
   if (kind === 'e') return number.toExponential(precision ?? 6);
-  if (kind === 'g') return String(Number(number.toPrecision(precision ?? 6)));
+  if (kind === 'g') return String(Number(number.toPrecision(precision === 0 ? 1 : (precision ?? 6))));
   const whole = Math.trunc(number);
   if (kind === 'o') return whole.toString(8);
   if (kind === 'x' || kind === 'X') return kind === 'x' ? whole.toString(16) : whole.toString(16).toUpperCase();

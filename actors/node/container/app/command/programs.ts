@@ -5,35 +5,31 @@ import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import { encodeBytes } from '../../../../../protocol/byte-text.ts';
 import { withoutTrailing } from '../../../../../protocol/cut-text.ts';
-import { parseDuration } from '../../../../../protocol/flags.ts';
 import { archivePrograms } from './archive-programs.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
-import {
-  type CommandRun,
-  failWithMessage,
-  inputOf,
-  isDirectory,
-  noSuchFile,
-  noteMissingFile,
-  noteNotRun,
-  operands,
-  readFile,
-  readInput,
-  readLine,
-  resolvePath,
-  type ShellProgram,
-  writeOutput,
-} from './command-run.ts';
+import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { formatDate, plainFormat } from './date-format.ts';
+import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolvePath } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, valueCount } from './printf.ts';
+import { checkSize } from './script-limits.ts';
+import {
+  collect,
+  failWithMessage,
+  readAll,
+  readPiece,
+  readWholeFile,
+  splitLines,
+  takeCollected,
+  writeOutput,
+} from './standard-streams.ts';
 import { textPrograms } from './text-programs.ts';
 
 /** Programs without a visible effect. They succeed at once. */
-const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear', 'set'];
+const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
 const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'sysctl', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
 
@@ -44,41 +40,98 @@ const fail: ShellProgram = (run) => {
   run.status = 1;
 };
 
-/** Waits for the commands in the background: for all, for the last one (`$!`), or for the one that ends first (`-n`). */
-const wait: ShellProgram = (run, args) => {
-  const jobs = [...run.jobEndsMs];
-  if (args[0] === '-n') jobs.sort((a, b) => b - a);
-  const awaited = jobs.splice(args.length === 1 ? -1 : 0);
-  run.atMs = awaited.reduce((a, b) => Math.max(a, b), run.atMs);
-  run.jobEndsMs = jobs;
-};
-
 function checksumProgram(name: string, hash: (bytes: Uint8Array) => Uint8Array): ShellProgram {
-  const sumOf = (text: string) => bytesToHex(hash(encodeBytes(text)));
+  const sumOf = (run: CommandRun, text: string) => {
+    spend(run, text.length / 100);
+    return bytesToHex(hash(encodeBytes(text)));
+  };
   const check: ShellProgram = (run, paths) => {
-    for (const line of inputOf(run, name, paths).split('\n')) {
+    for (const line of splitLines(run, readAll(run, paths))) {
       const [, sum, path = ''] = /^([0-9a-f]+) [ *](.+)$/.exec(line) ?? [];
       if (sum === undefined) continue;
-      const content = readFile(run, path);
-      const isSame = content !== undefined && sumOf(content) === sum;
+      const content = readWholeFile(run, path);
+      const isSame = content !== undefined && sumOf(run, content) === sum;
       writeOutput(run, `${path}: ${isSame ? 'OK' : 'FAILED'}\n`);
       if (!isSame) run.status = 1;
     }
   };
   return (run, args) => {
     const paths = operands(args);
-    if (args.some((arg) => /^-[a-z]*c/.test(arg))) {
-      check(run, paths);
-      return;
-    }
-    for (const path of paths.length === 0 ? ['-'] : paths) {
-      const text = path === '-' ? readInput(run) : readFile(run, path);
-      if (run.end === 'reads') return;
-      if (text === undefined) failWithMessage(run, noSuchFile(run, name, path));
-      else writeOutput(run, `${sumOf(text)}  ${path}\n`);
+    if (args.some((arg) => /^-[a-z]*c/.test(arg))) check(run, paths);
+    else if (paths[0] === '/dev/zero') run.process.wait = { for: 'spin' };
+    else {
+      const input = paths.length === 0 || paths.includes('-') ? readAll(run) : '';
+      for (const path of paths.length === 0 ? ['-'] : paths) {
+        const text = path === '-' ? input : readWholeFile(run, path);
+        if (text === undefined) failWithMessage(run, noSuchFile(run, name, path));
+        else writeOutput(run, `${sumOf(run, text)}  ${path}\n`);
+      }
     }
   };
 }
+
+/** The numbers that `seq` prints in one call. */
+const numbersPerCall = 2000;
+
+const seq: ShellProgram = (run, args) => {
+  const texts = args.filter((arg) => !/^-[a-z]/.test(arg));
+  const numbers = texts.map(Number);
+  if (texts.length === 0 || numbers.some(Number.isNaN)) {
+    failWithMessage(run, 'Usage: seq [FIRST [INC]] LAST');
+    return;
+  }
+  const [first = 1, step = 1] = numbers.slice(0, -1);
+  const last = numbers.at(-1) ?? 0;
+  const digits = Math.min(20, Math.max(0, ...texts.slice(0, -1).map((text) => text.split('.')[1]?.length ?? 0)));
+  const memo = memoOf(run, () => ({ count: 0 }));
+  let text = '';
+  for (let i = 0; i < numbersPerCall; i++) {
+    const number = first + step * memo.count++;
+    run.isUnfinished = step < 0 ? number >= last - 1e-9 : number <= last + 1e-9;
+    if (!run.isUnfinished) break;
+    spend(run, 0.25);
+    text += `${digits === 0 ? number : number.toFixed(digits)}\n`;
+  }
+  writeOutput(run, text);
+};
+
+const yes: ShellProgram = (run, args) => {
+  const line = `${args.length === 0 ? 'y' : args.join(' ')}\n`;
+  if (run.process.stdio.output === 'null') run.process.wait = { for: 'spin' };
+  else writeOutput(run, line.repeat(Math.ceil(pieceBytes / 8 / line.length)));
+  run.isUnfinished = true;
+};
+
+const printf: ShellProgram = (run, [format = '', ...args]) => {
+  spend(run, format.length / 20);
+  const text = unescapeText(format);
+  const count = valueCount(text);
+  let output = '';
+  // The format is used again for further arguments.
+  for (let at = 0; at === 0 || at < args.length; at += count || Number.POSITIVE_INFINITY) {
+    spend(run, count / 4 + text.length / 200);
+    output += formatText(text, args.slice(at, at + count));
+    checkSize(output.length);
+  }
+  writeOutput(run, output);
+};
+
+const read: ShellProgram = (run, args) => {
+  const { buffer } = run.call;
+  const piece = readPiece(run, [], true);
+  buffer.isHeld = true;
+  collect(run, buffer, piece);
+  if (piece.endsWith('\n')) run.isUnfinished = false;
+  else if (run.isUnfinished) return;
+  else run.status = 1;
+  let rest = takeCollected(buffer).trim();
+  const names = operands(args);
+  for (const [i, name] of names.entries()) {
+    const end = i === names.length - 1 ? -1 : rest.search(/\s/);
+    setVariable(run, name, end < 0 ? rest : rest.slice(0, end));
+    rest = end < 0 ? '' : rest.slice(end).trimStart();
+  }
+};
 
 /** The simulated programs for checksums, by name. */
 const checksumPrograms: Readonly<Record<string, ShellProgram>> = {
@@ -102,27 +155,13 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   true: succeed,
   ':': succeed,
   false: fail,
-  exit: (run, args) => {
-    run.status = args[0] === undefined ? run.status : Number(args[0]) & 255;
-    run.end = 'exits';
-  },
-  break: (run) => {
-    run.isBroken = true;
-  },
-  sleep,
-  wait,
   echo: (run, args) => {
     const options = /^-[neE]+$/.exec(args[0] ?? '')?.[0] ?? '';
     const text = (options === '' ? args : args.slice(1)).join(' ');
+    if (options.includes('e')) spend(run, text.length / 20);
     writeOutput(run, (options.includes('e') ? unescapeText(text) : text) + (options.includes('n') ? '' : '\n'));
   },
-  printf: (run, [format = '', ...args]) => {
-    const text = unescapeText(format);
-    const count = valueCount(text);
-    // The format is used again for further arguments.
-    const turns = count === 0 ? 1 : Math.max(1, Math.ceil(args.length / count));
-    for (let i = 0; i < turns; i++) writeOutput(run, formatText(text, args.slice(i * count, (i + 1) * count)));
-  },
+  printf,
   test: (run, args) => {
     run.status = evaluateTest(run, args) ? 0 : 1;
   },
@@ -136,63 +175,47 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   export: (run, args) => {
     if (args.length === 0) {
       // As bash, which quotes the values.
-      const names = Object.keys(run.variables).filter((name) => /^[A-Za-z_]/.test(name));
-      for (const name of names.sort())
-        writeOutput(run, `declare -x ${name}="${run.variables[name]?.replace(/["\\$`]/g, '\\$&')}"\n`);
+      for (const [name, value] of namedVariables(run).sort(([a], [b]) => (a < b ? -1 : 1)))
+        writeOutput(run, `declare -x ${name}="${value.replace(/["\\$`]/g, '\\$&')}"\n`);
     }
     for (const [, name = '', value = ''] of args.map((arg) => /^(\w+)=(.*)$/s.exec(arg) ?? [])) {
-      if (name !== '') run.variables[name] = value;
+      if (name !== '') setVariable(run, name, value);
     }
   },
   hostname: (run, args) => {
     const { ip = '' } = run.environment;
-    writeOutput(run, `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.variables.HOSTNAME ?? '')}\n`);
+    writeOutput(
+      run,
+      `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.process.variables.get('HOSTNAME') ?? '')}\n`,
+    );
   },
   date: (run, args) => {
     const format = args.find((arg) => arg.startsWith('+'))?.slice(1);
-    const { startedAt } = run.environment;
-    if (startedAt === undefined) writeOutput(run, '\n');
-    else writeOutput(run, `${formatDate(format ?? plainFormat, startedAt + run.atMs)}\n`);
+    writeOutput(run, `${formatDate(format ?? plainFormat, run.environment.dateMs)}\n`);
   },
   pwd: (run) => writeOutput(run, `${run.cwd}\n`),
   cd: (run, [path = '/root']) => {
-    if (isDirectory(run, path)) run.cwd = resolvePath(run, path);
+    if (isDirectory(run, path)) run.process.cwd = resolvePath(run, path);
     else failWithMessage(run, `sh: cd: can't cd to ${path}: No such file or directory`, 2);
   },
-  seq: (run, args) => {
-    const [from, to] = args.length > 1 ? [Number(args[0]), Number(args.at(-1))] : [1, Number(args[0])];
-    let text = '';
-    for (let i = from; i <= Math.min(to, from + 1000); i++) text += `${i}\n`;
-    writeOutput(run, text);
-  },
+  seq,
+  yes,
   expr: (run, args) => {
-    const value = evaluateArithmetic(args.join(' '), {});
+    spend(run, args.join('').length / 8);
+    const value = evaluateArithmetic(args.join(' '), new Map());
     if (Number.isNaN(value)) failWithMessage(run, 'expr: syntax error', 2);
     else writeOutput(run, `${value}\n`);
     if (value === 0) run.status = 1;
   },
-  read: (run, args) => {
-    const line = readLine(run);
-    if (line === undefined) run.status = 1;
-    const names = operands(args);
-    const words = (line ?? '').split(/\s+/);
-    names.forEach((name, i) => {
-      run.variables[name] = i === names.length - 1 ? words.slice(i).join(' ') : (words[i] ?? '');
-    });
-  },
+  read,
   id: (run, args) =>
     writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
   whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
   uname: (run, args) => {
-    const host = run.variables.HOSTNAME ?? '';
+    const host = run.process.variables.get('HOSTNAME') ?? '';
     if (args.includes('-a')) writeOutput(run, `Linux ${host} 5.15.0 #1 SMP x86_64 GNU/Linux\n`);
     else writeOutput(run, `${{ '-n': host, '-r': '5.15.0', '-m': 'x86_64' }[args[0] ?? ''] ?? 'Linux'}\n`);
-  },
-  kill: (run, args) => {
-    // Inside a container the kernel delivers only signals that the first process handles.
-    const isTerm = !args.some((arg) => arg.startsWith('-')) || args.some((arg) => /^-(s?(SIG)?TERM|15)$/.test(arg));
-    if (args.includes('1') && isTerm) run.terminatesAtMs ??= run.atMs;
   },
   nproc: (run) => writeOutput(run, '1\n'),
   basename: (run, [path = '', suffix = '']) => {
@@ -213,41 +236,33 @@ function unescapeText(text: string): string {
   return text.replaceAll('\\n', '\n').replaceAll('\\t', '\t').replaceAll('\\r', '\r').replaceAll('\\\\', '\\');
 }
 
-function sleep(run: CommandRun, args: readonly string[]): void {
-  for (const arg of args) {
-    if (arg === 'infinity' || arg === 'inf') {
-      run.end = 'lasts';
-      return;
-    }
-    const ms = parseDuration(
-      /^[\d.]+$/.test(arg) ? `${arg}s` : arg.replace(/^(\d+)d$/, (_all, days) => `${days * 24}h`),
-    );
-    if (ms === undefined || ms < 0) {
-      failWithMessage(run, `sleep: invalid number '${arg}'`);
-      return;
-    }
-    run.atMs += ms;
-  }
-}
-
 function printVariables(run: CommandRun, args: readonly string[]): void {
   const [name] = operands(args);
+  const value = run.process.variables.get(name ?? '');
   if (name === undefined) writeOutput(run, allVariables(run));
-  else if (run.variables[name] === undefined) run.status = 1;
-  else writeOutput(run, `${run.variables[name]}\n`);
+  else if (value === undefined) run.status = 1;
+  else writeOutput(run, `${value}\n`);
+}
+
+/** Returns the variables without the parameters of the script. */
+function namedVariables(run: CommandRun): [string, string][] {
+  const { variables, variableBytes } = run.process;
+  spend(run, variables.size + Math.max(0, variableBytes) / 200);
+  return [...variables].filter(([name]) => /^[a-z_]/i.test(name));
 }
 
 /** Returns all variables, formatted as `env` does. */
 export function allVariables(run: CommandRun): string {
-  return Object.entries(run.variables)
-    .filter(([key]) => /^[a-z_]/i.test(key))
-    .map(([key, value]) => `${key}=${value}\n`)
+  return namedVariables(run)
+    .map(([name, value]) => `${name}=${value}\n`)
     .join('');
 }
 
 /** Evaluates the expression of `test`. */
 function evaluateTest(run: CommandRun, args: readonly string[]): boolean {
-  if (args[0] === '!') return !evaluateTest(run, args.slice(1));
+  if (args[0] === '!' && args.length <= 4) return !evaluateTest(run, args.slice(1));
+  if (args.length > 3 || args[1] === '=~')
+    noteNotRun(run, `all of the test ${args.slice(0, 20).join(' ')}`, 'succeeds');
   const [a = '', operator = '', b = ''] = args;
   if (args.length <= 1) return a !== '';
   if (args.length === 2) return evaluateUnaryTest(run, a, operator);
@@ -262,7 +277,7 @@ function evaluateTest(run: CommandRun, args: readonly string[]): boolean {
     '-gt': left > right,
     '-ge': left >= right,
   };
-  return numeric[operator] ?? false;
+  return numeric[operator] === true;
 }
 
 function evaluateUnaryTest(run: CommandRun, operator: string, operand: string): boolean {

@@ -1,7 +1,7 @@
 /** Tests of the simulated `sed`. */
 
 import { expect, test } from 'vitest';
-import { simulateCommand } from './simulate-command.ts';
+import { simulateCommand } from './testing/simulate-command.ts';
 
 const files: Record<string, string> = { '/etc/conf': 'user=a\npass=b\n\n# end\n' };
 const run = (...args: string[]) =>

@@ -6,6 +6,8 @@ export interface ShellArguments {
   readonly file?: string | undefined;
   /** The values of `$1`, `$2` and so on. */
   readonly parameters: readonly string[];
+  /** The letters of its options. */
+  readonly letters: string;
 }
 
 /** Parses arguments such as `-euo pipefail -c 'echo $1' name one`, `run.sh one` and `-s one`. */
@@ -23,8 +25,8 @@ export function parseShellArguments(args: readonly string[]): ShellArguments {
     if (arg.endsWith('o')) at++;
   }
   const [first, ...others] = args.slice(at);
-  if (letters.includes('c')) return { script: first ?? '', parameters: others.slice(1) };
-  return letters.includes('s') ? { parameters: args.slice(at) } : { file: first, parameters: others };
+  if (letters.includes('c')) return { script: first ?? '', parameters: others.slice(1), letters };
+  return letters.includes('s') ? { parameters: args.slice(at), letters } : { file: first, parameters: others, letters };
 }
 
 /** Returns the variables that hold the parameters of a script. */

@@ -1,23 +1,29 @@
 /** A parser for the small part of the POSIX shell that manifests use: lists, loops, conditions and redirections. */
 
+import { checkNesting } from './script-limits.ts';
+
 /** A part of a script. */
 export type ShellScript =
-  | ({ kind: 'run'; words: readonly string[] } & Redirections)
-  | { kind: 'list'; items: readonly { script: ShellScript; link: ListOperator }[] }
+  | { kind: 'run'; words: readonly string[] }
+  | { kind: 'list'; items: readonly ListItem[] }
+  | { kind: 'pipeline'; stages: readonly ShellScript[] }
+  | { kind: 'subshell' | 'background' | 'not'; body: ShellScript }
+  | { kind: 'redirected'; body: ShellScript; redirections: readonly Redirection[] }
   | { kind: 'while'; until: boolean; test: ShellScript; body: ShellScript }
   | { kind: 'for'; name: string; words: readonly string[]; body: ShellScript }
   | { kind: 'if'; test: ShellScript; then: ShellScript; otherwise?: ShellScript };
 
-/** The targets of a command's output and errors, and the source of its input. */
-export interface Redirections {
-  into?: { path: string; append: boolean };
-  /** `&1` is the target of the output. */
-  errors?: string;
-  from?: string;
+/** A command of a list, and the operator before it. */
+export interface ListItem {
+  readonly link: ';' | '&&' | '||';
+  readonly script: ShellScript;
 }
 
-/** The operators between two commands. */
-export type ListOperator = ';' | '&&' | '||' | '|' | '&';
+/** An operator such as `2>` or `>&`, and the word after it. */
+export interface Redirection {
+  readonly operator: string;
+  readonly word: string;
+}
 
 /** A word as written, with its quotes, or an operator. */
 interface Token {
@@ -28,65 +34,79 @@ interface Token {
 interface Reader {
   readonly tokens: readonly Token[];
   at: number;
+  depth: number;
 }
 
-const operators = ['&&', '||', '>>', '2>&1', '1>&2', '>&2', '2>', '&>', ';', '|', '&', '>', '<', '(', ')', '\n'];
+const blankForm = /[ \t\r]+|\\\n|#[^\n]*/y;
+const operatorForm = /&&|\|\||&>>?|\d?(?:>>|>&|<<|[<>])|[;|&()\n]/y;
 const closers: ReadonlySet<string> = new Set(['do', 'done', 'then', 'else', 'elif', 'fi', '}', ')']);
 
-/** Parses a script. What it does not understand becomes words of a command. */
-export function parseScript(text: string): ShellScript {
-  return readList({ tokens: tokenize(text), at: 0 });
+/** Parses a script, and names the syntax in it that is not understood. @throws ScriptLimitError */
+export function parseScript(text: string): { script: ShellScript; unknownSyntax: string[] } {
+  const reader: Reader = { tokens: tokenize(text), at: 0, depth: 0 };
+  const script = readList(reader);
+  const unknownSyntax = reader.tokens.flatMap((_, i) => unknownSyntaxAt(reader.tokens, i) ?? []);
+  const rest = peek(reader);
+  if (rest !== undefined && unknownSyntax.length === 0) unknownSyntax.push(`the script after "${rest.text}"`);
+  return { script, unknownSyntax };
 }
 
-/** Returns the syntax in a script that the parser does not understand. */
-export function findUnknownSyntax(text: string): string[] {
-  const tokens = tokenize(text);
-  return tokens.flatMap((token, i) => {
-    const word = token.text;
-    const next = tokens[i + 1]?.text;
-    if (word === '<' && next === '<') return ['a here-document'];
-    if (word === '(' && next === ')') return ['a function of the shell'];
-    if (word === 'esac') return ['case'];
-    if (closers.has(word) && /^[<>2]/.test(next ?? '')) return [`a redirection after "${word}"`];
-    const unquoted = token.isOperator ? '' : word.replace(/'[^']*'/g, '');
-    if (unquoted.includes('`')) return ['a command in backquotes'];
-    return /\$\{(?!\w+(:-|\}))/.test(unquoted) ? [word] : [];
-  });
+function unknownSyntaxAt(tokens: readonly Token[], at: number): string | undefined {
+  const { text = '', isOperator } = tokens[at] ?? {};
+  if (text === '(' && tokens[at + 1]?.text === ')') return 'a shell function';
+  if (isOperator && text.endsWith('<<')) return 'a here-document';
+  if (isOperator) return /^[3-9]/.test(text) ? `the redirection ${text}` : undefined;
+  if (text === 'esac') return 'case';
+  const expanded = text.replace(/'[^']*'/g, '');
+  if (expanded.includes('`')) return 'a command in backquotes';
+  if (/\$\{(?!\w+(:-|\}))|\$\{?RANDOM/.test(expanded)) return text;
+  // `cp` expands `folder/*` by itself.
+  const isPattern = !/["'\\(]/.test(text) && /\/\*|^\*\.|\{\d+\.\./.test(text) && !isArgumentOf('cp', tokens, at);
+  return isPattern ? `the expansion of ${text}` : undefined;
+}
+
+function isArgumentOf(name: string, tokens: readonly Token[], at: number): boolean {
+  return tokens.slice(Math.max(0, at - 3), at).some(({ text }) => text === name);
 }
 
 function tokenize(text: string): Token[] {
   const tokens: Token[] = [];
-  let at = 0;
-  while (at < text.length) {
-    const blank = /^(?:[ \t\r]|\\\n|#[^\n]*)+/.exec(text.slice(at));
-    if (blank !== null) {
-      at += blank[0].length;
-      continue;
+  for (let at = 0; at < text.length; ) {
+    blankForm.lastIndex = at;
+    operatorForm.lastIndex = at;
+    if (blankForm.test(text)) at = blankForm.lastIndex;
+    else {
+      const isOperator = operatorForm.test(text);
+      const end = isOperator ? operatorForm.lastIndex : Math.max(at + 1, endOfWord(text, at));
+      tokens.push({ text: text.slice(at, end), isOperator });
+      at = end;
     }
-    const operator = operators.find((one) => text.startsWith(one, at));
-    const end = operator === undefined ? endOfWord(text, at) : at + operator.length;
-    tokens.push({ text: text.slice(at, end), isOperator: operator !== undefined });
-    at = end;
   }
   return tokens;
 }
 
 /** Returns where a word ends: at a blank or an operator that is neither quoted nor inside `$(...)`. */
 function endOfWord(text: string, from: number): number {
-  let quote = '';
-  let depth = 0;
-  for (let i = from; i < text.length; i++) {
-    const c = text[i] ?? '';
-    if (c === '\\' && quote !== "'") i++;
-    else if (quote !== '') quote = c === quote ? '' : quote;
-    else if (c === "'" || c === '"') quote = c;
-    else if (depth > 0) depth += c === '(' ? 1 : c === ')' ? -1 : 0;
-    else if (text.startsWith('$(', i)) {
-      depth = 1;
-      i++;
-    } else if (/[\s;&|<>()]/.test(c)) return i;
-  }
-  return text.length;
+  let at = from;
+  while (at < text.length && !/[\s;&|<>()]/.test(text.charAt(at))) at = endOfPart(text, at);
+  return Math.min(at, text.length);
+}
+
+/** Returns where a part of a word ends: a character, an escape, a quoted text, `$(…)` or `${…}`. */
+export function endOfPart(text: string, from: number): number {
+  const open: string[] = [];
+  let at = from;
+  do {
+    const c = text.charAt(at++);
+    const closer = open.at(-1);
+    if (c === closer) open.pop();
+    else if (closer === "'") continue;
+    else if (c === '\\') at++;
+    else if (c === '$' && /[({]/.test(text.charAt(at))) open.push(text.charAt(at++) === '(' ? ')' : '}');
+    else if (c === '"' || (c === "'" && closer !== '"')) open.push(c);
+    else if (c === '(' && closer === ')') open.push(')');
+  } while (open.length > 0 && at < text.length);
+  return at;
 }
 
 function peek(reader: Reader): Token | undefined {
@@ -100,35 +120,73 @@ function skipToken(reader: Reader, text: string): boolean {
   return true;
 }
 
-function readList(reader: Reader): ShellScript {
-  const items: { script: ShellScript; link: ListOperator }[] = [];
-  for (let token = peek(reader); token !== undefined && !closers.has(token.text); token = peek(reader)) {
-    if (token.text === ';' || token.text === '\n') reader.at += 1;
-    else {
-      const script = readCommand(reader);
-      items.push({ script, link: readLink(reader) });
-    }
-  }
+/** Skips an operator after which a command may continue on the next line. */
+function skipLink(reader: Reader, text: string): boolean {
+  if (!skipToken(reader, text)) return false;
+  while (skipToken(reader, '\n'));
+  return true;
+}
+
+function listOf(items: readonly ListItem[]): ShellScript {
   return items.length === 1 && items[0] !== undefined ? items[0].script : { kind: 'list', items };
 }
 
-function readLink(reader: Reader): ListOperator {
-  const token = peek(reader);
-  if (token?.isOperator !== true || token.text === ')') return ';';
-  reader.at += 1;
-  return token.text === '\n' ? ';' : (token.text as ListOperator);
+function readList(reader: Reader): ShellScript {
+  const items: ListItem[] = [];
+  checkNesting(++reader.depth);
+  for (let token = peek(reader); token !== undefined && !closers.has(token.text); token = peek(reader)) {
+    if (skipToken(reader, ';') || skipToken(reader, '\n')) continue;
+    // Each round takes a token: one that begins no command is one of the operators that are read here.
+    const body = readAndOr(reader);
+    items.push({ link: ';', script: skipToken(reader, '&') ? { kind: 'background', body } : body });
+  }
+  reader.depth--;
+  return listOf(items);
 }
 
-function readCommand(reader: Reader): ShellScript {
+function readAndOr(reader: Reader): ShellScript {
+  const items: ListItem[] = [{ link: ';', script: readPipeline(reader) }];
+  for (;;) {
+    const link = skipLink(reader, '&&') ? '&&' : skipLink(reader, '||') ? '||' : undefined;
+    if (link === undefined) return listOf(items);
+    items.push({ link, script: readPipeline(reader) });
+  }
+}
+
+function readPipeline(reader: Reader): ShellScript {
+  const isNegated = skipToken(reader, '!');
+  const first = readRedirected(reader);
+  const stages = [first];
+  while (skipLink(reader, '|')) stages.push(readRedirected(reader));
+  const body: ShellScript = stages.length === 1 ? first : { kind: 'pipeline', stages };
+  return isNegated ? { kind: 'not', body } : body;
+}
+
+/** Reads a command with its redirections. Those of a simple command may stand anywhere among its words. */
+function readRedirected(reader: Reader): ShellScript {
+  const compound = readCompound(reader);
+  let words = compound === undefined ? readWords(reader) : [];
+  const redirections: Redirection[] = [];
+  for (let token = peek(reader); token?.isOperator && /[<>]/.test(token.text); token = peek(reader)) {
+    reader.at += 1;
+    const word = peek(reader)?.isOperator === false ? (reader.tokens[reader.at++]?.text ?? '') : '';
+    redirections.push({ operator: token.text, word });
+    if (compound === undefined && peek(reader)?.isOperator === false) words = words.concat(readWords(reader));
+  }
+  const body = compound ?? { kind: 'run', words };
+  return redirections.length === 0 ? body : { kind: 'redirected', body, redirections };
+}
+
+function readCompound(reader: Reader): ShellScript | undefined {
   if (skipToken(reader, 'while')) return readLoop(reader, false);
   if (skipToken(reader, 'until')) return readLoop(reader, true);
   if (skipToken(reader, 'for')) return readFor(reader);
   if (skipToken(reader, 'if')) return readIf(reader);
   const close = skipToken(reader, '(') ? ')' : skipToken(reader, '{') ? '}' : '';
-  if (close === '') return readRun(reader);
-  const list = readList(reader);
+  if (close === '') return undefined;
+  const body = readList(reader);
   skipToken(reader, close);
-  return list;
+  return close === ')' ? { kind: 'subshell', body } : body;
 }
 
 function readLoop(reader: Reader, until: boolean): ShellScript {
@@ -146,18 +204,20 @@ function readBody(reader: Reader): ShellScript {
 function readFor(reader: Reader): ShellScript {
   const name = peek(reader)?.text ?? '';
   reader.at += 1;
-  const words = skipToken(reader, 'in') ? readWords(reader) : [];
+  const words = skipToken(reader, 'in') ? readWords(reader) : ['"$@"'];
   while (skipToken(reader, ';') || skipToken(reader, '\n'));
   return { kind: 'for', name, words, body: readBody(reader) };
 }
 
 function readIf(reader: Reader): ShellScript {
+  checkNesting(++reader.depth);
   const test = readList(reader);
   skipToken(reader, 'then');
   const then = readList(reader);
-  if (skipToken(reader, 'elif')) return { kind: 'if', test, then, otherwise: readIf(reader) };
-  const otherwise = skipToken(reader, 'else') ? readList(reader) : undefined;
-  skipToken(reader, 'fi');
+  const isChain = skipToken(reader, 'elif');
+  const otherwise = isChain ? readIf(reader) : skipToken(reader, 'else') ? readList(reader) : undefined;
+  if (!isChain) skipToken(reader, 'fi');
+  reader.depth--;
   return otherwise === undefined ? { kind: 'if', test, then } : { kind: 'if', test, then, otherwise };
 }
 
@@ -168,37 +228,6 @@ function readWords(reader: Reader): string[] {
     reader.at += 1;
   }
   return words;
-}
-
-function readRun(reader: Reader): ShellScript {
-  const words = readWords(reader);
-  const redirections: Redirections = {};
-  for (let token = peek(reader); token !== undefined && isRedirection(token); token = peek(reader)) {
-    reader.at += 1;
-    if (token.text === '2>&1') redirections.errors = '&1';
-    else if (token.text.endsWith('>&2')) redirections.into = { path: '/dev/stderr', append: true };
-    else words.push(...redirect(redirections, token.text, readWords(reader)));
-  }
-  // An operator that is not expected here is skipped, since the parser would stand still otherwise.
-  if (words.length === 0 && redirections.into === undefined) reader.at += 1;
-  return { kind: 'run', words, ...redirections };
-}
-
-/** Stores the target of a redirection, and returns the words after it. */
-function redirect(
-  redirections: Redirections,
-  operator: string,
-  [path = '', ...more]: readonly string[],
-): readonly string[] {
-  if (operator === '<') redirections.from = path;
-  else if (operator === '2>') redirections.errors = path;
-  else redirections.into = { path, append: operator === '>>' };
-  if (operator === '&>') redirections.errors = '&1';
-  return more;
-}
-
-function isRedirection(token: Token): boolean {
-  return token.isOperator && /[<>]/.test(token.text);
 }
 
 /** Returns whether a script is complete, or continues on its next line, as in a quote, a loop or after an operator. */
@@ -215,8 +244,8 @@ export function isWholeScript(text: string): boolean {
   let depth = 0;
   let isFirst = true;
   for (const token of tokenize(text)) {
-    if (isFirst && ['while', 'until', 'for', 'if', '{', '('].includes(token.text)) depth++;
-    if (isFirst && ['done', 'fi', '}', ')'].includes(token.text)) depth--;
+    if (token.text === '(' || (isFirst && ['while', 'until', 'for', 'if', '{'].includes(token.text))) depth++;
+    if (token.text === ')' || (isFirst && ['done', 'fi', '}'].includes(token.text))) depth--;
     isFirst = token.isOperator || ['do', 'then', 'else', 'while', 'until', 'if', '{'].includes(token.text);
   }
   return depth <= 0;

@@ -66,7 +66,7 @@ export function readTar(bytes: Uint8Array): TarFile[] | undefined {
     const [own, folder] = [text(0, 100), text(345, 155)];
     if (own === '') break;
     if (text(257, 5) !== 'ustar') return undefined;
-    const size = Number.parseInt(text(124, 12), 8) || 0;
+    const size = Math.max(0, Number.parseInt(text(124, 12), 8) || 0);
     const type = text(156, 1);
     const content = bytes.slice(at + block, at + block + size);
     at += block + size + padding(size).length;

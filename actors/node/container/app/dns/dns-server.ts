@@ -17,7 +17,7 @@ import { listObjects } from '../../../../client-go/api-calls.ts';
 import { applyChanges, byService, makeStore } from '../../../../client-go/store.ts';
 import { answerLookup, lookupOf } from '../../../network/packet.ts';
 import { apiserverOf, userOf, variablesOf } from '../applied-objects.ts';
-import { fileReader } from '../files.ts';
+import { readContainerFile } from '../files.ts';
 import { writeLogLine } from '../log.ts';
 import { isOutOfMemory, reportWorkMemory } from '../memory.ts';
 import { type AppContainerSelf, addTask } from '../state.ts';
@@ -64,9 +64,8 @@ export function startDnsServer(self: AppContainerSelf): void {
 }
 
 function readConfig(self: AppContainerSelf): CoreDnsConfig | undefined {
-  const { input, volumes, fileChanges } = self.state;
   const path = variablesOf(self).conf ?? '/Corefile';
-  const text = fileReader(input.config, undefined, volumes, input, fileChanges)(path, Number.POSITIVE_INFINITY) ?? '';
+  const text = readContainerFile(self.state, path) ?? '';
   try {
     const config = parseCorefile(text, path);
     for (const name of config.ignored) writeLogLine(self, `[WARNING] plugin/${name}: has no effect in this simulation`);

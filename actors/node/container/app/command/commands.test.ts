@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { isKnownCommand, simulateCommand } from './simulate-command.ts';
+import { isKnownCommand } from './known-programs.ts';
+import { simulateCommand } from './testing/simulate-command.ts';
 
 const files: Record<string, string> = { '/etc/greeting': 'hello\n' };
 const surroundings = {

@@ -1,0 +1,213 @@
+/**
+ * Runs a script one step further: until all its processes wait, or until it has done enough work for one step.
+ * The outcome says how much CPU time the container has to spend before the next.
+ */
+
+import {
+  blocked,
+  brokenPipe,
+  type CommandOutcome,
+  noteNotRun,
+  outOfMemory,
+  type ProcessTurn,
+  type QueryResult,
+  type ShellEnvironment,
+} from './command-run.ts';
+import { pieceBytes } from './file-access.ts';
+import { move } from './interpreter.ts';
+import { isBuiltIn } from './known-programs.ts';
+import { endProcess, findProcess, killProcess, type Script, type ShellProcess, stdinPipe } from './script.ts';
+import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
+import { baseName } from './standard-streams.ts';
+
+/**
+ * A script that mostly waits takes no CPU time, and so keeps exact times: up to this much is not waited for, and a part
+ * of the time that passes makes up for it.
+ */
+const freeCpuMs = 100;
+const freeCpuShare = 0.03;
+
+/** The ms by which a timer may come early because of rounding. */
+const toleranceMs = 0.001;
+/** The exit status of a process that SIGPIPE has ended. */
+const brokenPipeStatus = 141;
+
+/** Runs the next step of a script. */
+export function stepScript(script: Script, environment: ShellEnvironment): CommandOutcome {
+  const outcome: CommandOutcome = {
+    end: undefined,
+    exitCode: 0,
+    printed: [],
+    queries: [],
+    notRun: [],
+    terminates: false,
+    work: 0,
+    cpuMs: 0,
+    wakesAtMs: Number.POSITIVE_INFINITY,
+    busyCores: 0,
+    memoryBytes: 0,
+  };
+  const passedMs = environment.nowMs - script.ranAtMs;
+  script.ranAtMs = environment.nowMs;
+  script.owedCpuMs = Math.max(0, script.owedCpuMs - passedMs * freeCpuShare);
+  script.spareWork = Math.min(fullSpeedWork, script.spareWork + passedMs * workPerMs);
+  const turn: ProcessTurn = { environment, script, process: script.shell, outcome, workBefore: 0 };
+  while (runRound(turn));
+  measureMemory(turn);
+  settleCpu(turn);
+  if (!script.isOver && outcome.end === undefined && outcome.cpuMs === 0 && script.shell.frames.length === 0) {
+    outcome.end = script.shell.wait === undefined ? 'exits' : undefined;
+    outcome.exitCode = script.shell.status;
+    script.isOver = outcome.end !== undefined;
+  }
+  for (const { wait } of [script.shell, ...script.processes.values()]) {
+    if (wait?.for === 'spin') outcome.busyCores++;
+    else if (wait !== undefined && 'untilMs' in wait) outcome.wakesAtMs = Math.min(outcome.wakesAtMs, wait.untilMs);
+  }
+  return outcome;
+}
+
+/** Gives a process the result of its query. */
+export function answerQuery(script: Script, pid: number, answer: QueryResult): void {
+  const process = findProcess(script, pid);
+  const frame = process?.frames.at(-1);
+  if (process?.wait?.for !== 'answer' || frame?.kind !== 'call') return;
+  frame.answer = answer;
+  process.wait = undefined;
+}
+
+function isStepOver({ outcome, script }: ProcessTurn): boolean {
+  return outcome.work >= stepWork || script.owedCpuMs >= freeCpuMs || outcome.end === 'out-of-memory';
+}
+
+/** Gives each process that can run a turn, the children first. Returns whether another round may follow. */
+function runRound(step: ProcessTurn): boolean {
+  const { script, outcome } = step;
+  let hasRun = false;
+  outcome.work += script.processes.size / 100;
+  for (const process of script.processes.values()) {
+    if (!runTurn(step, process)) continue;
+    hasRun = true;
+    if (!isStepOver(step)) continue;
+    // The others come first in the next step. The first process is not among them, and gets its turn now.
+    if (script.processes.delete(process.pid)) script.processes.set(process.pid, process);
+    break;
+  }
+  return (runTurn(step, script.shell) || hasRun) && !isStepOver(step);
+}
+
+/** Runs a process until it waits or ends, and for one move at least. Returns false if it cannot run. */
+function runTurn(step: ProcessTurn, process: ShellProcess): boolean {
+  if (!canRun(step, process) || step.outcome.end === 'out-of-memory') return false;
+  process.wait = undefined;
+  if (process === step.script.shell && process.frames.length === 0) return false;
+  const { environment, script, outcome } = step;
+  const turn: ProcessTurn = { environment, script, process, outcome, workBefore: 0 };
+  for (let frame = process.frames.at(-1); frame !== undefined; frame = process.frames.at(-1)) {
+    turn.workBefore = outcome.work;
+    outcome.work += 0.1;
+    try {
+      move(turn, frame);
+    } catch (error) {
+      handleInterrupt(turn, error);
+    }
+    if (process.wait !== undefined || (process.frames.length > 0 && isStepOver(turn))) return true;
+  }
+  endProcess(script, process, process.status);
+  return true;
+}
+
+function canRun({ script, environment }: ProcessTurn, { wait }: ShellProcess): boolean {
+  if (wait === undefined) return true;
+  if ('untilMs' in wait) return wait.untilMs <= environment.nowMs + toleranceMs;
+  if (!('pipe' in wait)) return false;
+  const pipe = script.pipes.get(wait.pipe);
+  if (pipe === undefined) return true;
+  return wait.for === 'room' ? pipe.text.length < pieceBytes : pipe.text !== '' || !pipe.isOpen;
+}
+
+/** Ends the program that could not go on. If it was the shell itself, that ends. */
+function handleInterrupt(turn: ProcessTurn, error: unknown): void {
+  const { process, script, outcome } = turn;
+  if (error === blocked) return;
+  if (error === outOfMemory) {
+    outcome.end = 'out-of-memory';
+    return;
+  }
+  // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
+  if (error !== brokenPipe && !(error instanceof ScriptLimitError || error instanceof RangeError)) throw error;
+  const frame = process.frames.at(-1);
+  const name = frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh';
+  if (error !== brokenPipe)
+    refuse(turn, name, error instanceof ScriptLimitError ? error.message : 'an input this large');
+  if (frame?.kind !== 'call' || (error === brokenPipe && isBuiltIn(name))) {
+    killProcess(script, process, error === brokenPipe ? brokenPipeStatus : 2);
+    return;
+  }
+  process.frames.pop();
+  process.status = error === brokenPipe ? brokenPipeStatus : 1;
+  process.changes++;
+}
+
+/** Says that something is more than Troupe simulates. */
+function refuse(turn: ProcessTurn, name: string, what: string): void {
+  noteNotRun(turn, `${name} with ${what}`, 'fails');
+  warn(turn, `${name}: Troupe does not simulate ${what}`);
+}
+
+/** Prints to the script's own standard error, which no redirection hides and no limit stops. */
+function warn({ outcome }: ProcessTurn, message: string): void {
+  outcome.printed.push({ stream: 'stderr', text: `${message}\n` });
+}
+
+/** Sums the script's memory. It ends if that is more than the container may use, or than Troupe keeps for it. */
+function measureMemory(turn: ProcessTurn): void {
+  const { script, outcome, environment } = turn;
+  const processes = [script.shell, ...script.processes.values()];
+  let keptBytes = 0;
+  for (const { variableBytes, frames } of processes) {
+    let bytes = Math.max(0, variableBytes);
+    for (const frame of frames) {
+      if (frame.kind === 'call') bytes += frame.bytes;
+      else if (frame.kind === 'script') bytes += frame.expansion?.bytes ?? 0;
+      else continue;
+      const buffer = frame.kind === 'call' ? frame.buffer : frame.expansion?.running?.buffer;
+      keptBytes += buffer?.text.length ?? 0;
+      if (buffer?.isHeld) outcome.memoryBytes += buffer.bytes;
+      if (frame.kind === 'call') outcome.memoryBytes += frame.blockBytes;
+    }
+    keptBytes += bytes;
+    outcome.memoryBytes += bytes;
+  }
+  for (const [id, { text, isOpen }] of script.pipes) if (isOpen && id !== stdinPipe) keptBytes += text.length;
+  if (outcome.memoryBytes > (environment.memoryBytes ?? Number.POSITIVE_INFINITY)) outcome.end = 'out-of-memory';
+  else if (keptBytes > keptBytesMax) {
+    refuse(turn, 'sh', `more than ${keptBytesMax / 1024 / 1024} MiB of text in memory`);
+    for (const process of processes) endProcess(script, process, 2);
+    script.shell.hasExited = true;
+    script.shell.variables.clear();
+    script.shell.variableBytes = 0;
+    outcome.memoryBytes = 0;
+  }
+}
+
+/** Decides how much CPU time the script waits for. One that has done too much work waits longer than a real one. */
+function settleCpu(turn: ProcessTurn): void {
+  const { script, outcome } = turn;
+  const isBusy = isStepOver(turn);
+  const excessMs = Math.max(0, outcome.work - script.spareWork) / workPerMs;
+  script.spareWork = Math.max(0, script.spareWork - outcome.work);
+  script.owedCpuMs += excessMs;
+  if (!isBusy && script.owedCpuMs < freeCpuMs) return;
+  // Time passes in every step that is followed by another.
+  outcome.cpuMs = Math.max(script.owedCpuMs, 0.01);
+  script.owedCpuMs = 0;
+  if (excessMs === 0) return;
+  // The time of that wait is spent, and earns no further work.
+  script.spareWork -= excessMs * workPerMs;
+  if (script.isSlowed) return;
+  script.isSlowed = true;
+  const pace = `${formatCount(workPerMs * 1000)} commands a second`;
+  noteNotRun(turn, `the real speed of a long computation, which is slowed to ${pace}`, 'succeeds');
+  warn(turn, `sh: Troupe runs the rest of this long computation at ${pace}`);
+}

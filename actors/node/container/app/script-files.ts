@@ -1,0 +1,111 @@
+/** The files that a container's scripts write: in its own layer, or in a volume, whose keeper gets them after each step. */
+
+import type { VolumesListed, VolumesRead, VolumeWrite } from '../../../../protocol/messages/container.ts';
+import { foldersOf } from '../../../client/cloud/volume-files.ts';
+import { systemCall } from '../system-call.ts';
+import { appendContent, sizeOfContent, zeros } from './command/file-access.ts';
+import { checkCount, filesMax, keptBytesMax } from './command/script-limits.ts';
+import { readContainerFile, volumePathOf } from './files.ts';
+import { type AppContainerSelf, addTask, dropTask, type ScriptFiles, timerToleranceMs } from './state.ts';
+import { countFile } from './written-files.ts';
+
+/**
+ * A volume's file is always sent whole. So that a growing log costs no more than the time that passes, much text is
+ * sent, and fetched, no faster than this.
+ */
+const exchangedBytesPerMs = 64;
+const smallBytes = 16_384;
+
+function pauseAfter(bytes: number): number {
+  return bytes <= smallBytes ? 0 : bytes / exchangedBytesPerMs;
+}
+
+function filesOf({ state }: AppContainerSelf): ScriptFiles {
+  state.scriptFiles ??= { sizes: new Map(), bytes: 0, changed: new Set(), sent: new Map(), sendCount: 0, listsAtMs: 0 };
+  return state.scriptFiles;
+}
+
+/** Writes or removes a file. Returns false if there is no room for its text, so that only its size is kept. */
+export function writeScriptFile(self: AppContainerSelf, path: string, content: string | undefined): boolean {
+  const { state } = self;
+  const files = filesOf(self);
+  if (content !== undefined && !files.sizes.has(path)) checkCount(files.sizes.size + 1, filesMax, 'files');
+  files.bytes -= files.sizes.get(path) ?? 0;
+  const fits = content === undefined || content.length <= smallText || files.bytes + content.length <= keptBytesMax;
+  const kept = fits ? content : zeros(content.length);
+  if (kept === undefined) files.sizes.delete(path);
+  else files.sizes.set(path, kept.length);
+  files.bytes += kept?.length ?? 0;
+  files.changed.add(path);
+  state.written ??= new Map();
+  state.written.delete(path);
+  // A removed file is remembered only if it would show through from the image or a volume.
+  if (kept !== undefined || files.sent.has(path) || readContainerFile(state, path) !== undefined)
+    state.written.set(path, kept);
+  return fits;
+}
+
+/** A text this short always fits. The mark that stands for a large file is one. */
+const smallText = 64;
+
+/** Adds text to the end of a file, as `writeScriptFile` writes it. */
+export function appendScriptFile(self: AppContainerSelf, path: string, text: string): boolean {
+  return writeScriptFile(self, path, appendContent(readContainerFile(self.state, path) ?? '', text));
+}
+
+/** Counts the changed files and sends those of volumes. A large one that was just sent waits, unless `isFinal`. */
+export function saveFiles(self: AppContainerSelf, isFinal = false): void {
+  const { scriptFiles, written, input } = self.state;
+  if (scriptFiles === undefined || scriptFiles.changed.size === 0) return;
+  const now = self.monotonic();
+  let nextMs = Number.POSITIVE_INFINITY;
+  for (const path of scriptFiles.changed) {
+    const { againAtMs = 0 } = scriptFiles.sent.get(path) ?? {};
+    if (!isFinal && againAtMs > now + timerToleranceMs) {
+      nextMs = Math.min(nextMs, againAtMs);
+      continue;
+    }
+    scriptFiles.changed.delete(path);
+    const content = written?.get(path);
+    countFile(self, path, sizeOfContent(content ?? ''));
+    const volumePath = volumePathOf(input.config, path);
+    if (volumePath === undefined) continue;
+    const body = content === undefined ? volumePath : { ...volumePath, content };
+    self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
+    scriptFiles.sent.set(path, { number: ++scriptFiles.sendCount, againAtMs: now + pauseAfter(content?.length ?? 0) });
+  }
+  const waiting = self.state.due.find(({ kind }) => kind === 'save-files');
+  if (waiting !== undefined) dropTask(self, waiting);
+  if (Number.isFinite(nextMs)) addTask(self, { at: nextMs, kind: 'save-files' });
+}
+
+/** Asks for the contents of the container's volumes. The note comes back with them. */
+export function requestVolumes(self: AppContainerSelf, note: object, deadlineMs = 10_000): void {
+  const { input, scriptFiles } = self.state;
+  const options = { deadlineMs, note: { ...note, sendCount: scriptFiles?.sendCount } };
+  self.request<VolumesRead>(input.pause, 'volumes.read', foldersOf(input.config), options);
+}
+
+/** Returns whether a script that polls a volume may ask for its contents again. */
+export function mayRefreshVolumes(self: AppContainerSelf): boolean {
+  return self.monotonic() >= filesOf(self).listsAtMs;
+}
+
+/** The least time between two such requests. */
+const refreshMs = 100;
+
+/** Stores the contents of the volumes. They take the place of what the container had sent before it asked. */
+export function storeVolumes(self: AppContainerSelf, { body, note }: VolumesListed): void {
+  const { state } = self;
+  const files = filesOf(self);
+  const { sendCount = 0 } = (note ?? {}) as { sendCount?: number };
+  state.volumes = body;
+  for (const [path, { number }] of files.sent) {
+    if (number > sendCount || files.changed.has(path)) continue;
+    files.sent.delete(path);
+    state.written?.delete(path);
+  }
+  let bytes = 0;
+  for (const volume of Object.values(body)) for (const text of Object.values(volume)) bytes += text.length + smallText;
+  files.listsAtMs = self.monotonic() + Math.max(refreshMs, pauseAfter(bytes));
+}

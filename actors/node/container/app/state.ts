@@ -15,7 +15,7 @@ import type { Packet, Payload } from '../../../../protocol/messages/network.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { ConnectionPool, PooledRequest } from '../../../client/connections/connection-pool.ts';
 import type { HttpClient } from '../../../client/connections/http-client.ts';
-import type { Script } from './command/script.ts';
+import type { RunningScript } from './command/script.ts';
 import type { DnsServerState, OpenLookup } from './dns/dns-state.ts';
 import type { IngressState } from './ingress/ingress-state.ts';
 import type { PassedRequest } from './ingress/pass-on.ts';
@@ -74,7 +74,7 @@ export interface CommandSession {
   readonly number: number;
   /** Whether it is the container's own command, one of the kubelet, or one of somebody outside. */
   readonly place: 'command' | 'probe' | 'hook' | 'exec';
-  readonly script: Script;
+  readonly script: RunningScript;
   /** The kubelet's request until it is answered, and the output for it. */
   exec: { readonly question: ContainerExec; output: string } | undefined;
   /** Whether it waits for the CPU or for the contents of volumes. */

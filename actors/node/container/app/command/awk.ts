@@ -21,7 +21,7 @@ export const awk: ShellProgram = (run, args) => {
   }
   const [program = '', ...paths] = rest;
   const isFirst = run.call.memo === undefined;
-  const memory = memoOf(run, (): AwkMemory => makeAwkMemory(run.process.variables, assignments));
+  const memory = memoOf(run, (): AwkMemory => makeAwkMemory(run.proc.variables, assignments));
   const machine = new AwkMachine(run, memory);
   try {
     spend(run, program.length / 5, 0);

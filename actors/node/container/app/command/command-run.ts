@@ -2,7 +2,7 @@
 
 import type { CommandReply } from '../../../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../../../protocol/messages/container.ts';
-import { addChild, type CallFrame, type Frame, type Script, type ShellProcess } from './script.ts';
+import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
 
 /**
@@ -89,8 +89,8 @@ export interface CommandOutcome {
 /** The turn of a process within a step. */
 export interface ProcessTurn {
   readonly environment: ShellEnvironment;
-  readonly script: Script;
-  readonly process: ShellProcess;
+  readonly script: RunningScript;
+  readonly proc: ShellProcess;
   readonly outcome: CommandOutcome;
   /** The work of the step when the current command began. */
   workBefore: number;
@@ -124,8 +124,8 @@ export function spend({ outcome, script, workBefore }: ProcessTurn, work: number
 }
 
 /** Checks that a shell or a program has room for a text. @throws ScriptInterrupt, ScriptLimitError */
-export function checkMemory({ environment, process }: ProcessTurn, bytes: number): void {
-  if (process.variableBytes + bytes > (environment.memoryBytes ?? Number.POSITIVE_INFINITY)) throw outOfMemory;
+export function checkMemory({ environment, proc }: ProcessTurn, bytes: number): void {
+  if (proc.variableBytes + bytes > (environment.memoryBytes ?? Number.POSITIVE_INFINITY)) throw outOfMemory;
   checkSize(bytes);
 }
 
@@ -136,26 +136,26 @@ export function memoOf<Memo>({ call }: CommandRun, makeFirst: () => Memo): Memo 
 }
 
 /** Sets a variable of the shell. */
-export function setVariable({ process }: ProcessTurn, name: string, value: string): void {
-  const before = process.variables.get(name);
+export function setVariable({ proc }: ProcessTurn, name: string, value: string): void {
+  const before = proc.variables.get(name);
   if (before === value) return;
-  process.variableBytes += value.length - (before?.length ?? -name.length - variableOverheadBytes);
-  process.variables.set(name, value);
-  process.changes++;
+  proc.variableBytes += value.length - (before?.length ?? -name.length - variableOverheadBytes);
+  proc.variables.set(name, value);
+  proc.changes++;
 }
 
 const variableOverheadBytes = 32;
 
 /** Starts a child process. */
 export function fork(turn: ProcessTurn, frame: Frame): ShellProcess {
-  spend(turn, 5 + turn.process.variables.size / 10, forkCpuMs);
-  return addChild(turn.script, turn.process, frame);
+  spend(turn, 5 + turn.proc.variables.size / 10, forkCpuMs);
+  return addChild(turn.script, turn.proc, frame);
 }
 
 /** Lets the process sleep after this call of its program. A sleep of centuries never ends. */
-export function sleepFor({ process, environment }: ProcessTurn, ms: number): void {
-  process.sleptMs += ms;
-  if (ms > 0) process.wait = ms > 1e13 ? { for: 'ever' } : { for: 'time', untilMs: environment.nowMs + ms };
+export function sleepFor({ proc, environment }: ProcessTurn, ms: number): void {
+  proc.sleptMs += ms;
+  if (ms > 0) proc.wait = ms > 1e13 ? { for: 'ever' } : { for: 'time', untilMs: environment.nowMs + ms };
 }
 
 /** Lets a program take some time before it acts. Returns true on its first call, after which it is called again. */
@@ -169,10 +169,10 @@ export function sleepsFirst(run: CommandRun, ms: number): boolean {
 
 /** Returns the result of a query to the cluster. The program is called again when it has come. */
 export function queryCluster(run: CommandRun, query: ClusterQuery): QueryResult {
-  const { call, process, outcome } = run;
+  const { call, proc, outcome } = run;
   if (call.answer === undefined) {
-    outcome.queries.push({ pid: process.pid, query });
-    process.wait = { for: 'answer' };
+    outcome.queries.push({ pid: proc.pid, query });
+    proc.wait = { for: 'answer' };
     throw blocked;
   }
   run.status = call.answer.isGood ? 0 : 1;

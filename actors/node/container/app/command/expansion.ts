@@ -48,7 +48,7 @@ export function expandWords(
 }
 
 function addParameters(turn: ProcessTurn, expansion: Expansion): void {
-  const { variables } = turn.process;
+  const { variables } = turn.proc;
   for (let i = 1; i <= Number(variables.get('#') ?? 0); i++) addWord(turn, expansion, variables.get(`${i}`) ?? '');
 }
 
@@ -106,8 +106,8 @@ function expandPart(word: WordExpansion, part: string, isQuoted: boolean): strin
   return variableOf(word.turn, name) || expand(word, fallback ?? '', isQuoted);
 }
 
-function variableOf({ process }: ProcessTurn, name: string): string {
-  return name === '?' ? `${process.status}` : name === '$' ? '1' : (process.variables.get(name) ?? '');
+function variableOf({ proc }: ProcessTurn, name: string): string {
+  return name === '?' ? `${proc.status}` : name === '$' ? '1' : (proc.variables.get(name) ?? '');
 }
 
 function outputOf(word: WordExpansion, text: string): string {
@@ -115,7 +115,7 @@ function outputOf(word: WordExpansion, text: string): string {
   if (text.startsWith('(') && text.endsWith(')')) {
     const expression = expand(word, text.slice(1, -1));
     spend(turn, expression.length / 8);
-    const value = evaluateArithmetic(expression, turn.process.variables);
+    const value = evaluateArithmetic(expression, turn.proc.variables);
     if (Number.isNaN(value)) noteNotRun(turn, `$(${text})`, 'succeeds');
     return `${value}`;
   }
@@ -126,19 +126,19 @@ function outputOf(word: WordExpansion, text: string): string {
   child.stdio = { ...child.stdio, output: child.writes };
   child.isSubstitution = true;
   expansion.running = { pid: child.pid, pipe: child.writes, buffer: { text: '', bytes: 0, isHeld: true } };
-  turn.process.wait = { for: 'input', pipe: child.writes };
+  turn.proc.wait = { for: 'input', pipe: child.writes };
   throw blocked;
 }
 
 /** Reads the output of a `$(…)`. @throws blocked until it has ended */
 function finishSubstitution(turn: ProcessTurn, expansion: Expansion, running: NonNullable<Expansion['running']>): void {
-  const { script, process } = turn;
+  const { script, proc } = turn;
   const pipe = script.pipes.get(running.pipe) as Pipe;
   collect(turn, running.buffer, takePiece(turn, pipe, running.pipe));
   if (!isAtEnd(pipe)) throw blocked;
   expansion.outputs.push(withoutTrailing(takeCollected(running.buffer), '\n'));
-  expansion.status = process.children.get(running.pid) ?? 0;
+  expansion.status = proc.children.get(running.pid) ?? 0;
   expansion.running = undefined;
-  process.children.delete(running.pid);
+  proc.children.delete(running.pid);
   script.pipes.delete(running.pipe);
 }

@@ -37,8 +37,8 @@ export function appendContent(content: string, text: string): string {
 type PathContext = ProcessTurn & Partial<Pick<CommandRun, 'cwd'>>;
 
 /** Returns the absolute form of a path. */
-export function resolvePath({ cwd, process }: PathContext, path: string): string {
-  const whole = `${path.startsWith('/') ? '' : (cwd ?? process.cwd)}/${path}`;
+export function resolvePath({ cwd, proc }: PathContext, path: string): string {
+  const whole = `${path.startsWith('/') ? '' : (cwd ?? proc.cwd)}/${path}`;
   checkCount(whole.length, pathBytesMax, 'characters in a path');
   const names: string[] = [];
   for (const name of whole.split('/')) {
@@ -51,7 +51,7 @@ export function resolvePath({ cwd, process }: PathContext, path: string): string
 /** Returns a file's content. */
 export function readFile(run: PathContext, path: string): string | undefined {
   spend(run, 2 + path.length / 50);
-  run.process.changes++;
+  run.proc.changes++;
   return run.environment.readFile(resolvePath(run, path));
 }
 
@@ -79,7 +79,7 @@ function changeFile(run: PathContext, path: string, change: (absolutePath: strin
   const absolutePath = resolvePath(run, path);
   if (isDevice(absolutePath)) return;
   spend(run, 3);
-  run.process.changes++;
+  run.proc.changes++;
   if (!change(absolutePath)) noteNotRun(run, `the content of the large file ${absolutePath}`, 'succeeds');
 }
 
@@ -92,7 +92,7 @@ export function isDevice(absolutePath: string): boolean {
 export function listFiles(run: ProcessTurn): readonly string[] {
   const paths = run.environment.listFiles();
   spend(run, 5 + paths.length / 2, 0);
-  run.process.changes++;
+  run.proc.changes++;
   return paths.toSorted();
 }
 

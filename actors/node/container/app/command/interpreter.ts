@@ -24,22 +24,22 @@ const idleRoundMs = 50;
 
 /** Makes one move with the innermost frame of a process. @throws ScriptInterrupt, ScriptLimitError */
 export function move(turn: ProcessTurn, frame: Frame): void {
-  const { process, script } = turn;
+  const { proc, script } = turn;
   if (frame.kind === 'script') moveScript(turn, frame);
   else if (frame.kind === 'call') callProgram(turn, frame);
-  else if (frame.kind === 'restore') unwind(script, process, process.frames.length - 1);
+  else if (frame.kind === 'restore') unwind(script, proc, proc.frames.length - 1);
   else if (frame.pids.some((pid) => script.processes.has(pid))) {
     spend(turn, frame.pids.length / 50, 0);
-    process.wait = { for: 'child', untilMs: Number.POSITIVE_INFINITY };
+    proc.wait = { for: 'child', untilMs: Number.POSITIVE_INFINITY };
   } else {
-    process.status = process.children.get(frame.pids.at(-1) ?? 0) ?? 0;
-    for (const pid of frame.pids) process.children.delete(pid);
-    process.frames.pop();
+    proc.status = proc.children.get(frame.pids.at(-1) ?? 0) ?? 0;
+    for (const pid of frame.pids) proc.children.delete(pid);
+    proc.frames.pop();
   }
 }
 
 function moveScript(turn: ProcessTurn, frame: ScriptFrame): void {
-  const { process } = turn;
+  const { proc } = turn;
   const { script } = frame;
   switch (script.kind) {
     case 'run':
@@ -49,25 +49,25 @@ function moveScript(turn: ProcessTurn, frame: ScriptFrame): void {
       moveList(turn, frame, script);
       break;
     case 'while':
-      moveWhile(process, frame, script);
+      moveWhile(proc, frame, script);
       break;
     case 'for':
       moveFor(turn, frame, script);
       break;
     case 'if':
-      if (frame.at++ === 0) process.frames.push(scriptFrame(script.test));
+      if (frame.at++ === 0) proc.frames.push(scriptFrame(script.test));
       else {
-        const branch = process.status === 0 ? script.then : script.otherwise;
-        if (branch === undefined) finish(process, 0);
-        else continueWith(process, scriptFrame(branch));
+        const branch = proc.status === 0 ? script.then : script.otherwise;
+        if (branch === undefined) finish(proc, 0);
+        else continueWith(proc, scriptFrame(branch));
       }
       break;
     case 'not':
-      if (frame.at++ === 0) process.frames.push(scriptFrame(script.body));
-      else finish(process, process.status === 0 ? 1 : 0);
+      if (frame.at++ === 0) proc.frames.push(scriptFrame(script.body));
+      else finish(proc, proc.status === 0 ? 1 : 0);
       break;
     case 'subshell':
-      continueWith(process, { kind: 'join', pids: [fork(turn, scriptFrame(script.body)).pid] });
+      continueWith(proc, { kind: 'join', pids: [fork(turn, scriptFrame(script.body)).pid] });
       break;
     case 'pipeline':
       startPipeline(turn, script);
@@ -80,9 +80,9 @@ function moveScript(turn: ProcessTurn, frame: ScriptFrame): void {
   }
 }
 
-function finish(process: ShellProcess, status: number): void {
-  process.frames.pop();
-  process.status = status;
+function finish(proc: ShellProcess, status: number): void {
+  proc.frames.pop();
+  proc.status = status;
 }
 
 function continueWith({ frames }: ShellProcess, frame: Frame): void {
@@ -92,51 +92,51 @@ function continueWith({ frames }: ShellProcess, frame: Frame): void {
 function moveCommand(turn: ProcessTurn, frame: ScriptFrame, script: ScriptOf<'run'>): void {
   const { words, status } = expandWords(turn, frame, script.words, 'command');
   spend(turn, 0.5);
-  if (words.length === 0) finish(turn.process, status);
-  else continueWith(turn.process, callFrame(words));
+  if (words.length === 0) finish(turn.proc, status);
+  else continueWith(turn.proc, callFrame(words));
 }
 
 function moveList(turn: ProcessTurn, frame: ScriptFrame, { items }: ScriptOf<'list'>): void {
-  const { process } = turn;
+  const { proc } = turn;
   const item = items[frame.at++];
-  const hasFailed = process.status !== 0;
-  if (item === undefined) process.frames.pop();
+  const hasFailed = proc.status !== 0;
+  if (item === undefined) proc.frames.pop();
   else if (item.link === ';' || (item.link === '||') === hasFailed) {
     // Many failures here come from files and tools of the image that are not simulated, so they end no script.
     const before = items[frame.at - 2]?.script.kind;
-    if (hasFailed && process.exitsOnError && item.link === ';' && before !== undefined && !/list|not/.test(before))
+    if (hasFailed && proc.exitsOnError && item.link === ';' && before !== undefined && !/list|not/.test(before))
       noteNotRun(turn, 'set -e after a command that failed', 'succeeds');
-    process.frames.push(scriptFrame(item.script));
+    proc.frames.push(scriptFrame(item.script));
   }
 }
 
 /** Runs the test and the body in turns. After a round that changed nothing, all further rounds would be the same. */
-function moveWhile(process: ShellProcess, frame: ScriptFrame, { until, test, body }: ScriptOf<'while'>): void {
+function moveWhile(proc: ShellProcess, frame: ScriptFrame, { until, test, body }: ScriptOf<'while'>): void {
   const { round } = frame;
-  const { changes, sleptMs, status } = process;
+  const { changes, sleptMs, status } = proc;
   if (frame.at === 1) {
     frame.at = 2;
-    if ((status === 0) === until) finish(process, 0);
-    else process.frames.push(scriptFrame(body));
+    if ((status === 0) === until) finish(proc, 0);
+    else proc.frames.push(scriptFrame(body));
     return;
   }
   const isSame = round?.changes === changes && round.status === status;
-  if (isSame && sleptMs === round.sleptMs) process.wait = { for: 'spin' };
-  else if (isSame && sleptMs - round.sleptMs >= idleRoundMs) process.wait = { for: 'ever' };
+  if (isSame && sleptMs === round.sleptMs) proc.wait = { for: 'spin' };
+  else if (isSame && sleptMs - round.sleptMs >= idleRoundMs) proc.wait = { for: 'ever' };
   else {
     frame.at = 1;
     frame.round = { changes, sleptMs, status };
-    process.frames.push(scriptFrame(test));
+    proc.frames.push(scriptFrame(test));
   }
 }
 
 function moveFor(turn: ProcessTurn, frame: ScriptFrame, script: ScriptOf<'for'>): void {
-  const { process } = turn;
+  const { proc } = turn;
   const word = expandWords(turn, frame, script.words, 'list').words[frame.at++];
-  if (word === undefined) finish(process, frame.at === 1 ? 0 : process.status);
+  if (word === undefined) finish(proc, frame.at === 1 ? 0 : proc.status);
   else {
     setVariable(turn, script.name, word);
-    process.frames.push(scriptFrame(script.body));
+    proc.frames.push(scriptFrame(script.body));
   }
 }
 
@@ -151,7 +151,7 @@ function startPipeline(turn: ProcessTurn, { stages }: ScriptOf<'pipeline'>): voi
     child.stdio = { input: child.reads || input, output: pipe || output, errors };
     return child.pid;
   });
-  continueWith(turn.process, { kind: 'join', pids });
+  continueWith(turn.proc, { kind: 'join', pids });
 }
 
 function startJob(turn: ProcessTurn, body: ShellScript): void {
@@ -159,43 +159,43 @@ function startJob(turn: ProcessTurn, body: ShellScript): void {
   child.job = child.pid;
   child.stdio = { ...child.stdio, input: 0 };
   setVariable(turn, '!', `${child.pid}`);
-  finish(turn.process, 0);
+  finish(turn.proc, 0);
   // The job gets its turn before the script goes on, or ends.
-  turn.process.wait = { for: 'time', untilMs: turn.environment.nowMs };
+  turn.proc.wait = { for: 'time', untilMs: turn.environment.nowMs };
 }
 
 function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }: ScriptOf<'redirected'>): void {
-  const { process, script } = turn;
+  const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
   const pipes: number[] = [];
-  continueWith(process, { kind: 'restore', stdio: process.stdio, pipes });
+  continueWith(proc, { kind: 'restore', stdio: proc.stdio, pipes });
   for (const [i, { operator }] of redirections.entries()) {
     const word = words[i] ?? '';
     if (/^[3-9]|<</.test(operator)) continue;
     if (!operator.endsWith('<')) {
       const target = openTarget(turn, operator, word);
-      if (!operator.startsWith('2')) process.stdio = { ...process.stdio, output: target };
-      if (/^[2&]/.test(operator)) process.stdio = { ...process.stdio, errors: target };
+      if (!operator.startsWith('2')) proc.stdio = { ...proc.stdio, output: target };
+      if (/^[2&]/.test(operator)) proc.stdio = { ...proc.stdio, errors: target };
       continue;
     }
     const file = openFile(turn, word);
     if (file === undefined) {
       noteMissingFile(turn, word);
       writeOutput(turn, `sh: can't open ${word}: no such file\n`, 'stderr');
-      process.status = 1;
+      proc.status = 1;
       return;
     }
     pipes.push(addPipe(script, file));
-    process.stdio = { ...process.stdio, input: script.lastId };
+    proc.stdio = { ...proc.stdio, input: script.lastId };
   }
   // `exec` alone keeps its redirections.
-  if (body.kind === 'run' && body.words.join() === 'exec' && pipes.length === 0) finish(process, 0);
-  else process.frames.push(scriptFrame(body));
+  if (body.kind === 'run' && body.words.join() === 'exec' && pipes.length === 0) finish(proc, 0);
+  else proc.frames.push(scriptFrame(body));
 }
 
 function openTarget(turn: ProcessTurn, operator: string, word: string): OutputTarget {
-  const { output, errors } = turn.process.stdio;
+  const { output, errors } = turn.proc.stdio;
   if (operator.endsWith('>&')) return word === '1' ? output : word === '2' ? errors : 'null';
   const path = resolvePath(turn, word);
   if (path === '/dev/stdout' || path === '/proc/self/fd/1') return output;

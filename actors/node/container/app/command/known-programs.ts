@@ -23,7 +23,7 @@ const knownPrograms: ReadonlyMap<string, ShellProgram> = new Map(
     type: findPrograms,
     command: (run, args) => {
       if (args[0] === '-v') findPrograms(run, args.slice(1));
-      else run.process.frames.push(callFrame(args));
+      else run.proc.frames.push(callFrame(args));
     },
   } satisfies Record<string, ShellProgram>),
 );
@@ -59,31 +59,31 @@ export function isBuiltIn(name: string): boolean {
 
 /** Calls the program of a frame once. The frame is removed when the program has finished. */
 export function callProgram(turn: ProcessTurn, call: CallFrame): void {
-  const { environment, script, process, outcome, workBefore } = turn;
+  const { environment, script, proc, outcome, workBefore } = turn;
   const { status, argv } = call;
-  const { cwd } = process;
-  const run: CommandRun = { environment, script, process, outcome, workBefore, call, status, cwd, isUnfinished: false };
-  const index = process.frames.length - 1;
+  const { cwd } = proc;
+  const run: CommandRun = { environment, script, proc, outcome, workBefore, call, status, cwd, isUnfinished: false };
+  const index = proc.frames.length - 1;
   try {
     if (call.isStarted || startProgram(run, argv)) runProgram(run, argv);
   } finally {
     call.status = run.status;
   }
   // A program may have left frames for the process to go on with, or have removed its own.
-  if (run.isUnfinished || process.frames[index] !== call) return;
-  if (index === process.frames.length - 1) process.frames.pop();
-  else process.frames.splice(index, 1);
-  process.status = run.status;
+  if (run.isUnfinished || proc.frames[index] !== call) return;
+  if (index === proc.frames.length - 1) proc.frames.pop();
+  else proc.frames.splice(index, 1);
+  proc.status = run.status;
 }
 
 /** Counts the start of a program. Returns false if the kernel would refuse it. */
 function startProgram(run: CommandRun, argv: readonly string[]): boolean {
   const name = baseName(argv[0] ?? '');
   run.call.isStarted = true;
-  if (!steadyPrograms.has(name)) run.process.changes++;
+  if (!steadyPrograms.has(name)) run.proc.changes++;
   if (isBuiltIn(name)) return true;
   const bytes = argv.reduce((sum, arg) => sum + arg.length + 1, 0);
-  spend(run, 2 + bytes / 500, programCpuMs + (run.process.frames.length > 1 ? forkCpuMs : 0));
+  spend(run, 2 + bytes / 500, programCpuMs + (run.proc.frames.length > 1 ? forkCpuMs : 0));
   if (bytes > argumentsBytesMax || argv.some((arg) => arg.length >= argumentBytesMax)) {
     failWithMessage(run, `sh: ${name.slice(0, 100)}: Argument list too long`, 126);
     return false;
@@ -118,9 +118,9 @@ function runUnknown(run: CommandRun, argv: readonly string[], isScript = false):
   const { hasProgram, lacksProgram } = run.environment;
   const option = codeOptionOf(argv);
   const what = option === undefined ? name : `${baseName(name)} ${option}`;
-  const isOnPath = !isScript && !shellWords.has(name) && /^(\/usr|$)/.test(run.process.variables.get('PATH') ?? '');
+  const isOnPath = !isScript && !shellWords.has(name) && /^(\/usr|$)/.test(run.proc.variables.get('PATH') ?? '');
   if (isOnPath && lacksProgram?.(name)) failWithMessage(run, `sh: ${name}: not found`, 127);
-  else if (hasProgram === undefined && !run.process.isSubstitution && !run.script.isServing) serve(run, what);
+  else if (hasProgram === undefined && !run.proc.isSubstitution && !run.script.isServing) serve(run, what);
   else if (hasProgram === undefined || (!isScript && option === undefined && hasProgram(name)))
     noteNotRun(run, what, 'succeeds');
   else {
@@ -133,13 +133,13 @@ function runUnknown(run: CommandRun, argv: readonly string[], isScript = false):
 
 /** Takes a program to be the image's own. The script ends there, except for its other jobs in the background. */
 function serve(run: CommandRun, what: string): void {
-  const { script, process, outcome } = run;
+  const { script, proc, outcome } = run;
   noteNotRun(run, what, 'serves');
   outcome.end = 'serves';
   script.isServing = true;
   script.isOver = true;
   for (const one of [script.shell, ...script.processes.values()]) {
-    if (one.job === 0 || one.job === process.job) endProcess(script, one, 0);
+    if (one.job === 0 || one.job === proc.job) endProcess(script, one, 0);
   }
 }
 

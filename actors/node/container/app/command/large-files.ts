@@ -44,7 +44,7 @@ function writeZeros(run: CommandRun, path: string, bytes: number): void {
   const isFirst = run.call.memo === undefined;
   const memo = memoOf(run, () => ({ written: 0 }));
   if (isDevice(resolvePath(run, path))) {
-    if (bytes === Number.POSITIVE_INFINITY) run.process.wait = { for: 'spin' };
+    if (bytes === Number.POSITIVE_INFINITY) run.proc.wait = { for: 'spin' };
     else if (isFirst) spend(run, 0, bytes / zerosPerMs);
     run.isUnfinished = isFirst;
     return;

@@ -79,7 +79,7 @@ const ping: ShellProgram = (run, args) => {
 const nc: ShellProgram = (run, args) => {
   // Listening is not simulated, so no client ever comes.
   if (args.some((arg) => /^-[a-z]*l/.test(arg))) {
-    run.process.wait = { for: 'ever' };
+    run.proc.wait = { for: 'ever' };
     return;
   }
   const values = args.filter((arg, i) => !arg.startsWith('-') && !/^-[wiq]$/.test(args[i - 1] ?? ''));

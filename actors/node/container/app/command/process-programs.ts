@@ -26,57 +26,57 @@ export function runShell(run: CommandRun, args: readonly string[], runMissing: (
     runMissing(file ?? '');
     return;
   }
-  const process = startProgram(run, compileScript(run, text));
-  process.exitsOnError = letters.includes('e');
+  const proc = startProgram(run, compileScript(run, text));
+  proc.exitsOnError = letters.includes('e');
   for (const [name, value] of Object.entries(parameterVariables(parameters)))
-    setVariable({ ...run, process }, name, value);
+    setVariable({ ...run, proc }, name, value);
 }
 
 /** Runs a frame in a process of its own, and waits for it. The only command of a process needs no other. */
-function startProgram(run: CommandRun, frame: Frame): CommandRun['process'] {
-  const { process, script } = run;
-  if (process.frames.length === 1 && (process !== script.shell || process.hasExited)) {
-    process.frames.push(frame);
-    return process;
+function startProgram(run: CommandRun, frame: Frame): CommandRun['proc'] {
+  const { proc, script } = run;
+  if (proc.frames.length === 1 && (proc !== script.shell || proc.hasExited)) {
+    proc.frames.push(frame);
+    return proc;
   }
   const child = fork(run, frame);
-  process.frames.push({ kind: 'join', pids: [child.pid] });
+  proc.frames.push({ kind: 'join', pids: [child.pid] });
   return child;
 }
 
 const env: ShellProgram = (run, args) => {
   const found = args.findIndex((word) => !/^\w+=/.test(word));
   const assignments = found < 0 ? args : args.slice(0, found);
-  const process = found < 0 ? run.process : startProgram(run, callFrame(args.slice(found)));
+  const proc = found < 0 ? run.proc : startProgram(run, callFrame(args.slice(found)));
   for (const word of assignments)
-    setVariable({ ...run, process }, word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
+    setVariable({ ...run, proc }, word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
   if (found < 0) writeOutput(run, allVariables(run));
 };
 
 /** Drops all that the shell was going to do. Its redirections stay. */
-function leaveShell({ process }: CommandRun, status: number): void {
-  process.frames = process.frames.filter(({ kind }) => kind === 'restore');
-  process.status = status;
-  process.hasExited = true;
+function leaveShell({ proc }: CommandRun, status: number): void {
+  proc.frames = proc.frames.filter(({ kind }) => kind === 'restore');
+  proc.status = status;
+  proc.hasExited = true;
 }
 
 const exec: ShellProgram = (run, args) => {
   if (args.length === 0) return;
   leaveShell(run, 0);
-  checkNesting(run.process.frames.length);
-  run.process.frames.push(callFrame(args));
+  checkNesting(run.proc.frames.length);
+  run.proc.frames.push(callFrame(args));
 };
 
 /** Returns `break` or `continue`, which leave as many loops as their argument says. */
 function loopExit(continues: boolean): ShellProgram {
-  return ({ script, process }, [count = '1']) => {
-    const loops = process.frames.flatMap((frame, i) =>
+  return ({ script, proc }, [count = '1']) => {
+    const loops = proc.frames.flatMap((frame, i) =>
       frame.kind === 'script' && (frame.script.kind === 'while' || frame.script.kind === 'for') ? [i] : [],
     );
     const index = loops[Math.max(0, loops.length - Number(count))];
     if (index === undefined) return;
-    unwind(script, process, continues ? index + 1 : index);
-    process.status = 0;
+    unwind(script, proc, continues ? index + 1 : index);
+    proc.status = 0;
   };
 }
 
@@ -104,7 +104,7 @@ const sleep: ShellProgram = (run, args) => {
 const terminatedStatus = 143;
 
 const timeout: ShellProgram = (run, args) => {
-  const { script, process, environment } = run;
+  const { script, proc, environment } = run;
   let at = 0;
   while (args[at]?.startsWith('-')) at += /^-[sk]$/.test(args[at] ?? '') ? 2 : 1;
   const ms = parseSeconds(args[at] ?? '');
@@ -118,27 +118,27 @@ const timeout: ShellProgram = (run, args) => {
   }));
   const child = script.processes.get(pid);
   if (child !== undefined && untilMs > environment.nowMs + 0.001) {
-    process.wait = { for: 'child', untilMs };
+    proc.wait = { for: 'child', untilMs };
     run.isUnfinished = true;
     return;
   }
   if (child !== undefined) killProcess(script, child, terminatedStatus);
-  process.frames.push({ kind: 'join', pids: [pid] });
+  proc.frames.push({ kind: 'join', pids: [pid] });
 };
 
 /** Waits for jobs in the background: for all, for those with these pids, or for the one that ends first (`-n`). */
 const wait: ShellProgram = (run, args) => {
-  const { process } = run;
-  const jobs = [...process.children];
+  const { proc } = run;
+  const jobs = [...proc.children];
   spend(run, jobs.length / 20, 0);
   const ended = jobs.find(([, status]) => status !== undefined);
   if (args[0] !== '-n') {
     // Without arguments its status is 0, as that of a last child that does not exist.
-    process.frames.push({ kind: 'join', pids: args.length > 0 ? args.map(Number) : [...jobs.map(([pid]) => pid), 0] });
-  } else if (ended !== undefined) process.frames.push({ kind: 'join', pids: [ended[0]] });
+    proc.frames.push({ kind: 'join', pids: args.length > 0 ? args.map(Number) : [...jobs.map(([pid]) => pid), 0] });
+  } else if (ended !== undefined) proc.frames.push({ kind: 'join', pids: [ended[0]] });
   else if (jobs.length === 0) run.status = 127;
   else {
-    process.wait = { for: 'child', untilMs: Number.POSITIVE_INFINITY };
+    proc.wait = { for: 'child', untilMs: Number.POSITIVE_INFINITY };
     run.isUnfinished = true;
   }
 };
@@ -184,7 +184,7 @@ const xargs: ShellProgram = (run, args) => {
     return { words, at: 0, calls: 0 };
   });
   const { words } = memo;
-  if (memo.calls > 0 && run.process.status !== 0) run.status = 123;
+  if (memo.calls > 0 && run.proc.status !== 0) run.status = 123;
   if (memo.at >= words.length && (memo.calls > 0 || place !== '' || options.includes('-r'))) return;
   const some: string[] = [];
   for (let bytes = 0; memo.at < words.length && some.length < size && bytes < batchBytes; memo.at++) {
@@ -194,7 +194,7 @@ const xargs: ShellProgram = (run, args) => {
   const command = at < args.length ? args.slice(at) : ['echo'];
   if (place !== '') checkSize(command.join(' ').split(place).length * (some[0] ?? '').length);
   const argv = place === '' ? [...command, ...some] : command.map((word) => word.split(place).join(some[0]));
-  run.process.frames.push({ kind: 'join', pids: [fork(run, callFrame(argv)).pid] });
+  run.proc.frames.push({ kind: 'join', pids: [fork(run, callFrame(argv)).pid] });
   memo.calls++;
   run.isUnfinished = true;
 };
@@ -203,15 +203,15 @@ const xargs: ShellProgram = (run, args) => {
 export const processPrograms: Readonly<Record<string, ShellProgram>> = {
   env,
   exec,
-  exit: (run, [code]) => leaveShell(run, code === undefined ? run.process.status : Number(code) & 255),
+  exit: (run, [code]) => leaveShell(run, code === undefined ? run.proc.status : Number(code) & 255),
   eval: (run, args) => {
-    checkNesting(run.process.frames.length);
+    checkNesting(run.proc.frames.length);
     // The commands see the status from before.
-    run.status = run.process.status;
-    run.process.frames.push(compileScript(run, args.join(' ')));
+    run.status = run.proc.status;
+    run.proc.frames.push(compileScript(run, args.join(' ')));
   },
-  set: ({ process }, args) => {
-    for (const arg of args) if (/^[-+][a-z]*e|^errexit$/.test(arg)) process.exitsOnError = !arg.startsWith('+');
+  set: ({ proc }, args) => {
+    for (const arg of args) if (/^[-+][a-z]*e|^errexit$/.test(arg)) proc.exitsOnError = !arg.startsWith('+');
   },
   break: loopExit(false),
   continue: loopExit(true),

@@ -58,7 +58,7 @@ function checksumProgram(name: string, hash: (bytes: Uint8Array) => Uint8Array):
   return (run, args) => {
     const paths = operands(args);
     if (args.some((arg) => /^-[a-z]*c/.test(arg))) check(run, paths);
-    else if (paths[0] === '/dev/zero') run.process.wait = { for: 'spin' };
+    else if (paths[0] === '/dev/zero') run.proc.wait = { for: 'spin' };
     else {
       const input = paths.length === 0 || paths.includes('-') ? readAll(run) : '';
       for (const path of paths.length === 0 ? ['-'] : paths) {
@@ -97,7 +97,7 @@ const seq: ShellProgram = (run, args) => {
 
 const yes: ShellProgram = (run, args) => {
   const line = `${args.length === 0 ? 'y' : args.join(' ')}\n`;
-  if (run.process.stdio.output === 'null') run.process.wait = { for: 'spin' };
+  if (run.proc.stdio.output === 'null') run.proc.wait = { for: 'spin' };
   else writeOutput(run, line.repeat(Math.ceil(pieceBytes / 8 / line.length)));
   run.isUnfinished = true;
 };
@@ -184,10 +184,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   },
   hostname: (run, args) => {
     const { ip = '' } = run.environment;
-    writeOutput(
-      run,
-      `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.process.variables.get('HOSTNAME') ?? '')}\n`,
-    );
+    writeOutput(run, `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.proc.variables.get('HOSTNAME') ?? '')}\n`);
   },
   date: (run, args) => {
     const format = args.find((arg) => arg.startsWith('+'))?.slice(1);
@@ -195,7 +192,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   },
   pwd: (run) => writeOutput(run, `${run.cwd}\n`),
   cd: (run, [path = '/root']) => {
-    if (isDirectory(run, path)) run.process.cwd = resolvePath(run, path);
+    if (isDirectory(run, path)) run.proc.cwd = resolvePath(run, path);
     else failWithMessage(run, `sh: cd: can't cd to ${path}: No such file or directory`, 2);
   },
   seq,
@@ -213,7 +210,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
   uname: (run, args) => {
-    const host = run.process.variables.get('HOSTNAME') ?? '';
+    const host = run.proc.variables.get('HOSTNAME') ?? '';
     if (args.includes('-a')) writeOutput(run, `Linux ${host} 5.15.0 #1 SMP x86_64 GNU/Linux\n`);
     else writeOutput(run, `${{ '-n': host, '-r': '5.15.0', '-m': 'x86_64' }[args[0] ?? ''] ?? 'Linux'}\n`);
   },
@@ -238,7 +235,7 @@ function unescapeText(text: string): string {
 
 function printVariables(run: CommandRun, args: readonly string[]): void {
   const [name] = operands(args);
-  const value = run.process.variables.get(name ?? '');
+  const value = run.proc.variables.get(name ?? '');
   if (name === undefined) writeOutput(run, allVariables(run));
   else if (value === undefined) run.status = 1;
   else writeOutput(run, `${value}\n`);
@@ -246,7 +243,7 @@ function printVariables(run: CommandRun, args: readonly string[]): void {
 
 /** Returns the variables without the parameters of the script. */
 function namedVariables(run: CommandRun): [string, string][] {
-  const { variables, variableBytes } = run.process;
+  const { variables, variableBytes } = run.proc;
   spend(run, variables.size + Math.max(0, variableBytes) / 200);
   return [...variables].filter(([name]) => /^[a-z_]/i.test(name));
 }

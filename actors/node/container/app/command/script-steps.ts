@@ -16,7 +16,7 @@ import {
 import { pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
-import { endProcess, findProcess, killProcess, type Script, type ShellProcess, stdinPipe } from './script.ts';
+import { endProcess, findProcess, killProcess, type RunningScript, type ShellProcess, stdinPipe } from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
 import { baseName } from './standard-streams.ts';
 
@@ -33,7 +33,7 @@ const toleranceMs = 0.001;
 const brokenPipeStatus = 141;
 
 /** Runs the next step of a script. */
-export function stepScript(script: Script, environment: ShellEnvironment): CommandOutcome {
+export function stepScript(script: RunningScript, environment: ShellEnvironment): CommandOutcome {
   const outcome: CommandOutcome = {
     end: undefined,
     exitCode: 0,
@@ -51,7 +51,7 @@ export function stepScript(script: Script, environment: ShellEnvironment): Comma
   script.ranAtMs = environment.nowMs;
   script.owedCpuMs = Math.max(0, script.owedCpuMs - passedMs * freeCpuShare);
   script.spareWork = Math.min(fullSpeedWork, script.spareWork + passedMs * workPerMs);
-  const turn: ProcessTurn = { environment, script, process: script.shell, outcome, workBefore: 0 };
+  const turn: ProcessTurn = { environment, script, proc: script.shell, outcome, workBefore: 0 };
   while (runRound(turn));
   measureMemory(turn);
   settleCpu(turn);
@@ -68,12 +68,12 @@ export function stepScript(script: Script, environment: ShellEnvironment): Comma
 }
 
 /** Gives a process the result of its query. */
-export function answerQuery(script: Script, pid: number, answer: QueryResult): void {
-  const process = findProcess(script, pid);
-  const frame = process?.frames.at(-1);
-  if (process?.wait?.for !== 'answer' || frame?.kind !== 'call') return;
+export function answerQuery(script: RunningScript, pid: number, answer: QueryResult): void {
+  const proc = findProcess(script, pid);
+  const frame = proc?.frames.at(-1);
+  if (proc?.wait?.for !== 'answer' || frame?.kind !== 'call') return;
   frame.answer = answer;
-  process.wait = undefined;
+  proc.wait = undefined;
 }
 
 function isStepOver({ outcome, script }: ProcessTurn): boolean {
@@ -85,25 +85,25 @@ function runRound(step: ProcessTurn): boolean {
   const { script, outcome } = step;
   let hasRun = false;
   outcome.work += script.processes.size / 100;
-  for (const process of script.processes.values()) {
-    if (!runTurn(step, process)) continue;
+  for (const proc of script.processes.values()) {
+    if (!runTurn(step, proc)) continue;
     hasRun = true;
     if (!isStepOver(step)) continue;
     // The others come first in the next step. The first process is not among them, and gets its turn now.
-    if (script.processes.delete(process.pid)) script.processes.set(process.pid, process);
+    if (script.processes.delete(proc.pid)) script.processes.set(proc.pid, proc);
     break;
   }
   return (runTurn(step, script.shell) || hasRun) && !isStepOver(step);
 }
 
 /** Runs a process until it waits or ends, and for one move at least. Returns false if it cannot run. */
-function runTurn(step: ProcessTurn, process: ShellProcess): boolean {
-  if (!canRun(step, process) || step.outcome.end === 'out-of-memory') return false;
-  process.wait = undefined;
-  if (process === step.script.shell && process.frames.length === 0) return false;
+function runTurn(step: ProcessTurn, proc: ShellProcess): boolean {
+  if (!canRun(step, proc) || step.outcome.end === 'out-of-memory') return false;
+  proc.wait = undefined;
+  if (proc === step.script.shell && proc.frames.length === 0) return false;
   const { environment, script, outcome } = step;
-  const turn: ProcessTurn = { environment, script, process, outcome, workBefore: 0 };
-  for (let frame = process.frames.at(-1); frame !== undefined; frame = process.frames.at(-1)) {
+  const turn: ProcessTurn = { environment, script, proc, outcome, workBefore: 0 };
+  for (let frame = proc.frames.at(-1); frame !== undefined; frame = proc.frames.at(-1)) {
     turn.workBefore = outcome.work;
     outcome.work += 0.1;
     try {
@@ -111,9 +111,9 @@ function runTurn(step: ProcessTurn, process: ShellProcess): boolean {
     } catch (error) {
       handleInterrupt(turn, error);
     }
-    if (process.wait !== undefined || (process.frames.length > 0 && isStepOver(turn))) return true;
+    if (proc.wait !== undefined || (proc.frames.length > 0 && isStepOver(turn))) return true;
   }
-  endProcess(script, process, process.status);
+  endProcess(script, proc, proc.status);
   return true;
 }
 
@@ -128,7 +128,7 @@ function canRun({ script, environment }: ProcessTurn, { wait }: ShellProcess): b
 
 /** Ends the program that could not go on. If it was the shell itself, that ends. */
 function handleInterrupt(turn: ProcessTurn, error: unknown): void {
-  const { process, script, outcome } = turn;
+  const { proc, script, outcome } = turn;
   if (error === blocked) return;
   if (error === outOfMemory) {
     outcome.end = 'out-of-memory';
@@ -136,17 +136,17 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   }
   // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
   if (error !== brokenPipe && !(error instanceof ScriptLimitError || error instanceof RangeError)) throw error;
-  const frame = process.frames.at(-1);
+  const frame = proc.frames.at(-1);
   const name = frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh';
   if (error !== brokenPipe)
     refuse(turn, name, error instanceof ScriptLimitError ? error.message : 'an input this large');
   if (frame?.kind !== 'call' || (error === brokenPipe && isBuiltIn(name))) {
-    killProcess(script, process, error === brokenPipe ? brokenPipeStatus : 2);
+    killProcess(script, proc, error === brokenPipe ? brokenPipeStatus : 2);
     return;
   }
-  process.frames.pop();
-  process.status = error === brokenPipe ? brokenPipeStatus : 1;
-  process.changes++;
+  proc.frames.pop();
+  proc.status = error === brokenPipe ? brokenPipeStatus : 1;
+  proc.changes++;
 }
 
 /** Says that something is more than Troupe simulates. */
@@ -183,7 +183,7 @@ function measureMemory(turn: ProcessTurn): void {
   if (outcome.memoryBytes > (environment.memoryBytes ?? Number.POSITIVE_INFINITY)) outcome.end = 'out-of-memory';
   else if (keptBytes > keptBytesMax) {
     refuse(turn, 'sh', `more than ${keptBytesMax / 1024 / 1024} MiB of text in memory`);
-    for (const process of processes) endProcess(script, process, 2);
+    for (const proc of processes) endProcess(script, proc, 2);
     script.shell.hasExited = true;
     script.shell.variables.clear();
     script.shell.variableBytes = 0;

@@ -5,7 +5,7 @@ import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 
 /** A script, or a single command. */
-export interface Script {
+export interface RunningScript {
   /** The first process. An interactive shell keeps it from line to line. */
   readonly shell: ShellProcess;
   /** All others, by pid, in the order in which they get their turn. */
@@ -137,7 +137,7 @@ export type Frame =
   | { readonly kind: 'restore'; readonly stdio: Stdio; readonly pipes: number[] };
 
 /** Returns a shell that has nothing to do yet. Its standard input is closed. */
-export function makeScript(env: Readonly<Record<string, string>>, nowMs: number): Script {
+export function makeScript(env: Readonly<Record<string, string>>, nowMs: number): RunningScript {
   const stdio: Stdio = { input: stdinPipe, output: 'stdout', errors: 'stderr' };
   return {
     shell: makeProcess(1, 0, { variables: new Map(Object.entries(env)), cwd: '/', status: 0, job: 0, stdio }),
@@ -154,13 +154,13 @@ export function makeScript(env: Readonly<Record<string, string>>, nowMs: number)
 }
 
 /** Gives the first process a command to run. `['eval', line]` runs a line in the shell itself. */
-export function startCommand(script: Script, argv: readonly string[]): void {
+export function startCommand(script: RunningScript, argv: readonly string[]): void {
   script.shell.frames = [callFrame(argv)];
   script.isOver = false;
 }
 
 /** Returns the standard input of a script. */
-export function stdinOf({ pipes }: Script): Pipe {
+export function stdinOf({ pipes }: RunningScript): Pipe {
   return pipes.get(stdinPipe) as Pipe;
 }
 
@@ -214,7 +214,7 @@ export function callFrame(argv: readonly string[]): CallFrame {
 }
 
 /** Adds a child with copies of a process's variables and streams. @throws ScriptLimitError */
-export function addChild(script: Script, parent: ShellProcess, frame: Frame): ShellProcess {
+export function addChild(script: RunningScript, parent: ShellProcess, frame: Frame): ShellProcess {
   checkCount(script.processes.size + 1, processesMax, 'processes');
   const child = makeProcess(++script.lastId, parent.pid, parent);
   child.frames.push(frame);
@@ -230,48 +230,48 @@ export function addChild(script: Script, parent: ShellProcess, frame: Frame): Sh
 }
 
 /** Adds a pipe, and returns its number. */
-export function addPipe(script: Script, pipe: Pipe = { text: '', zeros: 0, isOpen: true }): number {
+export function addPipe(script: RunningScript, pipe: Pipe = { text: '', zeros: 0, isOpen: true }): number {
   script.pipes.set(++script.lastId, pipe);
   return script.lastId;
 }
 
 /** Returns a process that has not ended. */
-export function findProcess(script: Script, pid: number): ShellProcess | undefined {
+export function findProcess(script: RunningScript, pid: number): ShellProcess | undefined {
   return pid === script.shell.pid ? script.shell : script.processes.get(pid);
 }
 
 /** Drops the frames of a process until this many are left, and undoes their redirections. */
-export function unwind({ pipes }: Script, process: ShellProcess, length = 0): void {
-  while (process.frames.length > length) {
-    const frame = process.frames.pop();
+export function unwind({ pipes }: RunningScript, proc: ShellProcess, length = 0): void {
+  while (proc.frames.length > length) {
+    const frame = proc.frames.pop();
     if (frame?.kind === 'script') pipes.delete(frame.expansion?.running?.pipe ?? 0);
     if (frame?.kind !== 'restore') continue;
-    process.stdio = frame.stdio;
+    proc.stdio = frame.stdio;
     for (const pipe of frame.pipes) pipes.delete(pipe);
   }
 }
 
 /** Ends what a process does. A child is removed with its pipes, and its parent learns the status. */
-export function endProcess(script: Script, process: ShellProcess, status: number): void {
-  unwind(script, process);
-  process.status = status;
-  process.wait = undefined;
-  if (!script.processes.delete(process.pid)) return;
-  script.pipes.delete(process.reads);
-  const written = script.pipes.get(process.writes);
+export function endProcess(script: RunningScript, proc: ShellProcess, status: number): void {
+  unwind(script, proc);
+  proc.status = status;
+  proc.wait = undefined;
+  if (!script.processes.delete(proc.pid)) return;
+  script.pipes.delete(proc.reads);
+  const written = script.pipes.get(proc.writes);
   if (written !== undefined) written.isOpen = false;
-  const parent = findProcess(script, process.parent);
-  if (parent?.children.has(process.pid)) parent.children.set(process.pid, status);
+  const parent = findProcess(script, proc.parent);
+  if (parent?.children.has(proc.pid)) parent.children.set(proc.pid, status);
   if (parent?.wait?.for === 'child') parent.wait = undefined;
 }
 
 /** Ends a process and the children that it waits for, as a signal does. */
-export function killProcess(script: Script, process: ShellProcess, status: number): void {
-  const victims = [process];
+export function killProcess(script: RunningScript, proc: ShellProcess, status: number): void {
+  const victims = [proc];
   for (const { children } of victims) {
     for (const pid of children.keys()) {
       const child = script.processes.get(pid);
-      if (child?.job === process.job) victims.push(child);
+      if (child?.job === proc.job) victims.push(child);
     }
   }
   for (const victim of victims) {

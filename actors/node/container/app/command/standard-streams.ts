@@ -7,19 +7,19 @@ import { byteCpuMs, checkSize, keptBytesMax, textBytesMax } from './script-limit
 
 /** Writes to the standard output, or to the standard error. After that, the process waits if a pipe is full. */
 export function writeOutput(turn: ProcessTurn, text: string, stream: 'stdout' | 'stderr' = 'stdout'): void {
-  const { process, script } = turn;
-  const target = stream === 'stdout' ? process.stdio.output : process.stdio.errors;
+  const { proc, script } = turn;
+  const target = stream === 'stdout' ? proc.stdio.output : proc.stdio.errors;
   if (text === '' || target === 'null') return;
   checkSize(text.length, keptBytesMax);
   spend(turn, text.length / 16_384, text.length * byteCpuMs);
-  process.changes++;
+  proc.changes++;
   if (typeof target === 'object') appendFile(turn, target.path, text);
   else if (typeof target === 'string') print(turn, target, text);
   else {
     const pipe = script.pipes.get(target);
     if (pipe === undefined) throw brokenPipe;
     pipe.text += text;
-    if (pipe.text.length >= pieceBytes) process.wait ??= { for: 'room', pipe: target };
+    if (pipe.text.length >= pieceBytes) proc.wait ??= { for: 'room', pipe: target };
   }
 }
 
@@ -48,7 +48,7 @@ export function failWithMessage(run: CommandRun, message: string, status = 1): v
 export function takePiece(turn: ProcessTurn, pipe: Pipe, id: number, isOneLine = false): string {
   const { text, zeros, isOpen } = pipe;
   if (text === '' && zeros === 0 && isOpen) {
-    turn.process.wait = { for: 'input', pipe: id };
+    turn.proc.wait = { for: 'input', pipe: id };
     throw blocked;
   }
   let piece = text === '' ? zeroPiece.slice(0, Math.min(zeros, pieceBytes)) : text.slice(0, pieceBytes);
@@ -56,7 +56,7 @@ export function takePiece(turn: ProcessTurn, pipe: Pipe, id: number, isOneLine =
   if (text === '') pipe.zeros -= piece.length;
   else pipe.text = text.slice(piece.length);
   spend(turn, piece.length / 16_384, 0);
-  turn.process.changes++;
+  turn.proc.changes++;
   return piece;
 }
 
@@ -87,12 +87,12 @@ export function takeCollected(buffer: InputBuffer, bytesMax = textBytesMax): str
  * until it has got the last piece.
  */
 export function readPiece(run: CommandRun, paths: readonly string[] = [], isOneLine = false): string {
-  const { call, process, script } = run;
+  const { call, proc, script } = run;
   const path = paths[call.operand] ?? '-';
   if (path !== '-') call.file ??= openFile(run, path);
-  const pipe = path === '-' ? script.pipes.get(process.stdio.input) : call.file;
+  const pipe = path === '-' ? script.pipes.get(proc.stdio.input) : call.file;
   if (pipe === undefined && path !== '-') failWithMessage(run, noSuchFile(run, programName(run), path));
-  const text = pipe === undefined ? '' : takePiece(run, pipe, process.stdio.input, isOneLine);
+  const text = pipe === undefined ? '' : takePiece(run, pipe, proc.stdio.input, isOneLine);
   if (pipe === undefined || isAtEnd(pipe)) {
     call.operand++;
     call.file = undefined;

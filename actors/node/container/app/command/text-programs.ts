@@ -22,7 +22,7 @@ import {
 
 const cat: ShellProgram = (run, args) => {
   const paths = operands(args);
-  if (paths[0] === '/dev/zero' && run.process.stdio.output === 'null') run.process.wait = { for: 'spin' };
+  if (paths[0] === '/dev/zero' && run.proc.stdio.output === 'null') run.proc.wait = { for: 'spin' };
   else writeOutput(run, readPiece(run, paths));
 };
 

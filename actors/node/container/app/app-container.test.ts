@@ -9,7 +9,7 @@ import { container } from './actor.ts';
 import { simulateCommand } from './command/testing/simulate-command.ts';
 import { nextDependency, targetOf } from './dependency.ts';
 import { bytesAt, changeGrowthRate, crossesAt } from './growth.ts';
-import { commandOf, planProcess, scriptPlan } from './process-plan.ts';
+import { commandOf, planCommand, planProcess, scriptPlan } from './process-plan.ts';
 import { exponential } from './serve-requests.ts';
 
 function config(change: Partial<ContainerConfig> = {}): ContainerConfig {
@@ -41,6 +41,7 @@ describe('the plan of a process', () => {
   test('is the simulated command if there is one, which serves nothing', () => {
     expect(plan({ command: ['sleep', '60'] })).toMatchObject({ endsAfterMs: 60_000, ports: [], handlesTerm: false });
     expect(plan({ args: ['/bin/sh', '-c', 'exit 4'] })).toMatchObject({ endsAfterMs: 0, exitCode: 4 });
+    expect(planCommand({}, ['/bin/sleep', '1m'])).toMatchObject({ endsAfterMs: 60_000, isWhole: true });
     expect(plan({ args: ['--verbose'] })).toMatchObject({ ports: [80] });
     // Here `host` is a subcommand of the program.
     expect(plan({ args: ['host', '--nodes=3'] })).toMatchObject({ ports: [80] });

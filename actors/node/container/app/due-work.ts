@@ -67,7 +67,9 @@ export function handleTimeout(self: AppContainerSelf, event: RequestExpired): vo
 
 /** Continues what the processor was needed for. */
 export function handleWorkDone(self: AppContainerSelf, { note }: WorkDone): void {
-  const purpose = note as WorkPurpose;
+  const purpose = note as WorkPurpose | undefined;
+  // A replay of an earlier release's trace can bring work that this one has not begun.
+  if (purpose === undefined) return;
   if (purpose === 'startup') beginTask(self);
   else if (purpose === 'task') self.raise({ type: 'process.exit', body: { exitCode: self.state.plan?.exitCode ?? 0 } });
   else if (isLookup(purpose)) dns.answerOpen(self, purpose);

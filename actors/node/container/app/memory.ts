@@ -27,7 +27,7 @@ const shellBytes = 1_000_000;
 /** Returns the memory of scripts beyond the base. That of a container with only a shell is a guess, which they fill first. */
 function scriptBytes({ sessions, plan, input }: AppContainerState): number {
   if (sessions === undefined) return 0;
-  const guessedBytes = plan?.isWhole ? 0 : baseMemoryBytes({}, input.config.resources.memoryLimitBytes);
+  const guessedBytes = plan?.handlesTerm ? 0 : baseMemoryBytes({}, input.config.resources.memoryLimitBytes);
   let bytes = -Math.max(0, guessedBytes - shellBytes);
   for (const session of sessions.values()) bytes += session.memoryBytes;
   return bytes;

@@ -3,6 +3,7 @@
 import type { CommandReply, ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { isFile } from './command/known-programs.ts';
+import { parseSeconds } from './command/process-programs.ts';
 import { type DependencyTarget, targetOf } from './dependency.ts';
 
 /** What a process will do if nothing happens to it. */
@@ -44,6 +45,14 @@ export const scriptPlan: ProcessPlan = {
   handlesTerm: false,
   isWhole: false,
 };
+
+/** Plans a command. The end of a plain `sleep`, which many containers run, is known without running it. */
+export function planCommand(image: ContainerProgram, argv: readonly string[]): ProcessPlan {
+  const [name = '', time = ''] = argv;
+  const isSleep = argv.length === 2 && /(^|\/)sleep$/.test(name) && findReply(image, argv) === undefined;
+  const endsAfterMs = isSleep ? parseSeconds(time) : undefined;
+  return endsAfterMs === undefined ? scriptPlan : { ...scriptPlan, endsAfterMs, isWhole: true };
+}
 
 /**
  * Plans a program. One that is set for the container overrides its command, and the command overrides the image's own.

@@ -20,7 +20,7 @@ import { crossesAt } from './growth.ts';
 import * as lives from './interactive-sessions.ts';
 import * as log from './log.ts';
 import { memoryBytes, reportMemoryGrowth } from './memory.ts';
-import { baseMemoryBytes, commandOf, type ProcessPlan, planProcess, scriptPlan } from './process-plan.ts';
+import { baseMemoryBytes, commandOf, type ProcessPlan, planCommand, planProcess, scriptPlan } from './process-plan.ts';
 import { saveFiles } from './script-files.ts';
 import * as serving from './serve-requests.ts';
 import { type AppContainerSelf, type CommandSession, timerToleranceMs } from './state.ts';
@@ -35,9 +35,9 @@ export function startProcess(self: AppContainerSelf, event: { type: string; body
   state.startedAt = self.now();
   state.startedMs = self.monotonic();
   const argv = commandOf(config);
-  setPlan(self, argv === undefined ? planProcess(config, workload) : scriptPlan);
+  setPlan(self, argv === undefined ? planProcess(config, workload) : planCommand(workload, argv));
   if (argv !== undefined && config.stdin === true && lives.isBareShell(argv)) lives.startMainShell(self, argv);
-  else if (argv !== undefined) {
+  else if (argv !== undefined && !state.plan?.isWhole) {
     const session = scripting.addSession(
       self,
       'command',
@@ -54,17 +54,20 @@ export function startProcess(self: AppContainerSelf, event: { type: string; body
 /** Runs the next step of the container's own command. The process ends with it, or becomes the image's program. */
 export function continueCommand(self: AppContainerSelf, session: CommandSession): void {
   const { state } = self;
-  const { end, exitCode, printed = [] } = scripting.stepSession(self, session) ?? {};
+  const { end, exitCode = 0, printed = [] } = scripting.stepSession(self, session) ?? {};
   for (const { stream, text } of printed) log.logOutput(self, stream, text);
   scripting.removeIfDone(self, session);
-  if (end === 'exits') self.raise({ type: 'process.exit', body: { exitCode } });
-  if (end !== 'serves') return;
-  setPlan(self, planProcess(state.input.config, state.input.workload, self.monotonic() - state.startedMs));
+  const ageMs = self.monotonic() - state.startedMs;
+  if (end === 'exits') state.plan = { ...scriptPlan, endsAfterMs: ageMs, exitCode, isWhole: true };
+  else if (end === 'serves') setPlan(self, planProcess(state.input.config, state.input.workload, ageMs));
+  else return;
   // Until the start is confirmed, the runtime learns the plan from that reply.
   if (state.question !== undefined) return;
-  log.replanOutput(self);
-  reportMemoryGrowth(self);
-  reportFiles(self);
+  if (end === 'serves') {
+    log.replanOutput(self);
+    reportMemoryGrowth(self);
+    reportFiles(self);
+  }
   self.raise({ type: 'memory.reckoned' });
   self.raise({ type: 'plan.made' });
 }

@@ -106,3 +106,11 @@ it('any text is an expression for both, or for none', () => {
     { numRuns: 3000 },
   );
 });
+
+it('both find the same groups from an index on', () => {
+  for (const compile of [compileGoRegExp, compileInBrowser]) {
+    const expression = compile('(a+)(?:-)(x)?(b)');
+    const found = typeof expression === 'string' ? expression : expression.findGroups('a-b aa-b', 1);
+    expect(found).toEqual({ index: 4, groups: ['aa-b', 'aa', '', 'b'] });
+  }
+});

@@ -81,9 +81,9 @@ function loopExit(continues: boolean): ShellProgram {
 }
 
 /** Parses a time as `sleep` and `timeout` do. Returns ms, or undefined. */
-function parseSeconds(text: string): number | undefined {
+export function parseSeconds(text: string): number | undefined {
   if (text === 'infinity' || text === 'inf') return Number.POSITIVE_INFINITY;
-  if (/^\d+$/.test(text)) return Number(text) * 1000;
+  if (/^\d+$/.test(text)) return text.length > 10 ? Number.POSITIVE_INFINITY : Number(text) * 1000;
   const ms = parseDuration(
     /^[\d.]+$/.test(text) ? `${text}s` : text.replace(/^(\d+)d$/, (_all, days) => `${days * 24}h`),
   );

@@ -2,7 +2,7 @@
 
 import { findEntry } from '../../actors/client/registry/catalogue.ts';
 import { withoutVersion } from '../../actors/client/registry/reference.ts';
-import { isKnownCommand } from '../../actors/node/container/app/command/simulate-command.ts';
+import { isKnownCommand } from '../../actors/node/container/app/command/known-programs.ts';
 import { defaultMemoryBytes } from '../../actors/node/container/app/process-plan.ts';
 import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts, probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';

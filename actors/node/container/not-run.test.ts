@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Engine } from '../../../engine/engine.ts';
+import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import { instant, TestNodes } from '../testing/world.ts';
 
@@ -10,8 +11,11 @@ function start(config: Partial<ContainerConfig>) {
   const reports: string[] = [];
   world.engine.record({
     logged: (_address, _level, message, fields) => {
-      const notRun = fields?.notRun as Record<string, string>;
-      if (message === 'not run') reports.push(`${notRun.in} ${notRun.taken} ${notRun.what}`);
+      if (message !== omissionMessage) return;
+      const { subject, text = '' } = fields?.omission as Omission;
+      const place = /a (probe|hook) of/.exec(text)?.[1] ?? (text.includes('a command in the') ? 'exec' : 'command');
+      const taken = text.endsWith('fails') ? 'fails' : text.endsWith('without it') ? 'succeeds' : 'serves';
+      reports.push(`${place} ${taken} ${subject}`);
     },
   });
   const { containerId } = world.startPod('a', config);
@@ -24,17 +28,24 @@ const sh = (script: string) => ['sh', '-c', script];
 
 describe('a container reports what it did not run', () => {
   test.each([
-    [['server', '--port', '80'], 'command serves server'],
-    [['sh', '/start.sh'], 'command serves /start.sh'],
     [['python', '-c', 'raise SystemExit(3)'], 'command serves python -c'],
     [sh('v=$(vault read x); sleep 9'), 'command succeeds vault'],
     [sh('echo pong | nc -l -p 7300'), 'command succeeds nc -l'],
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
     [sh('cat /sys/fs/cgroup/memory.max'), 'command fails the file /sys/fs/cgroup/memory.max'],
+    [sh('set -e; false; sleep 9'), 'command succeeds set -e after a command that failed'],
+    [sh('echo `date`'), 'command succeeds a command in backquotes'],
+    [sh('printf %99999999s x'), 'command fails printf with a text of more than 16 MiB'],
     [sh('echo a | sed y/a/b/'), "command fails sed 'y/a/b/'"],
   ])('%j: %s', (command, report) => {
     expect(start({ command }).reports).toEqual([report]);
+  });
+
+  test("the start of an image's program only where a task's script would have gone on after it", () => {
+    expect(start({ command: ['server', '--port', '80'] }).reports).toEqual([]);
+    expect(start({ command: ['sh', '/start.sh'] }).reports).toEqual([]);
+    expect(start({ command: sh('kubectl get pods'), isTask: true }).reports).toEqual(['command serves kubectl']);
   });
 
   test('once, and with the place where it happened', () => {

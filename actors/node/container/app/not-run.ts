@@ -3,7 +3,7 @@
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { type NotRun, notRunMax } from './command/command-run.ts';
-import { isKnownCommand } from './command/simulate-command.ts';
+import { isKnownCommand } from './command/known-programs.ts';
 import { shellImage } from './process-plan.ts';
 import type { AppContainerSelf, CommandSession } from './state.ts';
 
@@ -16,14 +16,13 @@ const places = {
 
 const outcomes: Readonly<Record<NotRun['taken'], string>> = {
   serves: "the image's program stands in for it",
-  succeeds: 'it succeeds and does nothing',
-  fails: 'it fails here',
+  succeeds: 'the command goes on without it',
+  fails: 'the command fails',
 };
 
 /** Reports what a command did not run, once for each container. */
-export function reportNotRun(self: AppContainerSelf, session: CommandSession, entries: readonly NotRun[]): void {
+export function reportNotRun(self: AppContainerSelf, { place }: CommandSession, entries: readonly NotRun[]): void {
   const { state } = self;
-  const place = placeOf(session);
   for (const entry of entries) {
     // Only the container's own command becomes the image's program. A probe or hook that reaches one succeeds.
     const taken = entry.taken === 'serves' && place !== 'command' ? 'succeeds' : entry.taken;
@@ -32,7 +31,7 @@ export function reportNotRun(self: AppContainerSelf, session: CommandSession, en
     if (state.notRun.has(key) || state.notRun.size >= 4 * notRunMax) continue;
     state.notRun.add(key);
     if (taken === 'serves' && isImageProgram(state.input.config, entry.what)) continue;
-    const text = `${places[place]} ${state.input.config.name} uses ${entry.what}, which is not simulated: ${outcomes[taken]}`;
+    const text = `${entry.what} is not simulated in ${places[place]} ${state.input.config.name}: ${outcomes[taken]}`;
     reportOmission(self, { name: 'commands', subject: entry.what, text });
   }
 }
@@ -41,10 +40,4 @@ export function reportNotRun(self: AppContainerSelf, session: CommandSession, en
 function isImageProgram({ image, command = [], isInit, isTask }: ContainerConfig, what: string): boolean {
   const isCode = what.includes(' ');
   return !isCode && !shellImage.test(image) && !((isInit ?? isTask) && isKnownCommand(command));
-}
-
-function placeOf({ isMain, exec }: CommandSession): 'command' | 'probe' | 'hook' | 'exec' {
-  if (isMain) return 'command';
-  if (exec === undefined) return 'exec';
-  return exec.question.body.isHook ? 'hook' : 'probe';
 }

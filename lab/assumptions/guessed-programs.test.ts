@@ -109,7 +109,11 @@ describe('programs', () => {
       'the container migrate of Deployment/a',
       [deployment('a', {}, { initContainers: [{ name: 'migrate', image: 'example.com/a' }] })],
     ],
-    ['commands', 'python -c is not simulated in the container app', [deployment('a', { command: ['python', '-c', 'exit(3)'] })]],
+    [
+      'commands',
+      'python -c is not simulated in the container app',
+      [deployment('a', { command: ['python', '-c', 'exit(3)'] })],
+    ],
     ['outside-servers', 'api.example.com', [deployment('a', busybox('wget -q -O- http://api.example.com/; sleep 99'))]],
   ])('%s: %s', (name, text, objects) => {
     const outcome = play(objects);

@@ -11,7 +11,7 @@ const descriptiveDomains: readonly string[] = [
 
 /** The names that describe an object in any domain. */
 const descriptiveName =
-  /^(app|application|author|bootstrapping|branch|build|bundle-version|change-cause|channel|chart|cluster-service|commit|component|contact|cost-?center|created-by|department|description|display-?name|docs|documentation|env|environment|instance|managed-by|metadata\.name|name|owner|part-of|project|release|repo|repository|revision|role|runbook|source|stage|team|tier|tracking-id|version)$|checksum|hash$|scrape$/i;
+  /^(app|application|author|bootstrapping|branch|build|bundle-version|change-cause|channel|chart|cluster-service|commit|component|contact|cost-?center|created-by|department|description|display-?name|docs|documentation|env|environment|instance|managed-by|metadata\.name|name|owner|part-of|project|release|repo|repository|revision|role|runbook|source|stage|team|tier|tracking-id|version)$|hash$|scrape$/i;
 
 const switchValue = /^(true|false|enabled?|disabled?|on|off|yes|no)$/i;
 
@@ -22,7 +22,7 @@ const switchValue = /^(true|false|enabled?|disabled?|on|off|yes|no)$/i;
 export function canChangeBehaviour(key: string, value: string): boolean {
   const slash = key.indexOf('/');
   const domain = key.slice(0, Math.max(0, slash));
-  if (descriptiveName.test(key.slice(slash + 1))) return false;
+  if (key.includes('checksum') || descriptiveName.test(key.slice(slash + 1))) return false;
   if (!domain.includes('.') && domain !== 'troupe') return switchValue.test(value);
   return !descriptiveDomains.some((known) => domain === known || domain.endsWith(`.${known}`));
 }

@@ -12,7 +12,7 @@ function start(config: Partial<ContainerConfig>) {
   world.engine.record({
     logged: (_address, _level, message, fields) => {
       if (message !== omissionMessage) return;
-      const { subject, text = '' } = fields?.omission as Omission;
+      const { subject, text = '' } = (fields as { omission: Omission }).omission;
       const place = /a (probe|hook) of/.exec(text)?.[1] ?? (text.includes('a command in the') ? 'exec' : 'command');
       const taken = text.endsWith('fails') ? 'fails' : text.endsWith('without it') ? 'succeeds' : 'serves';
       reports.push(`${place} ${taken} ${subject}`);

@@ -81,6 +81,8 @@ function findSimulatedServers(cluster: ClusterInventory): Omission[] {
   ];
   return effects.flatMap(([resource, effect]) =>
     cluster.objectsOf<Caller>(resource).flatMap((caller): Omission[] => {
+      // The cluster's own metrics-server answers for this group.
+      if (caller.metadata.name === 'v1beta1.metrics.k8s.io') return [];
       const { webhooks = [], spec } = caller;
       const clients = [
         ...webhooks.map(({ clientConfig }) => clientConfig),

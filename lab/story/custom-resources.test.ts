@@ -50,8 +50,13 @@ expect:
 test.each([
   ['an unknown field', `manifests:${definition}\n  - ${box('{ sice: 1 }')}`, 'unknown field "spec.sice"'],
   ['a value of the wrong type', `manifests:${definition}\n  - ${box('{ size: big }')}`, 'must be of type integer'],
-  ['a kind without a definition', `manifests:\n  - ${box('{}')}`, 'add the CustomResourceDefinition of the kind'],
 ])('%s is refused before the run', (_, text, refusal) => {
   expect(() => parse(text)).toThrow(InputError);
   expect(() => parse(text)).toThrow(refusal);
+});
+
+test('a kind without a definition is left out', () => {
+  const { first, leftOut } = parse(`manifests:\n  - ${box('{}')}`).manifests;
+  expect(first).toEqual([]);
+  expect(leftOut.map(({ mistake }) => mistake.fix)).toEqual(['add the CustomResourceDefinition of the kind, before it']);
 });

@@ -202,3 +202,28 @@ describe('the volume claims of a StatefulSet', () => {
     cluster.until('all go with the set', () => claimsOf(cluster).length === 0);
   });
 });
+
+describe('a StatefulSet with a billion replicas', () => {
+  test('gets its pods one by one, and can be scaled down', () => {
+    const cluster = startTestCluster({ nodes: 1 });
+    cluster.create(database(1e9, { ordinals: { start: 2 ** 31 - 1 } }));
+    cluster.until('it has three pods', () => cluster.pods().length === 3);
+    expect(namesOf(cluster.pods())).toEqual(['db-2147483647', 'db-2147483648', 'db-2147483649']);
+    change(cluster, { replicas: 1 });
+    untilReady(cluster, 1);
+  });
+
+  test('goes on creating in parallel after the pods of one sync, and updates none while higher ones are missing', () => {
+    const settings = { 'kube-controller-manager': { 'kube-api-qps': 200 } };
+    const cluster = startTestCluster({ nodes: 0, settings });
+    cluster.create(database(1e9, { podManagementPolicy: 'Parallel' }));
+    cluster.until('it has begun', () => cluster.pods().length > 0);
+    const first = cluster.get<Pod>('pods', 'db-0');
+    change(cluster, { template: templateOf('db:2') });
+    cluster.until('a third sync creates', () => cluster.find('pods', 'db-1001') !== undefined);
+    const images = imagesOf(cluster);
+    expect([images['db-499'], images['db-1000']]).toEqual(['db:1', 'db:2']);
+    expect(cluster.get<Pod>('pods', 'db-0').metadata.uid).toBe(first.metadata.uid);
+    expect(cluster.events('db').filter((event) => event.includes('Delete'))).toEqual([]);
+  });
+});

@@ -38,8 +38,9 @@ export function correctPods(
   const { settled = [] } = plan;
   const calls: ApiCall[] = [];
   for (const { pod } of [...plan.create, ...plan.pending]) calls.push(...ownerCalls(self, set, pod, 'new'));
+  const condemned = new Set(members.condemned);
   for (const pod of settled) {
-    const isCondemned = members.condemned.includes(pod);
+    const isCondemned = condemned.has(pod);
     const own = [
       ...ownerCalls(self, set, pod, isCondemned ? 'condemned' : 'replica'),
       ...(isCondemned ? [] : labelCalls(set, pod)),

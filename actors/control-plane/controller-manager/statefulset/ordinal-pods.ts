@@ -15,7 +15,7 @@ export interface OrdinalPod {
 
 /** All pods of the set. */
 export interface OrdinalPods {
-  /** The replicas, in ascending order. */
+  /** The existing replicas and the first missing ones, in ascending order. */
   readonly replicas: readonly OrdinalPod[];
   /** The surplus pods, in descending order. */
   readonly condemned: readonly Pod[];
@@ -29,26 +29,39 @@ export interface Revisions {
   readonly update: ControllerRevision;
 }
 
-/** Sorts the existing pods, and makes the missing ones. */
+/** The most pods that one sync creates, as for ReplicaSets and Jobs. Their creation triggers the next sync. */
+const burst = 500;
+
+/** Sorts the existing pods, and makes the missing ones that this sync may create. */
 export function ordinalPodsOf(
   set: StatefulSet,
   pods: readonly Pod[],
   revisions: Revisions,
   nowMs: number,
 ): OrdinalPods {
-  const start = set.spec.ordinals?.start ?? 0;
+  const [start, end] = ordinalRangeOf(set);
   const existing = new Map(pods.map((pod) => [ordinalOf(set, pod) ?? -1, pod]));
-  const replicas = Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => {
-    const ordinal = start + i;
-    const pod = existing.get(ordinal);
-    return { ordinal, pod: pod ?? missingPod(set, i, ordinal, revisions), isThere: pod !== undefined };
-  });
+  const replicas = [...existing]
+    .filter(([ordinal]) => ordinal >= start && ordinal < end)
+    .map(([ordinal, pod]): OrdinalPod => ({ ordinal, pod, isThere: true }));
+  const most = replicas.length + (set.spec.podManagementPolicy === 'Parallel' ? burst : 1);
+  for (let ordinal = start; ordinal < end && replicas.length < most; ordinal++) {
+    if (existing.has(ordinal)) continue;
+    replicas.push({ ordinal, pod: missingPod(set, ordinal - start, ordinal, revisions), isThere: false });
+  }
+  replicas.sort((a, b) => a.ordinal - b.ordinal);
   const condemned = [...existing]
-    .filter(([ordinal]) => ordinal >= 0 && (ordinal < start || ordinal >= start + replicas.length))
+    .filter(([ordinal]) => ordinal >= 0 && (ordinal < start || ordinal >= end))
     .sort(([a], [b]) => b - a)
     .map(([, pod]) => pod);
   const inOrder = [...replicas.map(({ pod }) => pod), ...condemned.toReversed()];
   return { replicas, condemned, firstUnwell: inOrder.find((pod) => !isPodHealthy(set, pod, nowMs)) };
+}
+
+/** Returns the ordinal of the first replica, and the one after the last. */
+export function ordinalRangeOf({ spec }: StatefulSet): [start: number, end: number] {
+  const start = spec.ordinals?.start ?? 0;
+  return [start, start + (spec.replicas ?? 1)];
 }
 
 /** Makes a missing pod. Below the partition of a rolling update it has the current revision. */

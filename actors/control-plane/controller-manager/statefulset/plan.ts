@@ -4,7 +4,7 @@ import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import type { Pod, StatefulSet } from '../../../../protocol/objects.ts';
 import { revisionLabel } from '../history/revisions.ts';
 import { isEnded } from '../pods/pod-state.ts';
-import { isPodHealthy, isPodSettled, type OrdinalPod, type OrdinalPods } from './ordinal-pods.ts';
+import { isPodHealthy, isPodSettled, type OrdinalPod, type OrdinalPods, ordinalRangeOf } from './ordinal-pods.ts';
 
 /** The next changes. Unless the set uses the policy `Parallel`, at most one pod is created or deleted. */
 export interface StatefulSetPlan {
@@ -32,7 +32,7 @@ export function planPodChanges(
   for (const replica of members.replicas) {
     if (!planReplica(set, replica, plan, isHeld, nowMs) && isInOrder) return plan;
   }
-  plan.settled.push(...members.condemned);
+  for (const pod of members.condemned) plan.settled.push(pod);
   for (const pod of members.condemned) {
     if (isInOrder && (isDeleting(pod) || (!isPodSettled(set, pod, nowMs) && pod !== members.firstUnwell))) return plan;
     if (!isDeleting(pod)) plan.remove.push(pod);
@@ -77,7 +77,10 @@ function planUpdate(
   nowMs: number,
 ): void {
   const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
-  for (const { pod } of replicas.slice(partition).toReversed()) {
+  const [start, end] = ordinalRangeOf(set);
+  for (const [above, { ordinal, pod }] of replicas.toReversed().entries()) {
+    // A gap is a missing pod that a later sync creates.
+    if (ordinal < start + partition || ordinal !== end - 1 - above) return;
     if (pod.metadata.labels?.[revisionLabel] !== update && !isDeleting(pod)) {
       plan.remove.push(pod);
       plan.isUpdate = true;

@@ -243,4 +243,16 @@ describe('a Service that changes', () => {
     expect(cluster.sendRequest('http://node-1:30080/').failure).toBe('refused');
     expect(cluster.find('endpoints', 'web')).toBeUndefined();
   });
+
+  test('releases its ClusterIP and NodePort when its load balancer is gone, so that it can be created again', () => {
+    const cluster = startTestCluster({ nodes: 1 });
+    const ports = [{ port: 80, nodePort: 30_080 }];
+    const service = webService({ type: 'LoadBalancer', clusterIP: '10.96.0.77', ports });
+    cluster.create(service);
+    cluster.until('it has a finalizer', () => cluster.get('services', 'web').metadata.finalizers !== undefined);
+    cluster.delete('services', 'web');
+    cluster.until('it is gone', () => cluster.find('services', 'web') === undefined);
+
+    expect(cluster.create(service).spec).toMatchObject({ clusterIP: '10.96.0.77', ports });
+  });
 });

@@ -148,8 +148,9 @@ export function decideTrackedUpdate(
     (isEnd ? undefined : admissionRefusal(context.state, request, prepared, existing)) ??
     (isScale ? undefined : dynamicRefusal(context, request, { ...objects, object: prepared }));
   if (refusal !== undefined) return { do: 'refuse', status: refusal };
+  // The controller of load balancers removes its finalizer by way of the status.
   if (isEnd)
-    return isService
+    return request.resource === 'services'
       ? { do: 'remove', prepared, with: releaseAllocations(existing as Service) }
       : { do: 'remove', prepared };
   const charged = canUseMoreQuota(request) ? chargeMore(context, request, prepared, existing) : undefined;

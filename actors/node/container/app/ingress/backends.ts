@@ -44,12 +44,10 @@ export function endpointsOf({ services, slices }: KnownServices, backend: RouteB
   return ready.length > 0 ? ready : found(isServingWhileTerminating);
 }
 
-/** Returns the routes of a mesh proxy: the name of each Service leads to its port `http`, or else to its first. */
-export function serviceRoutes({ services }: KnownServices): ProxyRoute[] {
-  return [...services.objects.values()].map(({ metadata: { name, namespace = '' }, spec: { ports = [] } }) => {
-    const port = (ports.find((one) => one.name === 'http') ?? ports[0])?.port ?? 0;
-    return { host: name, path: '/', type: 'rest', backends: [{ namespace, service: name, port, weight: 1 }] };
-  });
+/** Returns the route of a mesh proxy to a Service: its name leads to its port `http`, or else to its first. */
+export function serviceRoute({ metadata: { name, namespace = '' }, spec: { ports = [] } }: Service): ProxyRoute {
+  const port = (ports.find((one) => one.name === 'http') ?? ports[0])?.port ?? 0;
+  return { host: name, path: '/', type: 'rest', backends: [{ namespace, service: name, port, weight: 1 }] };
 }
 
 /** Returns the key of a Service that selects pods and has none, ready or not; undefined if there is no such Service. */

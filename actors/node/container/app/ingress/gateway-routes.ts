@@ -1,7 +1,7 @@
 /** The routes that HTTPRoutes describe (https://gateway-api.sigs.k8s.io), for the Gateways of one controller. */
 
+import { keyOf } from '../../../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../../../protocol/objects.ts';
-import type { KnownController } from './known-controllers.ts';
 import type { ProxyRoute, RouteBackend } from './routes.ts';
 
 /** The resources of the Gateway API that controllers watch. They are custom resources, which a cluster may lack. */
@@ -10,9 +10,6 @@ export const gatewayResources = {
   gateways: 'gateways.gateway.networking.k8s.io',
   routes: 'httproutes.gateway.networking.k8s.io',
 } as const;
-
-/** Returns the objects of a resource. */
-export type ObjectsOf = (resource: string) => readonly KubernetesObject[];
 
 export interface GatewayClass extends KubernetesObject {
   status?: unknown;
@@ -67,28 +64,21 @@ export interface HttpRoute extends KubernetesObject {
   spec?: { parentRefs?: readonly ParentRef[]; hostnames?: readonly string[]; rules?: readonly RouteRule[] };
 }
 
-/** Returns the classes of a controller. */
-export function ownClasses({ gatewayController }: KnownController, objectsOf: ObjectsOf): GatewayClass[] {
-  if (gatewayController === undefined) return [];
-  const classes = objectsOf(gatewayResources.classes) as readonly GatewayClass[];
-  return classes.filter(({ spec }) => spec?.controllerName === gatewayController);
+/** Returns the key of the Gateway that a parent of a route names. */
+export function parentKeyOf({ metadata }: HttpRoute, { namespace = metadata.namespace, name }: ParentRef): string {
+  return keyOf(namespace, name);
 }
 
-/** Returns the Gateways of a controller's classes. */
-export function ownGateways(known: KnownController, objectsOf: ObjectsOf): Gateway[] {
-  const classes = ownClasses(known, objectsOf).map(({ metadata }) => metadata.name);
-  const gateways = objectsOf(gatewayResources.gateways) as readonly Gateway[];
-  return gateways.filter(({ spec }) => classes.includes(spec?.gatewayClassName ?? ''));
+/** Returns the keys of the Services that a route names. */
+export function backendKeysOf({ metadata, spec }: HttpRoute): string[] {
+  const backends = (spec?.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
+  return backends.map(({ namespace = metadata.namespace ?? 'default', name }) => keyOf(namespace, name));
 }
 
-/** Returns the routes of all HTTPRoutes that belong to a Gateway of the controller. */
-export function gatewayRoutes(known: KnownController, objectsOf: ObjectsOf): ProxyRoute[] {
-  const gateways = ownGateways(known, objectsOf);
-  if (gateways.length === 0) return [];
-  return (objectsOf(gatewayResources.routes) as readonly HttpRoute[]).flatMap((route) =>
-    hostsOf(route, gateways).flatMap((host) =>
-      (route.spec?.rules ?? [{}]).flatMap((rule) => routesOf(route, rule, host)),
-    ),
+/** Returns the routes of an HTTPRoute, for the hosts that some Gateways accept it for. */
+export function gatewayRoutes(route: HttpRoute, gateways: readonly Gateway[]): ProxyRoute[] {
+  return hostsOf(route, gateways).flatMap((host) =>
+    (route.spec?.rules ?? [{}]).flatMap((rule) => routesOf(route, rule, host)),
   );
 }
 

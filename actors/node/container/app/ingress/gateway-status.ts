@@ -1,22 +1,22 @@
 /** The status of GatewayClasses, Gateways and HTTPRoutes: whether their controller has taken them. */
 
-import { objectKey } from '../../../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject } from '../../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../../protocol/time.ts';
 import { patchObject, targetOf } from '../../../../client-go/api-calls.ts';
 import { apiserverOf } from '../applied-objects.ts';
 import type { AppContainerSelf } from '../state.ts';
 import {
+  backendKeysOf,
   type Gateway,
+  type GatewayClass,
   gatewayResources,
   type HttpRoute,
   hostsOf,
   listenersFor,
-  ownClasses,
-  ownGateways,
   type ParentRef,
 } from './gateway-routes.ts';
-import { type IngressState, readerOf, storeOf } from './ingress-state.ts';
+import { type IngressState, isOwnClass, isOwnGateway, ownParents, readerOf } from './ingress-state.ts';
+import { countAttached, writtenKeyOf } from './route-index.ts';
 
 interface Condition {
   readonly type: string;
@@ -40,29 +40,30 @@ interface RouteParent extends Conditioned {
 export function writeGatewayStatuses(
   self: AppContainerSelf,
   ingress: IngressState,
+  staleOf: (resource: string) => readonly KubernetesObject[],
   addresses: readonly { ip?: string; hostname?: string }[],
 ): void {
-  const objectsOf = (resource: string) => [...storeOf(ingress, resource).objects.values()];
   const { classes, gateways, routes } = gatewayResources;
-  for (const object of ownClasses(ingress.known, objectsOf)) {
+  for (const object of staleOf(classes) as readonly GatewayClass[]) {
+    if (!isOwnClass(ingress, object)) continue;
     const { conditions } = (object.status ?? {}) as Conditioned;
     writeStatus(self, ingress, classes, object, {
       conditions: [conditionOf(self, object, conditions, 'Accepted', true, 'Accepted')],
     });
   }
-  const own = ownGateways(ingress.known, objectsOf);
+  const own = staleOf(gateways).filter((gateway) => isOwnGateway(ingress, gateway));
   const shown = addresses.map(({ ip, hostname }) =>
     ip === undefined ? { type: 'Hostname', value: hostname } : { type: 'IPAddress', value: ip },
   );
-  const all = objectsOf(routes) as HttpRoute[];
-  for (const gateway of own) writeStatus(self, ingress, gateways, gateway, gatewayStatus(self, gateway, all, shown));
-  for (const route of all) {
-    const status = routeStatus(self, ingress, route, own);
+  for (const gateway of own)
+    writeStatus(self, ingress, gateways, gateway, gatewayStatus(self, ingress, gateway, shown));
+  for (const route of staleOf(routes)) {
+    const status = routeStatus(self, ingress, route, ownParents(ingress, route));
     if (status !== undefined) writeStatus(self, ingress, routes, route, status);
   }
 }
 
-function gatewayStatus(self: AppContainerSelf, gateway: Gateway, routes: readonly HttpRoute[], addresses: object[]) {
+function gatewayStatus(self: AppContainerSelf, ingress: IngressState, gateway: Gateway, addresses: object[]) {
   const { conditions, listeners = [] } = (gateway.status ?? {}) as Conditioned & {
     listeners?: readonly (Conditioned & { name: string })[];
   };
@@ -73,14 +74,9 @@ function gatewayStatus(self: AppContainerSelf, gateway: Gateway, routes: readonl
     conditions: [condition(conditions, 'Accepted'), condition(conditions, 'Programmed')],
     listeners: (gateway.spec?.listeners ?? []).map(({ name }) => {
       const known = listeners.find((one) => one.name === name)?.conditions;
-      const attached = routes.filter((route) =>
-        (route.spec?.parentRefs ?? []).some((parent) =>
-          listenersFor(route, parent, [gateway]).some((listener) => listener.name === name),
-        ),
-      );
       return {
         name,
-        attachedRoutes: attached.length,
+        attachedRoutes: countAttached(ingress, gateway, name),
         supportedKinds: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute' }],
         conditions: [condition(known, 'Accepted'), condition(known, 'Programmed'), condition(known, 'ResolvedRefs')],
       };
@@ -99,8 +95,7 @@ function routeStatus(
   const controllerName = known.gatewayController ?? '';
   const { parents = [] } = (route.status ?? {}) as { parents?: readonly RouteParent[] };
   const others = parents.filter((parent) => parent.controllerName !== controllerName);
-  const backends = (route.spec?.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
-  const isResolved = backends.every((one) => services.objects.has(`${one.namespace ?? namespace}/${one.name}`));
+  const isResolved = backendKeysOf(route).every((key) => services.objects.has(key));
   const own = (route.spec?.parentRefs ?? [])
     .filter((parent) => gateways.some(({ metadata }) => isMeant(parent, metadata, namespace)))
     .map((parentRef): RouteParent => {
@@ -153,7 +148,7 @@ function writeStatus(
   object: KubernetesObject & { status?: unknown },
   status: object,
 ): void {
-  const key = `${resource} ${objectKey(object)}`;
+  const key = writtenKeyOf(resource, object);
   const text = comparable(status);
   const old = (object.status ?? {}) as Readonly<Record<string, unknown>>;
   const shown = comparable(Object.fromEntries(Object.keys(status).map((field) => [field, old[field]])));

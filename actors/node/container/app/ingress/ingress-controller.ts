@@ -15,17 +15,10 @@ import { type AppContainerSelf, addTask } from '../state.ts';
 import { findEmptyService } from './backends.ts';
 import { gatewayResources } from './gateway-routes.ts';
 import { writeGatewayStatuses } from './gateway-status.ts';
-import {
-  type IngressState,
-  isSynced,
-  makeIngressState,
-  resources,
-  resourcesOf,
-  selectionOf,
-  storeChanges,
-} from './ingress-state.ts';
+import { type IngressState, isSynced, makeIngressState, resources, resourcesOf, selectionOf } from './ingress-state.ts';
 import { addressesOf, addressOfNode, readNode, writeStatuses } from './ingress-status.ts';
 import { type KnownController, knownControllers } from './known-controllers.ts';
+import { storeChanges, takeStale } from './route-index.ts';
 import { endPoll, handlePolled, listNext, pollIntervalOf } from './route-polls.ts';
 
 /** The answer to a request of the proxy. */
@@ -152,10 +145,12 @@ function loadRoutes(self: AppContainerSelf, ingress: IngressState): void {
   ingress.isStuck = empty !== undefined;
 }
 
-/** Writes the status of all objects that the controller serves. */
+/** Writes the status of the objects that the controller serves, where it may be out of date. */
 function showAddresses(self: AppContainerSelf, ingress: IngressState): void {
   if (ingress.known.onlyRoutes) return;
   const addresses = addressesOf(self, ingress);
-  writeStatuses(self, ingress, addresses);
-  if (ingress.synced.has(gatewayResources.classes)) writeGatewayStatuses(self, ingress, addresses);
+  const hasGateways = ingress.synced.has(gatewayResources.classes);
+  const staleOf = takeStale(ingress, JSON.stringify([addresses, hasGateways]));
+  writeStatuses(self, ingress, staleOf(resources.ingresses), addresses);
+  if (hasGateways) writeGatewayStatuses(self, ingress, staleOf, addresses);
 }

@@ -2,14 +2,14 @@
 
 import { systemMasters } from '../../../../../protocol/kubernetes/authorization/users.ts';
 import type { UserInfo } from '../../../../../protocol/messages/api.ts';
-import type { ObjectDelta } from '../../../../../protocol/messages/informer.ts';
 import type { EndpointSlice, KubernetesObject, Service } from '../../../../../protocol/objects.ts';
-import { applyChanges, byService, makeStore, type Store } from '../../../../client-go/store.ts';
+import { makeStore, type Store } from '../../../../client-go/store.ts';
 import { userOf } from '../applied-objects.ts';
 import type { AppContainerSelf } from '../state.ts';
+import { type Gateway, type GatewayClass, gatewayResources, type HttpRoute, parentKeyOf } from './gateway-routes.ts';
 import { type Ingress, type IngressClass, isServed } from './ingress-routes.ts';
 import type { KnownController } from './known-controllers.ts';
-import type { RouteTable } from './routes.ts';
+import type { ProxyRoute } from './routes.ts';
 
 /** The state of an ingress controller. */
 export interface IngressState {
@@ -19,8 +19,8 @@ export interface IngressState {
   /** The objects of the other resources, by resource. */
   readonly objects: Map<string, Store>;
   readonly synced: Set<string>;
-  /** Undefined after a change, until the next request. */
-  table: RouteTable | undefined;
+  /** Made when it is first needed, and again after a class has changed. */
+  index?: RouteIndex | undefined;
   /** Counts the requests, for its turns. */
   count: number;
   /** The address of its node, if it has read it. */
@@ -33,6 +33,32 @@ export interface IngressState {
   hasFailedPoll?: boolean;
   /** Whether a Service without endpoints has kept it from loading its routes. */
   isStuck?: boolean;
+}
+
+/** An object that describes routes: an Ingress, an HTTPRoute, or for a mesh proxy a Service. */
+export interface RouteSource {
+  readonly resource: string;
+  readonly key: string;
+  /** Its place in the order in which the proxy has learnt of objects. */
+  readonly number: number;
+  /** Empty where age does not count. */
+  readonly createdAt: string;
+  readonly routes: readonly ProxyRoute[];
+  /** The hosts, Services, Gateways and listeners that it has to do with. */
+  readonly links: readonly string[];
+}
+
+/** The routes of a proxy, as `route-index.ts` keeps them. */
+export interface RouteIndex {
+  readonly sources: Map<string, RouteSource>;
+  /** The keys of the sources with each link. */
+  readonly linked: Map<string, Set<string>>;
+  /** The sorted routes of the hosts that were asked for since they last changed. */
+  readonly hostRoutes: Map<string, readonly ProxyRoute[]>;
+  count: number;
+  /** The addresses with which statuses were last written, and by resource the keys of what has changed since. */
+  addresses?: string;
+  stale?: Map<string, Set<string>>;
 }
 
 /** The resources that most ingress controllers read. */
@@ -57,15 +83,6 @@ export function isSynced(ingress: IngressState): boolean {
   return resourcesOf(ingress).every((resource) => ingress.synced.has(resource));
 }
 
-/** Takes over changes of objects. The routes are made anew for the next request. */
-export function storeChanges(ingress: IngressState, resource: string, changes: readonly ObjectDelta[]): void {
-  if (resource === resources.slices) applyChanges(ingress.slices, changes, { service: byService });
-  else if (resource === resources.services) applyChanges(ingress.services, changes);
-  else applyChanges(storeOf(ingress, resource), changes);
-  const isOfBackends = resource === resources.slices || (resource === resources.services && !ingress.known.isMesh);
-  if (!isOfBackends) ingress.table = undefined;
-}
-
 /** Returns the objects of a resource that a proxy knows. */
 export function objectsOf(ingress: IngressState, resource: string): ReadonlyMap<string, KubernetesObject> {
   if (resource === resources.slices) return ingress.slices.objects;
@@ -80,7 +97,6 @@ export function makeIngressState(known: KnownController): IngressState {
     slices: makeStore(),
     objects: new Map(),
     synced: new Set(),
-    table: undefined,
     count: 0,
     nodeAddress: undefined,
     written: new Map(),
@@ -97,16 +113,28 @@ export function storeOf({ objects }: IngressState, resource: string): Store {
   return store;
 }
 
-/** Returns the Ingresses that the controller serves, the oldest first: it wins where two have the same path. */
-export function ownIngresses(ingress: IngressState): Ingress[] {
+/** Returns whether the controller serves an Ingress. */
+export function isOwnIngress(ingress: IngressState, object: Ingress): boolean {
   const classes = storeOf(ingress, resources.classes).objects as ReadonlyMap<string, IngressClass>;
-  const all = [...storeOf(ingress, resources.ingresses).objects.values()] as Ingress[];
-  return all.filter((one) => isServed(one, classes, ingress.known)).sort(byAge);
+  return isServed(object, classes, ingress.known);
 }
 
-function byAge(a: KubernetesObject, b: KubernetesObject): number {
-  const [x, y] = [a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? ''];
-  return x < y ? -1 : x > y ? 1 : 0;
+/** Returns whether a GatewayClass names the controller. */
+export function isOwnClass({ known }: IngressState, object: GatewayClass | undefined): boolean {
+  return known.gatewayController !== undefined && object?.spec?.controllerName === known.gatewayController;
+}
+
+/** Returns whether a Gateway has a class of the controller. */
+export function isOwnGateway(ingress: IngressState, { spec }: Gateway): boolean {
+  return isOwnClass(ingress, objectsOf(ingress, gatewayResources.classes).get(spec?.gatewayClassName ?? ''));
+}
+
+/** Returns the Gateways of the controller that an HTTPRoute names. */
+export function ownParents(ingress: IngressState, route: HttpRoute): Gateway[] {
+  const gateways = objectsOf(ingress, gatewayResources.gateways);
+  return (route.spec?.parentRefs ?? [])
+    .flatMap((parent): Gateway | [] => gateways.get(parentKeyOf(route, parent)) ?? [])
+    .filter((gateway) => isOwnGateway(ingress, gateway));
 }
 
 /** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */

@@ -6,7 +6,9 @@ import { nodeOf } from '../../../../../protocol/subjects.ts';
 import { getObject, patchObject, targetOf } from '../../../../client-go/api-calls.ts';
 import { apiserverOf, expandVariables, variablesOf } from '../applied-objects.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { type IngressState, ownIngresses, readerOf, resources } from './ingress-state.ts';
+import type { Ingress } from './ingress-routes.ts';
+import { type IngressState, isOwnIngress, readerOf, resources } from './ingress-state.ts';
+import { writtenKeyOf } from './route-index.ts';
 
 type Address = networking.IngressLoadBalancerIngress;
 
@@ -31,13 +33,19 @@ export function addressOfNode({ status }: Node): string | undefined {
 }
 
 /**
- * Writes the status of all Ingresses of the controller that show other addresses. It writes the same addresses only once:
+ * Writes the status of those Ingresses of the controller that show other addresses. It writes the same addresses only once:
  * controllers with different ones would answer each other's writes for ever.
  */
-export function writeStatuses(self: AppContainerSelf, ingress: IngressState, addresses: readonly Address[]): void {
+export function writeStatuses(
+  self: AppContainerSelf,
+  ingress: IngressState,
+  objects: readonly Ingress[],
+  addresses: readonly Address[],
+): void {
   const text = JSON.stringify(addresses);
-  for (const object of ownIngresses(ingress)) {
-    const key = object.metadata.uid ?? '';
+  for (const object of objects) {
+    if (!isOwnIngress(ingress, object)) continue;
+    const key = writtenKeyOf(resources.ingresses, object);
     const shown = JSON.stringify(object.status?.loadBalancer?.ingress ?? []);
     const isWritten = shown === text || ingress.written.get(key) === text;
     ingress.written.set(key, text);

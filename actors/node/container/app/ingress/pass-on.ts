@@ -6,19 +6,11 @@ import { clientOf } from '../../../../client/connections/http-client.ts';
 import { startCall } from '../outgoing-calls.ts';
 import { isProbe, sendResponse } from '../serve-requests.ts';
 import type { AppContainerSelf, ServedRequest } from '../state.ts';
-import { endpointsOf, pickBackend, serviceRoutes } from './backends.ts';
-import { gatewayRoutes } from './gateway-routes.ts';
-import { ingressRoutes, nginxRoutes } from './ingress-routes.ts';
-import { type IngressState, isSynced, ownIngresses, storeOf } from './ingress-state.ts';
+import { endpointsOf, pickBackend } from './backends.ts';
+import { type IngressState, isSynced } from './ingress-state.ts';
+import { routesOfHost } from './route-index.ts';
 import { reactsToFailedPoll } from './route-polls.ts';
-import {
-  findRoute,
-  makeRouteTable,
-  type ProxyRoute,
-  type RoutedRequest,
-  type RouteTable,
-  rewrittenPath,
-} from './routes.ts';
+import { findRoute, type ProxyRoute, type RoutedRequest, rewrittenPath } from './routes.ts';
 
 /** A request that is passed on, with the endpoints that are left to try. */
 export interface PassedRequest {
@@ -26,20 +18,6 @@ export interface PassedRequest {
   readonly route: ProxyRoute;
   readonly endpoints: readonly SocketAddress[];
   readonly tries: number;
-}
-
-function routesOf(ingress: IngressState): ProxyRoute[] {
-  const { known } = ingress;
-  if (known.isMesh) return serviceRoutes(ingress);
-  return [
-    ...ownIngresses(ingress).flatMap(known.className === 'nginx' ? nginxRoutes : ingressRoutes),
-    ...gatewayRoutes(known, (resource) => [...storeOf(ingress, resource).objects.values()]),
-  ];
-}
-
-function tableOf(ingress: IngressState): RouteTable {
-  ingress.table ??= makeRouteTable(routesOf(ingress));
-  return ingress.table;
 }
 
 /** Passes a request on, or answers it where no route or nobody is there. Returns false for one to the program itself. */
@@ -67,7 +45,8 @@ function routeRequest(
 ): void {
   const { mergesHosts, unmatchedStatus = 404 } = ingress.known;
   const hasRoutes = !reactsToFailedPoll(self, 'drop-routes');
-  const route = hasRoutes ? findRoute(tableOf(ingress), request, mergesHosts) : undefined;
+  const table = { get: (host: string) => routesOfHost(ingress, host) };
+  const route = hasRoutes ? findRoute(table, request, mergesHosts) : undefined;
   const backend = route && pickBackend(route.backends, self.random());
   if (route === undefined) answerItself(self, asked, unmatchedStatus);
   else if (backend === undefined) answerItself(self, asked, route.status ?? 503);

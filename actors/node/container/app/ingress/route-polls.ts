@@ -7,7 +7,8 @@ import type { KubernetesObject } from '../../../../../protocol/objects.ts';
 import { listObjects } from '../../../../client-go/api-calls.ts';
 import { apiserverOf } from '../applied-objects.ts';
 import { type AppContainerSelf, addTask } from '../state.ts';
-import { type IngressState, objectsOf, resourcesOf, selectionOf, storeChanges } from './ingress-state.ts';
+import { type IngressState, objectsOf, resourcesOf, selectionOf } from './ingress-state.ts';
+import { storeChanges } from './route-index.ts';
 
 /** As Skipper's timeouts for the API server. */
 const pollTimeoutMs = 10_000;

@@ -121,9 +121,6 @@ describe('an HTTPRoute', () => {
   const object = (kind: string, name: string, spec: object, namespace = 'shop') =>
     ({ apiVersion: 'gateway.networking.k8s.io/v1', kind, metadata: { name, namespace }, spec }) as KubernetesObject;
   const objects: Readonly<Record<string, readonly KubernetesObject[]>> = {
-    [gatewayResources.classes]: [
-      object('GatewayClass', 'traefik', { controllerName: 'traefik.io/gateway-controller' }),
-    ],
     [gatewayResources.gateways]: [
       object('Gateway', 'web', { gatewayClassName: 'traefik', listeners: [{ name: 'http', hostname: '*.example' }] }),
     ],
@@ -140,7 +137,8 @@ describe('an HTTPRoute', () => {
       object('HTTPRoute', 'stranger', { parentRefs: [{ name: 'web', namespace: 'shop' }], rules: [{}] }, 'other'),
     ],
   };
-  const routes = gatewayRoutes(knownControllers.traefik, (resource) => objects[resource] ?? []);
+  const gateways = objects[gatewayResources.gateways] ?? [];
+  const routes = (objects[gatewayResources.routes] ?? []).flatMap((route) => gatewayRoutes(route, gateways));
 
   test('counts for the hosts that its Gateway has too', () => {
     expect(serviceFor(routes, 'shop.example', '/')).toBe('old');

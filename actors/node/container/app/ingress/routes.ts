@@ -36,7 +36,7 @@ export interface RoutedRequest {
 }
 
 /** The routes of a proxy by host, each list in the order in which they count. */
-export type RouteTable = ReadonlyMap<string, readonly ProxyRoute[]>;
+export type RouteTable = Pick<ReadonlyMap<string, readonly ProxyRoute[]>, 'get'>;
 
 /** Sorts routes: an exact path first, then the longest one, and of equals the first. */
 export function makeRouteTable(routes: readonly ProxyRoute[]): RouteTable {

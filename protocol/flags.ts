@@ -43,6 +43,9 @@ const unitsMs: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
+/** Go's longest duration, about 292 years, in whole hours. */
+export const longestDurationMs = 2_562_047 * 3_600_000;
+
 /** Parses a duration in Go's format (`1m30s`, `500ms`, `0`) and returns ms; undefined if it is invalid. */
 export function parseDuration(text: string): number | undefined {
   if (/^[-+]?0$/.test(text)) return 0;
@@ -77,6 +80,20 @@ export function duration(fallback: string, usage: string): Flag<number> {
     form: 'a number with a unit, such as 40s, 500ms or 1m30s',
     write: formatDuration,
   };
+}
+
+/** Makes a setting for the time between two runs of a periodic task. With less than a ms, a cluster would do nothing else. */
+export function period(fallback: string, usage: string): Flag<number> {
+  return atLeast(1, duration(fallback, usage));
+}
+
+/** Returns a setting for a number or a duration that refuses values below a minimum. */
+export function atLeast(min: number, flag: Flag<number>): Flag<number> {
+  const read = (setting: unknown) => {
+    const value = flag.read(setting);
+    return value !== undefined && value >= min ? value : undefined;
+  };
+  return { ...flag, read, form: `${flag.form}, at least ${(flag.write ?? String)(min)}` };
 }
 
 /** Makes a setting for a number. */

@@ -45,7 +45,7 @@ const time = (description: string): Schema => ({
 const clientSettings = object('Its own settings.', {
   like: { type: 'string', enum: clientNames, description: 'The client whose settings apply where none are given.' },
   timeout: time('How long it waits for the response of each try.'),
-  retries: whole('How often it repeats a request that has failed; 0 by default.'),
+  retries: { ...whole('How often it repeats a request that has failed; 0 by default.'), maximum: 10_000 },
   backoff: time('The longest pause before the first retry, doubled for each further one; 100ms by default.'),
   idleConnections: whole('How many connections without a request it keeps for each host.'),
   idleTimeout: time('How long it keeps a connection without a request.'),

@@ -9,9 +9,12 @@ export interface RateLimitedQueue<Item> {
   head: number;
 }
 
+/** What client-go takes for a rate of 0 (`DefaultQPS`). */
+const defaultQps = 5;
+
 /** Makes an empty queue with this rate. */
 export function makeRateLimitedQueue<Item>(qps: number, burst: number): RateLimitedQueue<Item> {
-  return { bucket: makeTokenBucket(qps, burst), waiting: [], head: 0 };
+  return { bucket: makeTokenBucket(qps || defaultQps, burst), waiting: [], head: 0 };
 }
 
 /** Adds an item. Returns true if it may be sent at once, and false if it waits for `takeReady`. */

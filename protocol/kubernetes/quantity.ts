@@ -203,12 +203,17 @@ export function byteCount(text: string | number): number {
 
 /** Returns a quantity in thousandths, rounded up (`MilliValue`). */
 export function milliValue({ nano }: Quantity): number {
-  return Number(divideRoundingUp(nano, 10n ** 6n));
+  return finiteNumber(divideRoundingUp(nano, 10n ** 6n));
 }
 
 /** Returns a quantity as an integer, rounded up (`Value`). */
 export function wholeValue({ nano }: Quantity): number {
-  return Number(divideRoundingUp(nano, nanoPerUnit));
+  return finiteNumber(divideRoundingUp(nano, nanoPerUnit));
+}
+
+/** Converts an amount to a number whose sums and products stay finite: a quantity can be as large as `9e999`. */
+function finiteNumber(amount: bigint): number {
+  return Math.max(-1e100, Math.min(Number(amount), 1e100));
 }
 
 /** Returns a quantity as a number with the rounding of `AsApproximateFloat64`, which decides at exact limits. */

@@ -1,6 +1,6 @@
 /** The leader election flags of every component that can run several replicas. */
 
-import { bool, duration, type FlagValues, text } from '../../../protocol/flags.ts';
+import { atLeast, bool, duration, type FlagValues, text } from '../../../protocol/flags.ts';
 
 /** Makes the `--leader-elect` flags of a component. The Lease has the component's name. */
 export function leaderElectionFlags(component: string) {
@@ -10,8 +10,11 @@ export function leaderElectionFlags(component: string) {
       '15s',
       'How long others wait before they take over from a leader they hear nothing of.',
     ),
-    'leader-elect-renew-deadline': duration('10s', 'How long a leader tries to renew before it stops leading.'),
-    'leader-elect-retry-period': duration('2s', 'Between two tries to acquire or renew.'),
+    'leader-elect-renew-deadline': atLeast(
+      0,
+      duration('10s', 'How long a leader tries to renew before it stops leading.'),
+    ),
+    'leader-elect-retry-period': atLeast(0, duration('2s', 'Between two tries to acquire or renew.')),
     'leader-elect-resource-name': text(component, 'The name of the Lease.'),
     'leader-elect-resource-namespace': text('kube-system', 'The namespace of the Lease.'),
   };

@@ -1,6 +1,6 @@
 /** The settings of kube-apiserver, named after its own flags. */
 
-import { bool, defineFlags, duration, type Flag, list, number, text } from '../../../protocol/flags.ts';
+import { atLeast, bool, defineFlags, duration, type Flag, list, number, text } from '../../../protocol/flags.ts';
 import { byteCount, byteQuantity, isQuantity } from '../../../protocol/kubernetes/quantity.ts';
 
 /** Makes a setting for an amount of memory, whose value is in bytes. */
@@ -35,7 +35,7 @@ export const flags = defineFlags({
   'event-ttl': duration('1h0m0s', 'How long Events are kept.'),
   'lease-reuse-duration-seconds': number(60, 'How long one etcd lease is reused for further Events.'),
   'etcd-compaction-interval': duration('5m0s', 'How often old revisions in etcd are compacted away; 0 for never.'),
-  'default-watch-cache-size': number(100, 'How many changes of a resource the watch cache holds at least.'),
+  'default-watch-cache-size': atLeast(1, number(100, 'How many changes of a resource the watch cache holds at least.')),
   'default-not-ready-toleration-seconds': number(
     300,
     'The toleration of notReady:NoExecute that a pod without one is given.',

@@ -9,6 +9,7 @@ import {
   integer,
   list,
   number,
+  period,
   text,
 } from '../../../protocol/flags.ts';
 import { leaderElectionFlags } from '../../client-go/leader-election/flags.ts';
@@ -34,7 +35,7 @@ const expander: Flag<readonly string[]> = {
 export const flags = defineFlags({
   ...leaderElectionFlags('cluster-autoscaler'),
   namespace: text('kube-system', 'Where its ConfigMaps are.'),
-  'scan-interval': duration('10s', 'How often the cluster is looked at.'),
+  'scan-interval': period('10s', 'How often the cluster is looked at.'),
   'frequent-loops-enabled': bool(true, 'Looks at once after it has changed something, or when a pod finds no node.'),
   expander: {
     ...expander,

@@ -40,7 +40,8 @@ export function retentionOf(flags: EtcdFlags): Retention | undefined {
 
 /** Returns the time between two checks in ms. */
 export function checkInterval(retention: Retention): number {
-  return retention.mode === 'revision' ? revisionCheckMs : Math.min(retention.periodMs, hourMs) / checksPerPeriod;
+  if (retention.mode === 'revision') return revisionCheckMs;
+  return Math.max(1, Math.min(retention.periodMs, hourMs) / checksPerPeriod);
 }
 
 /** Creates the history of a member that starts now. */

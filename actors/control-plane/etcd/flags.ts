@@ -1,11 +1,14 @@
 /** The flags of etcd, with their own names and defaults. */
 
-import { choice, defineFlags, duration, type FlagValues, number, text } from '../../../protocol/flags.ts';
+import { atLeast, choice, defineFlags, type FlagValues, number, period, text } from '../../../protocol/flags.ts';
 
 /** The definitions of etcd's flags. */
 export const flags = defineFlags({
-  'heartbeat-interval': number(100, 'ms between two heartbeats of the leader'),
-  'election-timeout': number(1000, 'ms without a heartbeat before an election; a lease lasts at least one and a half'),
+  'heartbeat-interval': atLeast(1, number(100, 'ms between two heartbeats of the leader')),
+  'election-timeout': atLeast(
+    5,
+    number(1000, 'ms without a heartbeat before an election; a lease lasts at least one and a half'),
+  ),
   'snapshot-count': number(10_000, 'committed transactions before a snapshot is written and the log is cut'),
   'quota-backend-bytes': number(
     0,
@@ -33,7 +36,7 @@ export const flags = defineFlags({
     '0',
     'how much history is kept: 0 for all, 5m (or hours without a unit), or a number of revisions',
   ),
-  'watch-progress-notify-interval': duration(
+  'watch-progress-notify-interval': period(
     '10m',
     'time between two progress notifications of a watch that asked for them',
   ),

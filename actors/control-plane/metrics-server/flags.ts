@@ -1,10 +1,10 @@
 /** The settings of metrics-server, with the names of its flags. */
 
-import { defineFlags, duration, type FlagValues } from '../../../protocol/flags.ts';
+import { defineFlags, duration, type FlagValues, period } from '../../../protocol/flags.ts';
 
 /** The flags of metrics-server. */
 export const flags = defineFlags({
-  'metric-resolution': duration('15s', 'how often the kubelets are asked'),
+  'metric-resolution': period('15s', 'how often the kubelets are asked'),
   'kubelet-request-timeout': duration('10s', 'how long a kubelet may take to answer'),
 });
 

@@ -1,6 +1,6 @@
 /** The settings of kube-scheduler. They have the names of its flags and configuration fields. */
 
-import { defineFlags, duration, type FlagValues, number, text } from '../../../protocol/flags.ts';
+import { defineFlags, type FlagValues, number, period, text } from '../../../protocol/flags.ts';
 import { oldBehavioursOf } from '../../../protocol/old-behaviours.ts';
 import { leaderElectionFlags } from '../../client-go/leader-election/flags.ts';
 
@@ -18,7 +18,7 @@ export const flags = defineFlags({
     'The back-off of a pod after its first failed attempt; it doubles with each.',
   ),
   'pod-max-backoff-seconds': number(10, 'The longest back-off of a pod.'),
-  'pod-max-in-unschedulable-pods-duration': duration(
+  'pod-max-in-unschedulable-pods-duration': period(
     '5m',
     'How long an unschedulable pod waits for an event that may help it.',
   ),

@@ -10,6 +10,7 @@ import {
   map,
   number,
   parseDuration,
+  period,
   text,
 } from '../../../protocol/flags.ts';
 import type { EvictionSignal } from '../../../protocol/messages/cri.ts';
@@ -55,7 +56,7 @@ const resolvConf: Flag<string> = {
 
 /** The kubelet's settings. */
 export const flags = defineFlags({
-  'node-status-update-frequency': duration('10s', 'how often the node status is computed'),
+  'node-status-update-frequency': period('10s', 'how often the node status is computed'),
   'node-status-report-frequency': duration('5m', 'how often the node status is posted when nothing of it changed'),
   'node-lease-duration-seconds': number(40, 'how long the node lease counts; it is renewed four times as often'),
   'register-node': bool(true, 'whether the kubelet registers its node with the API server'),

@@ -47,6 +47,14 @@ describe('deleting a pod', () => {
     expect(Date.parse(first.metadata.deletionTimestamp) - Date.parse(shorter.deletionTimestamp)).toBe(15_000);
   });
 
+  it('with a grace period of millions of years ends it within 292, and can still be forced', () => {
+    world.create('pods', pod('web', running));
+    const { metadata } = world.expectSuccess('object.delete', { ...web, options: { gracePeriodSeconds: 1e15 } }).object;
+    expect(metadata.deletionTimestamp).toMatch(/^23\d\d-/);
+    world.expectSuccess('object.delete', { ...web, options: { gracePeriodSeconds: 0 } });
+    expect(exists('pods', 'web')).toBe(false);
+  });
+
   it('that has no node, or has ended, removes it at once', () => {
     world.create('pods', pod('web'));
     world.expectSuccess('object.delete', web);

@@ -1,5 +1,6 @@
 /** The effect of a deletion on an object: removal at once, after a grace period, or when its finalizers are gone. */
 
+import { longestDurationMs } from '../../../../protocol/flags.ts';
 import {
   type CustomResourceDefinition,
   crdResource,
@@ -11,7 +12,7 @@ import { extensionKinds, groupResource, type ResourceKind } from '../../../../pr
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { DeleteOptions } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Namespace, Pod, Status } from '../../../../protocol/objects.ts';
-import { fromRfc3339, toRfc3339 } from '../../../../protocol/time.ts';
+import { fromRfc3339, isRfc3339, toRfc3339 } from '../../../../protocol/time.ts';
 import { hasTtl } from '../storage/event-lease.ts';
 
 /** The decision on a deletion. */
@@ -105,20 +106,29 @@ function decideGracePeriod(
   if (deletionTimestamp !== undefined) {
     if (deletionGracePeriodSeconds === undefined || deletionGracePeriodSeconds === 0) return 'none';
     if (requested === undefined || requested >= deletionGracePeriodSeconds) return 'pending';
-    const endMs = fromRfc3339(deletionTimestamp) - (deletionGracePeriodSeconds - requested) * 1000;
+    // Earlier releases stored times after the year 9999, which cannot be read.
+    const beganMs = isRfc3339(deletionTimestamp)
+      ? fromRfc3339(deletionTimestamp) - graceMs(deletionGracePeriodSeconds)
+      : nowMs;
+    const endMs = beganMs + graceMs(requested);
     return {
       object: withMeta(pod, { deletionTimestamp: toRfc3339(endMs), deletionGracePeriodSeconds: requested }),
       seconds: requested,
     };
   }
   const seconds = hasNothingToStop(pod) ? 0 : (requested ?? clampSeconds(pod.spec.terminationGracePeriodSeconds ?? 0));
-  const deletionEnd = toRfc3339(nowMs + seconds * 1000);
+  const deletionEnd = toRfc3339(nowMs + graceMs(seconds));
   const object = withMeta(pod, {
     ...nextGeneration(pod),
     deletionTimestamp: deletionEnd,
     deletionGracePeriodSeconds: seconds,
   });
   return { object, seconds };
+}
+
+/** Returns a grace period in ms. It is at most Go's longest duration, so that its end is a valid time. */
+function graceMs(seconds: number): number {
+  return Math.min(seconds * 1000, longestDurationMs);
 }
 
 /** Returns one second for a negative period. */

@@ -32,7 +32,8 @@ const freshMs = 75_000;
 const maxCapacity = 100 * 1024;
 
 /** Makes an empty ring for the changes after a revision. */
-export function makeEventRing(leastCapacity: number, listedRevision: number): EventRing {
+export function makeEventRing(wantedCapacity: number, listedRevision: number): EventRing {
+  const leastCapacity = Math.min(Math.ceil(wantedCapacity), maxCapacity);
   return { slots: new Array(leastCapacity), start: 0, size: 0, leastCapacity, listedRevision, dropped: false };
 }
 

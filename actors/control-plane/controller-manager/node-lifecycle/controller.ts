@@ -3,7 +3,7 @@
  * pods.
  */
 
-import { duration, number } from '../../../../protocol/flags.ts';
+import { duration, number, period } from '../../../../protocol/flags.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { add } from '../../../client-go/work-queue.ts';
 import { patchCall } from '../controller/patches.ts';
@@ -80,7 +80,7 @@ const stages: StageTable<NodeCache, Stages> = {
 };
 
 const flags = {
-  'node-monitor-period': duration('5s', 'How often the health of the nodes is looked at.'),
+  'node-monitor-period': period('5s', 'How often the health of the nodes is looked at.'),
   'node-monitor-grace-period': duration('50s', 'How long a node may be silent before it is marked unhealthy.'),
   'node-startup-grace-period': duration('1m0s', 'How long a node that never reported may be silent.'),
   'node-eviction-rate': number(0.1, 'Nodes per second whose pods are evicted, in a zone that is healthy.'),

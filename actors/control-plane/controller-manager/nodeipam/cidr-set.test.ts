@@ -61,7 +61,21 @@ test.each([
 ])('%s takes what it touches', (_, cidr, taken) => {
   const set = makeCidrSet('10.244.0.0/22', 24);
   occupy(set, cidr);
-  expect(set.used.size).toBe(taken);
+  const free = Array.from({ length: 5 }, () => allocate(set)).filter((part) => part !== undefined);
+  expect(free).toHaveLength(4 - taken);
+});
+
+test('a range of billions of parts is taken and released as a whole', () => {
+  const set = makeCidrSet('0.0.0.0/0', 32);
+  expect(allocate(set)).toBe('0.0.0.0/32');
+  occupy(set, '0.0.0.0/1');
+  expect(allocate(set)).toBe('128.0.0.0/32');
+  occupy(set, '0.0.0.0/0');
+  expect(allocate(set)).toBeUndefined();
+  release(set, '10.0.0.7/32');
+  expect([allocate(set), allocate(set)]).toEqual(['10.0.0.7/32', undefined]);
+  release(set, '0.0.0.0/0');
+  expect([allocate(set), set.used.size]).toEqual(['10.0.0.8/32', 1]);
 });
 
 test('a larger range has room for a thousand nodes', () => {

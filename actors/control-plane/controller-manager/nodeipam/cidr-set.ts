@@ -6,10 +6,16 @@ export interface CidrSet {
   readonly base: number;
   readonly maskSize: number;
   readonly count: number;
+  /** The parts that are used one by one. */
   readonly used: Set<number>;
+  /** The parts that larger ranges take, apart from those. One range can cover billions of parts. */
+  spans?: readonly PartSpan[];
   /** The part to try first. A released part is not used again before all others were tried. */
   next: number;
 }
+
+/** The first of consecutive parts, and the one after the last. */
+type PartSpan = readonly [first: number, end: number];
 
 /** Parses a range such as `10.244.0.0/16`. Returns undefined if it is not an IPv4 range. */
 export function parseCidr(text: string): { base: number; prefix: number } | undefined {
@@ -35,39 +41,65 @@ export function makeCidrSet(cidr: string, maskSize: number): CidrSet {
 
 /** Begins to allocate at the first address of a range, and comes to what lies before it last. */
 export function beginAt(set: CidrSet, cidr: string): void {
-  set.next = partsOf(set, cidr)[0] ?? 0;
+  set.next = spanOf(set, cidr)?.[0] ?? 0;
 }
 
 /** Allocates the next free part. Returns undefined if none is left. */
 export function allocate(set: CidrSet): string | undefined {
   if (set.used.size >= set.count) return undefined;
-  while (set.used.has(set.next)) set.next = (set.next + 1) % set.count;
-  const part = set.next;
+  const part = firstFree(set, set.next) ?? firstFree(set, 0);
+  if (part === undefined) return undefined;
   set.used.add(part);
   set.next = (part + 1) % set.count;
   return format(set, part);
 }
 
+function firstFree({ used, spans = [], count }: CidrSet, from: number): number | undefined {
+  for (let part = from; part < count; ) {
+    const next = used.has(part) ? part + 1 : spans.find(([first, end]) => first <= part && part < end)?.[1];
+    if (next === undefined) return part;
+    part = next;
+  }
+  return undefined;
+}
+
 /** Marks all parts that overlap a range as used. Returns false if there are none. */
 export function occupy(set: CidrSet, cidr: string): boolean {
-  const parts = partsOf(set, cidr);
-  for (const part of parts) set.used.add(part);
-  return parts.length > 0;
+  const span = spanOf(set, cidr);
+  if (span === undefined) return false;
+  if (span[1] - span[0] === 1) set.used.add(span[0]);
+  else set.spans = [...spansOutside(set, span), span];
+  return true;
 }
 
 /** Releases the parts of a range. */
 export function release(set: CidrSet, cidr: string): void {
-  for (const part of partsOf(set, cidr)) set.used.delete(part);
+  const span = spanOf(set, cidr);
+  if (span === undefined) return;
+  const [first, end] = span;
+  for (const part of end - first === 1 ? [first] : set.used) if (first <= part && part < end) set.used.delete(part);
+  if (set.spans !== undefined) set.spans = spansOutside(set, span);
 }
 
-function partsOf(set: CidrSet, cidr: string): number[] {
+/** Returns what is left of the spans without some parts. */
+function spansOutside({ spans = [] }: CidrSet, [from, to]: PartSpan): PartSpan[] {
+  return spans
+    .flatMap(([first, end]): PartSpan[] => [
+      [first, Math.min(end, from)],
+      [Math.max(first, to), end],
+    ])
+    .filter(([first, end]) => first < end);
+}
+
+/** Returns the parts that overlap a range, or undefined if there are none. */
+function spanOf(set: CidrSet, cidr: string): PartSpan | undefined {
   const range = parseCidr(cidr);
-  if (range === undefined) return [];
+  if (range === undefined) return undefined;
   const partSize = 2 ** (32 - set.maskSize);
   const end = range.base + 2 ** (32 - range.prefix);
   const first = Math.max(0, Math.floor((range.base - set.base) / partSize));
   const last = Math.min(set.count, Math.ceil((end - set.base) / partSize));
-  return Array.from({ length: Math.max(0, last - first) }, (_, i) => first + i);
+  return first < last ? [first, last] : undefined;
 }
 
 function format({ base, maskSize }: CidrSet, part: number): string {

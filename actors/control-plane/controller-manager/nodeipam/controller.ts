@@ -1,7 +1,7 @@
 /** The node IPAM controller: it assigns a range of pod addresses to each node (`RangeAllocator`). */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
-import { bool, number, text } from '../../../../protocol/flags.ts';
+import { bool, integer, text } from '../../../../protocol/flags.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
@@ -81,7 +81,7 @@ const flags = {
     "All pod addresses. (None by default in Kubernetes; here it is Flannel's 10.244.0.0/16, and more for more than 256 nodes.)",
   ),
   'service-cluster-ip-range': text('', 'Addresses of Services, never given to nodes where both ranges overlap.'),
-  'node-cidr-mask-size': number(24, 'The prefix length of the range a node is given.'),
+  'node-cidr-mask-size': integer(24, [9, 32], 'The prefix length of the range a node is given.'),
 };
 
 /** The reconciler of `node-ipam-controller`. */

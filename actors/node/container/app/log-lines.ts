@@ -79,8 +79,12 @@ function periodicLines({ says }: ContainerProgram, { startedAt, untilMs }: LogFa
     const first = fromMs + afterMs;
     if (first > untilMs) continue;
     const last = everyMs > 0 ? Math.floor((untilMs - first) / everyMs) : 0;
-    for (let turn = Math.max(0, last - maxPeriodicLines); turn <= last; turn++) {
-      lines.push({ at: startedAt + first + turn * everyMs, stream, text: line });
+    for (let back = Math.min(last, maxPeriodicLines); back >= 0; back--) {
+      lines.push({
+        at: Math.min(startedAt + first + (last - back) * everyMs, startedAt + untilMs),
+        stream,
+        text: line,
+      });
     }
   }
   return lines.sort((a, b) => a.at - b.at);

@@ -9,18 +9,27 @@ import type { ResourceClaim } from '../../pod/claims/claimed-devices.ts';
 import { type AllocatedDevice, type DriverKind, devicesOfClaim } from '../driver-kind.ts';
 import { gpuProfile } from './gpu-profile.ts';
 import { cpuProfile, netProfile } from './other-profiles.ts';
-import type { ExampleProfile, Settings } from './settings.ts';
+import { countSetting, type ExampleProfile, type Settings } from './settings.ts';
 
 const profiles: Readonly<Record<string, ExampleProfile>> = { gpu: gpuProfile, net: netProfile, cpu: cpuProfile };
 
 const profileName = ({ DEVICE_PROFILE }: Settings) => DEVICE_PROFILE || 'gpu';
 const profileOf = (settings: Settings) => profiles[profileName(settings)] ?? gpuProfile;
 
+/** Eight times what the API takes in one ResourceSlice. */
+const maxDevices = 1024;
+
 /** Returns why the driver does not start with these settings. */
 export function settingsError(settings: Settings): string | undefined {
   const name = profileName(settings);
-  if (Object.hasOwn(profiles, name)) return undefined;
-  return `Error: invalid device profile "${name}", valid profiles are ["gpu" "cpu" "net"]`;
+  if (!Object.hasOwn(profiles, name))
+    return `Error: invalid device profile "${name}", valid profiles are ["gpu" "cpu" "net"]`;
+  const setting = name === 'cpu' ? 'CPU_NUMA_NODES' : 'NUM_DEVICES';
+  const parts = name === 'gpu' ? countSetting(settings, 'GPU_PARTITIONS', 0) : 0;
+  const count = countSetting(settings, setting, 8) * (parts + 1);
+  if (count <= maxDevices) return undefined;
+  const lower = parts === 0 ? setting : `${setting} or GPU_PARTITIONS`;
+  return `Error: Troupe simulates at most ${maxDevices} devices on a node, not ${count}: lower ${lower}`;
 }
 
 const nameOf = ({ settings }: ExampleDriver) => settings.DRIVER_NAME || `${profileName(settings)}.example.com`;

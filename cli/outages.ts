@@ -1,8 +1,7 @@
 /** `troupe outages`: lists the published outages, plays one with its page, or checks them with many seeds. */
 
-import { availableParallelism } from 'node:os';
 import { findOutage, shippedOutages } from '../lab/outages/shipped-outages.ts';
-import { parseCount, parseSeedRange } from './lab/seeds.ts';
+import { parseJobs, parseSeedRange } from './lab/seeds.ts';
 import { checkOutages } from './outages/outage-check.ts';
 import { listOutages } from './outages/outage-list.ts';
 import { showOutage } from './outages/outage-page.ts';
@@ -42,7 +41,7 @@ export const command = defineCommand({
     if (extra !== undefined) throw new UsageError('troupe outages takes one outage', `leave ${extra} out`);
     if (args.json && (name ?? args.seeds) !== undefined)
       throw new UsageError('--json is for the list', 'for a run as JSON, write troupe run NAME --json');
-    const jobs = args.jobs === undefined ? availableParallelism() : parseCount('jobs', args.jobs);
+    const jobs = parseJobs(args.jobs);
     if (args.seeds !== undefined)
       return checkOutages(name === undefined ? shippedOutages() : [findOutage(name)], parseSeedRange(args.seeds), jobs);
     if (name === undefined) return listOutages(shippedOutages(), { asJson: args.json === true });

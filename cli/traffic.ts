@@ -2,7 +2,12 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { requestControl } from '../deploy/live/control.ts';
-import type { TrafficCommand, TrafficResults, TrafficStarted } from '../deploy/live/live-traffic.ts';
+import {
+  ratePerSecondMax,
+  type TrafficCommand,
+  type TrafficResults,
+  type TrafficStarted,
+} from '../deploy/live/live-traffic.ts';
 import { InputError } from '../lab/story/input-error.ts';
 import { parseRate } from '../lab/story/value-formats.ts';
 import { parseDuration } from '../protocol/flags.ts';
@@ -41,6 +46,10 @@ export const command = defineCommand({
     if (url === undefined) throw new UsageError('troupe traffic needs a URL', 'write one such as http://shop/');
     const rate = args.rate ?? '10/s';
     if (!ratePattern.test(rate)) throw new UsageError(`--rate ${rate} is no rate`, 'write one such as 20/s or 300/m');
+    if (parseRate(rate) > ratePerSecondMax) {
+      const what = 'is more than a live cluster can keep up with';
+      throw new InputError([{ file: `--rate ${rate}`, what, fix: `write at most ${ratePerSecondMax}/s` }]);
+    }
     const timeoutMs = parseTime('timeout', args.timeout);
     const forMs = parseTime('for', args.for) ?? Number.POSITIVE_INFINITY;
     const run = findRun(args, 'troupe traffic');

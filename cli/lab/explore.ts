@@ -1,7 +1,6 @@
 /** `troupe lab explore`: injects random faults into a cluster, and keeps the stories that lead to something new. */
 
 import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import type { Log } from '../../deploy/log/log.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
@@ -26,7 +25,7 @@ import {
   printDistinctFailure,
   printEffort,
 } from './exploration-progress.ts';
-import { parseCount } from './seeds.ts';
+import { parseCount, parseJobs } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 
 /** The parsed options of the command. */
@@ -88,7 +87,7 @@ export const command = defineCommand({
     const options = {
       forMs: args.runs === undefined ? parseTimeLimit(args.for ?? '10m') : Number.POSITIVE_INFINITY,
       runs: args.runs === undefined ? undefined : parseCount('runs', args.runs),
-      jobs: args.jobs === undefined ? availableParallelism() : parseCount('jobs', args.jobs),
+      jobs: parseJobs(args.jobs),
       out: args.out ?? 'explored',
       seed: args.seed ?? '1',
       isGuided: !isTurnedOff(args, 'guidance'),
@@ -108,6 +107,9 @@ export const command = defineCommand({
 
 function parseTimeLimit(text: string): number {
   const ms = parseDuration(text);
+  // A timer of Node cannot wait much longer: it would fire at once.
+  if (ms !== undefined && ms > 576 * 3_600_000)
+    throw new UsageError(`--for ${text} is too long`, 'write at most 576h; the same command goes on from there');
   if (ms !== undefined && ms > 0) return ms;
   throw new UsageError(`--for ${text} is no time`, 'write one such as --for 10m');
 }

@@ -23,7 +23,7 @@ import { terminalOutput } from '../shared/terminal.ts';
 import { printComparison, printRows } from './comparison-report.ts';
 import { SeedProgress } from './progress.ts';
 import { printTitle } from './report.ts';
-import { formatSeedRange, type SeedRange } from './seeds.ts';
+import { formatSeedRange, type SeedRange, seedsOf } from './seeds.ts';
 import { stderrStatus } from './status-line.ts';
 import { checkStudyFiles, commandOf, ownSource, writeStudyFiles } from './study-files.ts';
 import type { StudyOptions } from './study-options.ts';
@@ -135,7 +135,7 @@ async function playAll(combinations: readonly Combination[], options: Combinatio
     // Each combination is a lab of its own, and the workers take turns.
     const { runSeedsOnWorkers } = await import('../../lab/workers/run-on-workers.ts');
     const lab = { ...options.workers, signal, onNotice: (text: string) => progress.printNotice(text) };
-    const missingSeeds = (story: number) => [...seedsOf(range)].filter((seed) => !isKnown(story, seed));
+    const missingSeeds = (story: number) => seedsOf(range, (seed) => isKnown(story, seed));
     await Promise.all(
       tasks.map((job, i) => runSeedsOnWorkers(job, missingSeeds(i), { ...lab, onTrial: (trial) => keep(i, trial) })),
     );
@@ -144,10 +144,6 @@ async function playAll(combinations: readonly Combination[], options: Combinatio
   for (const file of files) file.close();
   if (mistake !== undefined) throw mistake;
   return collected;
-}
-
-function* seedsOf({ from, to }: SeedRange): Generator<number> {
-  for (let seed = from; seed <= to; seed++) yield seed;
 }
 
 /** `study.jsonl` becomes `study-3.jsonl`. */

@@ -1,7 +1,6 @@
 /** `troupe lab run`: plays a story with many seeds on all cores, and prints the combined results. */
 
 import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
 import type { Log } from '../../deploy/log/log.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
@@ -33,7 +32,7 @@ import { parseGapComponents, printCoverage } from './coverage.ts';
 import { SeedProgress } from './progress.ts';
 import { printSummary, printTitle } from './report.ts';
 import { refuseForCombinations, runCombinations } from './run-combinations.ts';
-import { formatSeedRange, parseCount, parseSeedRange, type SeedRange } from './seeds.ts';
+import { formatSeedRange, parseCount, parseJobs, parseSeedRange, type SeedRange, seedsOf } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 import { checkSingleStudy, writeSingleStudy } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
@@ -147,7 +146,7 @@ export const command = defineCommand({
     }
     const options = {
       range: parseSeedRange(args.seeds ?? '1..100'),
-      jobs: args.jobs === undefined ? availableParallelism() : parseCount('jobs', args.jobs),
+      jobs: parseJobs(args.jobs),
       enough: parseFailureLimit(args['fail-fast'] === true, args['stop-after']),
       out: args.out,
       junit: args.junit,
@@ -241,11 +240,11 @@ async function playRemaining(
   keep: (trial: Trial) => void,
 ): Promise<void> {
   const finishedSeeds = new Set(finished.map(({ seed }) => seed));
-  const remaining: number[] = [];
-  for (let seed = range.from; seed <= range.to; seed++) if (!finishedSeeds.has(seed)) remaining.push(seed);
+  const remaining = seedsOf(range, (seed) => finishedSeeds.has(seed));
+  const count = range.to - range.from + 1 - finishedSeeds.size;
   let failed = finished.filter(({ passed }) => !passed).length;
-  if (remaining.length === 0 || failed >= enough) return;
-  const progress = new SeedProgress(stderrStatus, remaining.length, log);
+  if (count === 0 || failed >= enough) return;
+  const progress = new SeedProgress(stderrStatus, count, log);
   await untilSignal(async (interrupted) => {
     const satisfied = new AbortController();
     const take = (trial: Trial) => {
@@ -257,7 +256,7 @@ async function playRemaining(
     const signal = AbortSignal.any([interrupted, satisfied.signal]);
     const job = { script: story, isWatched };
     if (workers === undefined) {
-      await runSeeds(job, remaining, { jobs: Math.min(jobs, remaining.length), signal, onTrial: take });
+      await runSeeds(job, remaining, { jobs: Math.min(jobs, count), signal, onTrial: take });
       return;
     }
     // Imported only here, so that a lab on this machine starts without it.

@@ -1,5 +1,6 @@
 /** Parses the numeric options of the lab: seeds, jobs and limits. */
 
+import { availableParallelism } from 'node:os';
 import { UsageError } from '../shared/arguments.ts';
 
 /** A range of seeds, with both ends included. */
@@ -21,9 +22,24 @@ export function parseSeedRange(text: string): SeedRange {
   return range;
 }
 
+/** Returns the seeds of a range one by one, without those that have a result: a range can have billions. */
+export function* seedsOf({ from, to }: SeedRange, isKnown = (_seed: number) => false): Generator<number> {
+  for (let seed = from; seed <= to; seed++) if (!isKnown(seed)) yield seed;
+}
+
 /** Formats a range for people: `seed 7` or `seeds 1..1000`. */
 export function formatSeedRange({ from, to }: SeedRange): string {
   return from === to ? `seed ${from}` : `seeds ${from}..${to}`;
+}
+
+/** Each job is a process. */
+const maxJobs = 1024;
+
+/** Parses `--jobs`; by default there is one for each core. @throws UsageError */
+export function parseJobs(text: string | undefined): number {
+  const jobs = text === undefined ? availableParallelism() : parseCount('jobs', text);
+  if (text === undefined || jobs <= maxJobs) return jobs;
+  throw new UsageError(`--jobs ${text} is more than ${maxJobs}`, 'leave it out to run one job on each core');
 }
 
 /** Parses a whole number from 1 on. @throws UsageError */

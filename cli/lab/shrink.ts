@@ -1,7 +1,6 @@
 /** `troupe lab shrink`: finds the smallest story that fails in the same way as a given one. */
 
 import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { type ShrinkResult, shrink as shrinkStory } from '../../lab/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
@@ -16,7 +15,7 @@ import { defineCommand } from '../shared/cli-command.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { changesOf } from '../shared/story-changes.ts';
 import { printFileText, terminalOutput } from '../shared/terminal.ts';
-import { parseCount } from './seeds.ts';
+import { parseCount, parseJobs } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 
 /** The command. */
@@ -55,7 +54,7 @@ export const command = defineCommand({
         'name one that fails, such as troupe lab shrink chaos.yaml --seed 17',
       );
     const budget = args.budget === undefined ? 500 : parseCount('budget', args.budget);
-    const jobs = args.jobs === undefined ? availableParallelism() : parseCount('jobs', args.jobs);
+    const jobs = parseJobs(args.jobs);
     const output = args.output === '-' ? undefined : args.output;
     checkOutputFile(output);
     const set = changesOf(args, rawArgs);

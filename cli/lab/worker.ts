@@ -1,6 +1,6 @@
 /** `troupe lab worker`: plays the seeds of labs that run with `--nats`, on all cores of this machine. */
 
-import { availableParallelism, hostname } from 'node:os';
+import { hostname } from 'node:os';
 import type { NatsClient, NatsEvent, NatsOptions } from '../../engine/nats/nats-client.ts';
 import { type MetricsAddress, metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { SystemdNotifier } from '../live/systemd-notifier.ts';
@@ -9,7 +9,7 @@ import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { defineCommand } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
 import { parseDurationOption } from '../trace/units.ts';
-import { parseCount } from './seeds.ts';
+import { parseJobs } from './seeds.ts';
 
 /** The command. */
 export const command = defineCommand({
@@ -43,7 +43,7 @@ export const command = defineCommand({
   async run({ args }) {
     const name = args.name ?? hostname();
     const nats = parseNatsOptions(args, `troupe lab worker ${name}`);
-    const cores = args.jobs === undefined ? availableParallelism() : parseCount('jobs', args.jobs);
+    const cores = parseJobs(args.jobs);
     const idle = args['idle-timeout'];
     const idleMaxMs = idle === undefined ? undefined : parseDurationOption('idle-timeout', idle);
     const worker = { name, cores, idleMaxMs, nats, metrics: parseMetricsAddress(args.metrics) };

@@ -172,8 +172,11 @@ function parseNodeGroup(text: string): object {
   return { ...Object.fromEntries(fields), ...(Object.keys(capacity).length > 0 && { capacity }) };
 }
 
-/** Parses a number of zones, or their names. */
+const maxZones = 1000;
+
+/** Parses a number of zones, or their names. @throws UsageError */
 function parseZones(text: string): string[] {
   if (!/^\d+$/.test(text)) return text.split(',').map((name) => name.trim());
+  if (Number(text) > maxZones) throw new UsageError(`--zones ${text} is too many`, `write at most ${maxZones}`);
   return Array.from({ length: Math.max(1, Number(text)) }, (_, i) => `zone-${i + 1}`);
 }

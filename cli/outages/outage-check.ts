@@ -4,7 +4,7 @@ import { type OutageResult, playOutage } from '../../lab/outages/outage-trials.t
 import type { OutageStory } from '../../lab/outages/shipped-outages.ts';
 import { plural } from '../../lab/text/counts.ts';
 import type { TextOutput } from '../../lab/text/text-output.ts';
-import { formatSeedRange, type SeedRange } from '../lab/seeds.ts';
+import { formatSeedRange, type SeedRange, seedsOf } from '../lab/seeds.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { terminalOutput } from '../shared/terminal.ts';
@@ -17,7 +17,7 @@ export function checkOutages(outages: readonly OutageStory[], range: SeedRange, 
   const count = range.to - range.from + 1;
   if (count > seedsMax)
     throw new UsageError(`--seeds has more than ${seedsMax} seeds`, 'write troupe lab run NAME --vary variants');
-  const seeds = Array.from({ length: count }, (_, i) => range.from + i);
+  const seeds = [...seedsOf(range)];
   const output = terminalOutput();
   const { print, colours } = output;
   const width = Math.max(...outages.map(({ name }) => name.length));

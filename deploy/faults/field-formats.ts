@@ -19,6 +19,9 @@ const isPlaces = (value: unknown) => isText(value) || (Array.isArray(value) && v
 
 const isPositiveQuantity = (text: string) => isQuantity(text) && parseQuantity(text).nano > 0n;
 
+/** A clock must not stand still, and its timers cost work in proportion to its speed. */
+const isDrift = (ppm: number) => ppm > -1e6 && ppm <= 1e8;
+
 const matches = (pattern: RegExp) => (value: unknown) => typeof value === 'string' && pattern.test(value);
 
 /** The common formats. */
@@ -44,8 +47,8 @@ export const fieldFormats = {
     description: 'an amount per second such as 100Ki/s',
   },
   drift: {
-    isValid: (value) => matches(/^-?\d+(?:\.\d+)?ppm$/)(value) && Number.parseFloat(value as string) > -1e6,
-    description: 'parts per million such as 200ppm or -200ppm, more than -1000000ppm',
+    isValid: (value) => matches(/^-?\d+(?:\.\d+)?ppm$/)(value) && isDrift(Number.parseFloat(value as string)),
+    description: 'parts per million such as 200ppm or -200ppm, more than -1000000ppm and at most 100000000ppm',
   },
   places: { isValid: isPlaces, description: 'a machine, a zone, a host, an address, or a list of them' },
   foundPods: {

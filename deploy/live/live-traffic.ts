@@ -30,7 +30,8 @@ export interface TrafficResults {
   readonly p99Ms: number;
 }
 
-const ratePerSecondMax = 10_000;
+/** More requests than these would make a live cluster fall behind the clock. */
+export const ratePerSecondMax = 10_000;
 
 /** Returns whether a request is about traffic. */
 export function isTrafficCommand(request: unknown): request is TrafficCommand {

@@ -15,6 +15,7 @@ import type { Story } from './format/story.ts';
 import { InputError, type Mistake } from './input-error.ts';
 import { type PreparedStory, parseStory, runCommand, type StoryOptions, throwMistakes } from './prepared-story.ts';
 import { findStory, suggestExperiment } from './shipped-experiments.ts';
+import { findTooManySteps } from './validation/limits.ts';
 
 /**
  * Loads a story from its file or by the name of an experiment, or makes one from manifests.
@@ -105,7 +106,9 @@ function isStory(path: string): boolean {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true || !/\.ya?ml$/i.test(path)) return false;
   // A kustomization may leave out its kind.
   if (projectFolderAt(path) !== undefined) return false;
-  const [first, ...otherDocuments] = parseDocuments(readTextFile(path));
+  const text = readTextFile(path);
+  throwMistakes(findTooManySteps(path, text));
+  const [first, ...otherDocuments] = parseDocuments(text);
   const contents = first?.contents;
   return otherDocuments.length === 0 && !(isMap(contents) && (contents.has('apiVersion') || contents.has('kind')));
 }

@@ -15,6 +15,7 @@ import { withImages } from './story-images.ts';
 import { readStoryManifests, type StoryManifests } from './story-manifests.ts';
 import type { StoryPlace } from './story-place.ts';
 import { checkExpressions } from './validation/expressions.ts';
+import { findExcesses, findTooManySteps } from './validation/limits.ts';
 import { findRefusedNodes } from './validation/node-objects.ts';
 import { validateStory } from './validation/validate-story.ts';
 import { findWarnings } from './validation/warnings.ts';
@@ -65,11 +66,13 @@ export function parseStory(
   { file, folder, files = disk }: { file: string; folder: string; files?: Files },
   { seed, set = [], isStored = false }: StoryOptions = {},
 ): PreparedStory {
+  if (!isStored) throwMistakes(findTooManySteps(file, text));
   const source = new YamlSource(file, text);
   throwMistakes(source.mistakes);
   const overrides = applyOverrides(source, set);
-  throwMistakes(checkSchema(source));
+  throwMistakes(checkSchema(source, isStored));
   const story = source.value as Story;
+  throwMistakes(findExcesses(source, story).filter((one) => !isStored || one.file !== file));
   const { mistakes, expressions } = validateStory(source, story);
   for (const one of findRefusedNodes(source, story)) if (!isStored || one.file !== file) mistakes.push(one);
   const place = { folder, files };

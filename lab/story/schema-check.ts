@@ -12,13 +12,16 @@ export function isInShape(story: unknown): boolean {
   return violationsIn(story).length === 0;
 }
 
-/** Returns everything in a story that its schema does not allow. */
-export function checkSchema(source: YamlSource): Mistake[] {
+/** Returns everything in a story that its schema does not allow. A stored story may be older than a maximum. */
+export function checkSchema(source: YamlSource, isStored = false): Mistake[] {
   const { value } = source;
   if (value === null || value === undefined) {
     return [source.mistake([], 'the story is empty', 'begin with "name: ..." and "manifests: ..."')];
   }
-  return violationsIn(value).map((violation) => mistakeOf(source, violation));
+  return violationsIn(value).flatMap((violation) => {
+    const mistake = mistakeOf(source, violation);
+    return isStored && violation.rule === 'maximum' && mistake.file === source.file ? [] : mistake;
+  });
 }
 
 /** What to write where the whole file is no story. */
@@ -65,6 +68,7 @@ function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }
       return source.mistake(
         path,
         `${describeValue(value)} is ${rule === 'minimum' ? 'less' : 'more'} than ${schema[rule]}`,
+        `write ${rule === 'minimum' ? 'at least' : 'at most'} ${schema[rule]}`,
       );
     case 'exclusiveMinimum':
       return source.mistake(path, `${describeValue(value)} is not more than ${schema[rule]}`);

@@ -30,6 +30,7 @@ import { printTables } from '../story/play/tables.ts';
 import { StoryRecorder } from '../story/record.ts';
 import { formatTable } from '../story/tables/table.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
+import { maxStoryMs } from '../story/validation/limits.ts';
 import { formatMs, parseMs, parseObjectName } from '../story/value-formats.ts';
 import { formatElapsed } from '../text/text-output.ts';
 import { StoryBuilder } from './story-builder.ts';
@@ -325,6 +326,8 @@ function describeFailure(within: DurationText | undefined, expected: string): st
 /** Parses a duration from a test. @throws InputError */
 function parseTestDuration(span: DurationText, call: string): number {
   const ms = parseDuration(span);
+  if (ms !== undefined && ms > maxStoryMs)
+    throw new InputError([{ file: call, what: `${span} is too long`, fix: `write at most ${formatMs(maxStoryMs)}` }]);
   if (ms !== undefined && ms >= 0) return ms;
   const what = `${JSON.stringify(span)} is not a duration`;
   throw new InputError([{ file: call, what, fix: 'write one such as 90s, 500ms or 1m30s' }]);

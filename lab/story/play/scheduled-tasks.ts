@@ -1,13 +1,24 @@
 /** Schedules tasks that run by themselves while the story continues with its next steps. */
 
+import { popHeap, pushHeap } from '../../../actors/client-go/heap.ts';
+
+interface ScheduledTask {
+  readonly atMs: number;
+  /** Its place among the tasks with the same time. */
+  readonly number: number;
+  readonly task: () => void;
+}
+
+const isBefore = (a: ScheduledTask, b: ScheduledTask) => (a.atMs === b.atMs ? a.number < b.number : a.atMs < b.atMs);
+
 /** Tasks ordered by time. */
 export class ScheduledTasks {
-  #entries: { readonly atMs: number; readonly task: () => void }[] = [];
+  readonly #entries: ScheduledTask[] = [];
+  #count = 0;
 
   /** Schedules a task, in ms since the epoch. It runs after earlier tasks with the same time. */
   add(atMs: number, task: () => void): void {
-    this.#entries.push({ atMs, task });
-    this.#entries.sort((a, b) => a.atMs - b.atMs);
+    pushHeap(this.#entries, { atMs, number: this.#count++, task }, isBefore);
   }
 
   get isEmpty(): boolean {
@@ -22,6 +33,6 @@ export class ScheduledTasks {
   /** Runs all tasks that are due. */
   runDue(nowMs: number): void {
     // The engine counts whole µs.
-    while (this.nextMs < nowMs + 0.001) this.#entries.shift()?.task();
+    while (this.nextMs < nowMs + 0.001) popHeap(this.#entries, isBefore)?.task();
   }
 }

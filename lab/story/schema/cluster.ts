@@ -32,7 +32,7 @@ const taint = objectSchema(
 );
 
 /** The nodes have their addresses in 172.18.0.0/16. */
-const maxNodes = 65_000;
+export const maxNodes = 65_000;
 /** Far more replicas of a component than any control plane has. */
 const maxReplicas = 1_000;
 

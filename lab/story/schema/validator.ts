@@ -52,28 +52,37 @@ export const schemaOfStories: SchemaPart = storySchema;
 /** Returns everything in a story that its schema does not allow. */
 export function violationsIn(story: unknown): readonly Violation[] {
   const found: Violation[] = [];
-  check(story, schemaOfStories, [], found);
+  visitStory(story, (value, schema, path) => {
+    for (const rule of brokenRules(value, schema)) found.push({ path, value, rule, schema });
+    if (!hasType(value, 'object')) return;
+    for (const field of schema.required ?? [])
+      if (!Object.hasOwn(value as object, field)) found.push({ path, value, rule: 'required', schema, field });
+    for (const field of Object.keys(value as object))
+      if (schemaOfField(schema, field) === false)
+        found.push({ path, value, rule: 'additionalProperties', schema, field });
+  });
   return found;
 }
 
-function check(value: unknown, schema: SchemaPart, path: YamlPath, found: Violation[]): void {
-  for (const rule of brokenRules(value, schema)) found.push({ path, value, rule, schema });
-  if (schema.$ref !== undefined) check(value, definitionOf(schema.$ref), path, found);
-  if (Array.isArray(value)) {
-    const { items } = schema;
-    if (items !== undefined) for (const [i, item] of value.entries()) check(item, items, [...path, i], found);
-  } else if (typeof value === 'object' && value !== null) checkFields(value, schema, path, found);
+type ValueVisitor = (value: unknown, schema: SchemaPart, path: YamlPath) => void;
+
+/** Calls a function with each value of a story and each schema that applies to it. */
+export function visitStory(story: unknown, visit: ValueVisitor): void {
+  visitValue(story, schemaOfStories, [], visit);
 }
 
-function checkFields(value: object, schema: SchemaPart, path: YamlPath, found: Violation[]): void {
-  const { required = [], properties = {}, additionalProperties = true } = schema;
-  for (const field of required)
-    if (!Object.hasOwn(value, field)) found.push({ path, value, rule: 'required', schema, field });
-  for (const [field, inner] of Object.entries(value)) {
-    const known = Object.hasOwn(properties, field) ? properties[field] : additionalProperties;
-    if (known === false) found.push({ path, value, rule: 'additionalProperties', schema, field });
-    else if (typeof known === 'object') check(inner, known, [...path, field], found);
+function visitValue(value: unknown, schema: SchemaPart, path: YamlPath, visit: ValueVisitor): void {
+  visit(value, schema, path);
+  if (schema.$ref !== undefined) visitValue(value, definitionOf(schema.$ref), path, visit);
+  if (typeof value !== 'object' || value === null) return;
+  for (const [key, inner] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    const known = typeof key === 'number' ? schema.items : schemaOfField(schema, key);
+    if (typeof known === 'object') visitValue(inner, known, [...path, key], visit);
   }
+}
+
+function schemaOfField({ properties = {}, additionalProperties = true }: SchemaPart, field: string) {
+  return Object.hasOwn(properties, field) ? properties[field] : additionalProperties;
 }
 
 function definitionOf(reference: string): SchemaPart {

@@ -1,10 +1,12 @@
 /** Tests how `troupe lab` handles bad usage, and its status line. */
 
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../deploy/log/log.ts';
+import { builtProgram } from '../../test/built.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 import { SeedProgress } from './progress.ts';
@@ -15,6 +17,7 @@ test.each([
   [['--seeds', '5..1'], '--seeds 5..1 is no range of seeds'],
   [['--seeds', 'all'], '--seeds all is no range of seeds'],
   [['--jobs', '0'], '--jobs 0 is no number of them'],
+  [['--jobs', '1025'], '--jobs 1025 is more than 1024'],
   [['--report', 'report.pdf'], '--report report.pdf is neither a page nor JSON'],
   [['--fail-fast', '--stop-after', '2'], '--fail-fast stops after one failure'],
   [['--sede', '2'], 'troupe lab run has no option "--sede"\n    fix: did you mean "--seeds"?'],
@@ -44,6 +47,20 @@ test('troupe lab run prints the warnings of the story before it plays', async ()
   expect(await runTroupe(['lab', 'run', story, '--out', story])).toBe(1);
   rmSync(folder, { recursive: true });
   expect(output.err).toMatch(/^warning: .*a\.yaml:2:\d+: cluster\.images\[0\]\.image: no container uses "unused"\n/);
+});
+
+test('troupe lab run takes the seeds of a range one by one', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-lab-'));
+  const story = join(folder, 'a.yaml');
+  writeFileSync(story, 'name: a\ncluster: { nodes: 0 }\nexpect: [{ nodes: { count: 1 } }]\n');
+  const options = ['--seeds', '1..1000000000000', '--fail-fast', '--jobs', '1'];
+  const { status, stdout } = spawnSync(
+    process.execPath,
+    ['--max-old-space-size=512', join(builtProgram(), 'cli/main.js'), 'lab', 'run', story, ...options],
+    { encoding: 'utf8' },
+  );
+  rmSync(folder, { recursive: true });
+  expect([status, stdout]).toEqual([1, expect.stringContaining('1 of 1 seeds; 999999999999 were not played')]);
 });
 
 test('a terminal shows one status line, and above it each reason to fail once', async () => {

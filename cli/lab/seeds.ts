@@ -37,9 +37,13 @@ const maxJobs = 1024;
 
 /** Parses `--jobs`; by default there is one for each core. @throws UsageError */
 export function parseJobs(text: string | undefined): number {
-  const jobs = text === undefined ? availableParallelism() : parseCount('jobs', text);
-  if (text === undefined || jobs <= maxJobs) return jobs;
-  throw new UsageError(`--jobs ${text} is more than ${maxJobs}`, 'leave it out to run one job on each core');
+  return text === undefined ? availableParallelism() : limitJobs(parseCount('jobs', text));
+}
+
+/** Returns the value of `--jobs` if it is not too large. @throws UsageError */
+export function limitJobs<Jobs extends number | undefined>(jobs: Jobs): Jobs {
+  if (jobs === undefined || jobs <= maxJobs) return jobs;
+  throw new UsageError(`--jobs ${jobs} is more than ${maxJobs}`, 'write about as many as the machine has cores');
 }
 
 /** Parses a whole number from 1 on. @throws UsageError */

@@ -6,6 +6,7 @@ import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/plan.ts';
 import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { parseDuration } from '../../protocol/flags.ts';
+import { limitJobs } from '../lab/seeds.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import type { ControllerCommand } from './controller-process.ts';
@@ -144,7 +145,7 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
     isList: args.list === true,
     isJson: args.json === true,
     // An attached controller serves one cluster at a time.
-    jobs: text('attach') === undefined ? parseWholeNumber('jobs', text('jobs'), 1) : 1,
+    jobs: text('attach') === undefined ? limitJobs(parseWholeNumber('jobs', text('jobs'), 1)) : 1,
     speed: parseWholeNumber('speed', text('speed'), 1) ?? 10,
     settleMs: parseTime('settle', text('settle') ?? '2s'),
     junit: text('junit'),

@@ -22,6 +22,7 @@ import { checkSchema } from '../story/schema-check.ts';
 import { namesDeletedBy } from '../story/story-actions.ts';
 import { clusterSpecOf } from '../story/story-cluster.ts';
 import { mistakeOfProblem } from '../story/story-manifests.ts';
+import { findExcesses } from '../story/validation/limits.ts';
 import { parseMs } from '../story/value-formats.ts';
 import { YamlSource } from '../story/yaml-source.ts';
 import { KindTable, type ObjectReference } from './kind-table.ts';
@@ -100,6 +101,7 @@ export function loadWorkload(file: string, paths: readonly string[], expected: r
     source.setField(['expect', source.countAt(['expect']) ?? 0], condition, { file: `--expect ${text}` });
   }
   throwAll(checkSchema(source));
+  throwAll(findExcesses(source, source.value as Story));
   return new WorkloadReader(source, first).read();
 }
 

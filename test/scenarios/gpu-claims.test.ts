@@ -156,3 +156,12 @@ test('the example driver publishes devices with binding conditions, and its cont
   fault(cluster, 'break-gpu', 'node-1', '--evicts');
   cluster.until('the pod is evicted', () => cluster.find('pods', 'train') === undefined);
 });
+
+test.each(['--num-devices=1000000000', '--gpu-partitions=1000000000'])('the example driver exits with %s', (flag) => {
+  const cluster = startTestCluster({ nodes: 1 });
+  const image = 'registry.k8s.io/dra-example-driver/dra-example-driver:v0.2.0';
+  const containers = [{ name: 'plugin', image, command: ['dra-example-kubeletplugin', flag] }];
+  cluster.create(gpuPod('driver', 0, { containers, restartPolicy: 'Never' }));
+  cluster.until('it has failed', () => cluster.get<Pod>('pods', 'driver').status?.phase === 'Failed');
+  expect(cluster.list('resourceslices.resource.k8s.io')).toEqual([]);
+});

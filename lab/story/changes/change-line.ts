@@ -8,7 +8,8 @@ import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseProgram } from '../../../protocol/parse-program.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { parseJson } from '../../text/parse-json.ts';
-import { kindWordOf, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
+import { maxStoryMs } from '../validation/limits.ts';
+import { formatMs, kindWordOf, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
 
 /** A line as it is written. Besides `at` it has one field, or none where only time passes. */
 export interface ChangeLine {
@@ -81,6 +82,7 @@ export function readChangeLine(text: string): ChangeEntry {
   const deletedObject = line.delete;
   if (typeof at !== 'string' || !duration.test(at))
     throw new LineError(`at: ${JSON.stringify(at) ?? 'nothing'} is not a duration`, 'write one such as "1m30s"');
+  if (parseMs(at) > maxStoryMs) throw new LineError(`at: ${at} is too late`, `write at most ${formatMs(maxStoryMs)}`);
   if (Object.keys(line).length > 2) throw new LineError('does more than one thing', 'write a line for each');
   const error = findSchemaError(lineForm, line);
   if (error !== undefined) throw new LineError(error, example);

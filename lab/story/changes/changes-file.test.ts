@@ -48,6 +48,7 @@ describe('a file of changes is refused with line and fix when', () => {
     ['{"at":"1s","create":{"apiVers', 'is not JSON -> the line may be cut off'],
     ['[]', 'is no JSON object -> write one such as'],
     ['{"at":"1s","remove":"shop/pod/a"}', 'there is no field "remove" -> the fields are at, create,'],
+    ['{"at":"10001h"}', 'at: 10001h is too late -> write at most 10000h'],
     ['{"at":1,"delete":"shop/pod/a"}', 'at: 1 is not a duration -> write one such as "1m30s"'],
     ['{"at":"1s","delete":"shop/pod/a","running":1}', 'does more than one thing -> write a line for each'],
     ['{"at":"1s","delete":"shop/pood/a"}', '"shop/pood/a" names no object: there is no kind "pood" -> '],

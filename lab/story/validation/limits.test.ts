@@ -47,6 +47,7 @@ const excesses = [
     'cluster.nodeGroups[0].boot',
     'write at most 2562047h',
   ],
+  ['cluster: { nodeGroups: [{ name: a, max: 1, repair: 0s }] }', 'cluster.nodeGroups[0].repair', 'write at least 1s'],
   ['date: "9999-12-31T23:59:59Z"', 'date', 'from 1970 to 9000'],
 ] as const;
 

@@ -16,16 +16,15 @@ import type { YamlSource } from '../yaml-source.ts';
 
 /** More than a year, so that the certificates of a cluster can expire. */
 export const maxStoryMs = 10_000 * 3_600_000;
-/** Each repetition counts. */
 const maxSteps = 100_000;
 const maxRequestsPerSecond = 100_000;
 /** All times of the longest story can then be written with a year of four digits. */
 const [firstYear, lastYear] = [1970, 9000];
 
 const withCommas = (number: number) => number.toLocaleString('en-US');
-const stepsFix = `a story can run at most ${withCommas(maxSteps)} steps`;
+const stepsFix = `run at most ${withCommas(maxSteps)} steps; each repetition counts`;
 
-/** Returns the numbers that are too large in a story that matches its schema. */
+/** Returns the numbers that are past a limit in a story that matches its schema. */
 export function findExcesses(source: YamlSource, story: Story): Mistake[] {
   const found = new Map<string, Mistake>();
   const refuse: Refuse = (path, what, fix) => {
@@ -42,10 +41,12 @@ export function findExcesses(source: YamlSource, story: Story): Mistake[] {
     const fix = `write at most ${maxRequestsPerSecond}/s, and scale the servers down to match`;
     refuse(['traffic', i, 'rate'], `${rate} is too many requests to simulate`, fix);
   }
-  for (const [i, { interruptions = '0/s' }] of (story.cluster?.nodeGroups ?? []).entries()) {
-    if (parseRate(interruptions) <= 1) continue;
-    const what = `${interruptions} takes each machine back before it can start`;
-    refuse(['cluster', 'nodeGroups', i, 'interruptions'], what, 'write at most 1/s');
+  for (const [i, { interruptions = '0/s', repair = '1s' }] of (story.cluster?.nodeGroups ?? []).entries()) {
+    const path = ['cluster', 'nodeGroups', i];
+    const what = 'replaces each machine before it can start';
+    if (parseRate(interruptions) > 1)
+      refuse([...path, 'interruptions'], `${interruptions} ${what}`, 'write at most 1/s');
+    if (parseMs(repair) < 1000) refuse([...path, 'repair'], `${repair} ${what}`, 'write at least 1s');
   }
   const year = Number(story.date?.slice(0, 4));
   if (year < firstYear || year > lastYear)
@@ -68,7 +69,7 @@ function checkTotals({ cluster = {}, story = [], end }: Story, refuse: Refuse): 
       isPassed ||= sum > most;
     };
   };
-  const nodesFix = `a cluster can have at most ${withCommas(maxNodes)} nodes`;
+  const nodesFix = `start at most ${withCommas(maxNodes)} nodes in all`;
   const checkNodes = limit(maxNodes, (sum) => `brings the cluster to ${withCommas(sum)} nodes`, nodesFix);
   const checkSteps = limit(maxSteps, (sum) => `brings the story to ${withCommas(sum)} steps`, stepsFix);
   const checkTime = limit(maxStoryMs, () => 'makes the story too long', `end it within ${formatMs(maxStoryMs)}`);

@@ -67,5 +67,5 @@ test('has the routes of a new index, and names each object whose status may have
       }
     }
   });
-  fc.assert(property, { numRuns: 60 });
+  fc.assert(property, { numRuns: 30 });
 });

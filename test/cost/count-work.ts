@@ -1,0 +1,43 @@
+/** Counts work with the block counters of V8's coverage, which do not depend on the speed of the machine. */
+
+import { type Profiler, Session } from 'node:inspector';
+
+/** For each function, how often its busiest block has run. */
+export type WorkCounts = ReadonlyMap<string, number>;
+
+const session = new Session();
+session.connect();
+session.post('Profiler.enable');
+session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
+
+/** Returns the counts since the last call. A session in its own thread answers at once. */
+function takeCoverage(): readonly Profiler.ScriptCoverage[] {
+  let scripts: readonly Profiler.ScriptCoverage[] = [];
+  session.post('Profiler.takePreciseCoverage', (error, answer) => {
+    if (error !== null) throw error;
+    scripts = answer.result;
+  });
+  return scripts;
+}
+
+/** Returns the work that Troupe's own code does for a function. Call it in the process of `counting-process.ts`. */
+export function countWork(work: () => void): WorkCounts {
+  takeCoverage();
+  work();
+  const counts = new Map<string, number>();
+  for (const { url, functions } of takeCoverage()) {
+    const [, file] = url.split('/troupe-sources/');
+    if (file === undefined || file.startsWith('test/')) continue;
+    for (const { functionName, ranges } of functions)
+      counts.set(`${file}:${ranges[0]?.startOffset} ${functionName}`, Math.max(...ranges.map(({ count }) => count)));
+  }
+  return counts;
+}
+
+/** Describes the functions that did more than `factor` times their earlier work, apart from a small allowance. */
+export function findGrowth(before: WorkCounts, after: WorkCounts, factor: number): string[] {
+  const allowance = 20_000;
+  return [...after]
+    .filter(([place, count]) => count > factor * (before.get(place) ?? 0) + allowance)
+    .map(([place, count]) => `${place}: ${before.get(place) ?? 0} → ${count}`);
+}

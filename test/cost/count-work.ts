@@ -10,6 +10,9 @@ session.connect();
 session.post('Profiler.enable');
 session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
 
+/** V8 stops reporting a function without branches once it has optimized it, so its absence does not mean 0. */
+const branchless = new Set<string>();
+
 /** Returns the counts since the last call. A session in its own thread answers at once. */
 function takeCoverage(): readonly Profiler.ScriptCoverage[] {
   let scripts: readonly Profiler.ScriptCoverage[] = [];
@@ -22,15 +25,23 @@ function takeCoverage(): readonly Profiler.ScriptCoverage[] {
 
 /** Returns the work that Troupe's own code does for a function. Call it in the process of `counting-process.ts`. */
 export function countWork(work: () => void): WorkCounts {
-  takeCoverage();
+  readCounts();
   work();
+  return readCounts();
+}
+
+function readCounts(): WorkCounts {
   const counts = new Map<string, number>();
   for (const { url, functions } of takeCoverage()) {
     const [, file] = url.split('/troupe-sources/');
     if (file === undefined || file.startsWith('test/')) continue;
-    for (const { functionName, ranges } of functions)
-      counts.set(`${file}:${ranges[0]?.startOffset} ${functionName}`, Math.max(...ranges.map(({ count }) => count)));
+    for (const { functionName, ranges } of functions) {
+      const place = `${file}:${ranges[0]?.startOffset} ${functionName}`;
+      counts.set(place, Math.max(...ranges.map(({ count }) => count)));
+      if (ranges.length === 1) branchless.add(place);
+    }
   }
+  for (const place of branchless) if (!counts.has(place)) counts.set(place, Number.NaN);
   return counts;
 }
 

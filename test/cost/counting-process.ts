@@ -8,8 +8,7 @@ const program = `process.on('message', async ({ url, name, args }) => {
   process.send(await call().then((result) => ({ result }), (error) => ({ error })));
 });`;
 
-/** V8 leaves functions out of its counts once it has optimized them. */
-const options = ['--no-opt', '--max-old-space-size=512', '--max-semi-space-size=64', '--single-threaded-gc'];
+const options = ['--max-old-space-size=512', '--max-semi-space-size=64', '--single-threaded-gc'];
 
 let child: ChildProcess | undefined;
 

@@ -191,7 +191,7 @@ story:
       'a.yaml:4:45: story[1].skew.behind: a clock is ahead or behind, not both',
       '    fix: leave one out',
       'a.yaml:5:33: story[2].skew.drift: is "-1000000ppm"',
-      '    fix: give parts per million such as 200ppm or -200ppm, more than -1000000ppm',
+      '    fix: give parts per million such as 200ppm or -200ppm, more than -1000000ppm and at most 100000000ppm',
       'a.yaml:6:12: story[3].skew.pod: this fault affects the whole machine',
       '    fix: name its node: {node: {most: app=web}}',
       'a.yaml:7:12: story[4].disk.component: this fault affects the whole machine',

@@ -68,7 +68,7 @@ function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }
       return source.mistake(
         path,
         `${describeValue(value)} is ${rule === 'minimum' ? 'less' : 'more'} than ${schema[rule]}`,
-        `write ${rule === 'minimum' ? 'at least' : 'at most'} ${schema[rule]}`,
+        rule === 'maximum' ? `write at most ${schema[rule]}` : undefined,
       );
     case 'exclusiveMinimum':
       return source.mistake(path, `${describeValue(value)} is not more than ${schema[rule]}`);

@@ -39,7 +39,14 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
     }),
   ]);
   printTable(output, [['MEASURED', 'SEEDS', 'MEDIAN', 'P90', 'P99', 'WORST'], ...measures.map(distributionRow)]);
-  for (const line of waits) for (const part of wrap(line, output.width)) output.print(part);
+  const { unrecoveredAfterMs } = summary;
+  const never =
+    unrecoveredAfterMs === undefined
+      ? []
+      : [
+          `"never" means not before the story ended, as little as ${formatLength(unrecoveredAfterMs)} after its last fault. A later "end" gives the cluster more time.`,
+        ];
+  for (const line of [...never, ...waits]) for (const part of wrap(line, output.width)) output.print(part);
   printTable(output, [
     ['SOMETIMES', 'SEEDS'],
     ...sometimes.map(({ what, trials }) => [what, trials === 0 ? 'none' : counted(trials)]),

@@ -11,16 +11,20 @@ export interface ProcessorReading {
   readonly waitedMs: number;
   /** In how many periods each group was stopped by its limit; groups without such periods are absent. */
   readonly throttledPeriods: ReadonlyMap<string, number>;
+  /** How long each group has waited for a core and was stopped by its limit, as of its last change; absent if never. */
+  readonly delays: ReadonlyMap<string, { readonly waitedMs: number; readonly throttledMs: number }>;
 }
 
 /** Reads the totals at a time on the processor's clock. */
 export function readTotals(processor: SimulatedProcessor, nowMs: number): ProcessorReading {
   const { cores, groups, free, waiting, waitingSinceMs } = processor;
   const throttledPeriods = new Map<string, number>();
+  const delays = new Map<string, { waitedMs: number; throttledMs: number }>();
   let usedMs = 0;
   for (const group of groups.values()) {
     const { name, speed, threads, load, sinceMs, quota } = group;
     usedMs += group.usedMs + speed * (threads + load) * Math.max(0, nowMs - sinceMs);
+    if (group.waitedMs > 0) delays.set(name, { waitedMs: group.waitedMs, throttledMs: quota?.throttledMs ?? 0 });
     if (quota === undefined) continue;
     // While only the load is limited, nobody counts its periods.
     const uncounted = quota.isSaturated && quota.threads === 0 ? Math.floor((nowMs - quota.startMs) / periodMs) : 0;
@@ -29,5 +33,5 @@ export function readTotals(processor: SimulatedProcessor, nowMs: number): Proces
   }
   for (const { endMs, isCancelled } of free) if (endMs > nowMs && !isCancelled) usedMs -= endMs - nowMs;
   const waitedMs = processor.waitedMs + waiting * (nowMs - waitingSinceMs);
-  return { cores, usedMs, waitedMs, throttledPeriods };
+  return { cores, usedMs, waitedMs, throttledPeriods, delays };
 }

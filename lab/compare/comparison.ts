@@ -3,6 +3,7 @@
 import { Random } from '../../engine/hash/random.ts';
 import { type Measurement, measurementsOf } from '../trial/measurements.ts';
 import type { Trial } from '../trial/run-trial.ts';
+import { medianOf } from '../trial/summary.ts';
 
 /** A lab to compare. */
 export interface ComparedLab {
@@ -117,12 +118,6 @@ function resultOf(
     centre: present.length === 0 ? undefined : centre,
     ...(difference !== undefined && { difference }),
   };
-}
-
-/** Returns the median of sorted values. */
-function medianOf(sorted: readonly number[]): number {
-  const [below, above] = [sorted[(sorted.length - 1) >> 1] ?? Number.NaN, sorted[sorted.length >> 1] ?? Number.NaN];
-  return below === above ? below : (below + above) / 2;
 }
 
 /** Returns the mean of `values` minus `baseline`, seed by seed; undefined where no seed has both. */

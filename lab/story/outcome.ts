@@ -50,6 +50,16 @@ export interface TrafficRow {
   /** Length of the phase in seconds. */
   readonly seconds: number;
   readonly measured: TrafficResult;
+  /** The same requests, split at rollouts, drains and other changes; absent where none was made in the phase. */
+  readonly parts?: readonly TrafficPart[];
+}
+
+/** Results of the requests of one flow before, during or after a change. */
+export interface TrafficPart extends Pick<TrafficRow, 'seconds' | 'measured'> {
+  readonly when: 'before' | 'during' | 'after';
+  /** What was done (`rollout`, `drain`), and when it began, in ms since the start. */
+  readonly change: string;
+  readonly atMs: number;
 }
 
 /** An injected fault and its impact. */
@@ -96,7 +106,7 @@ export interface RunOutcome {
   readonly faults: readonly InjectedFault[];
   readonly traffic: readonly TrafficRow[];
   /**
-   * ms from the end of the last fault until everything that was applied was ready again; null where it never was,
+   * ms from the end of the last fault until the cluster had healed; null where it had not by the end of the run,
    * undefined where there was no fault.
    */
   readonly recoveryMs: number | null | undefined;

@@ -9,9 +9,9 @@ import { type Footprint, FootprintObserver } from '../coverage/footprint.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
 import type { Story } from '../story/format/story.ts';
 import type { CustomMeasure, InjectedFault, OutageImpact, RunOutcome, TrafficRow } from '../story/outcome.ts';
+import { type CauseCounts, sumCauses } from '../story/play/causes/cause-counts.ts';
 import type { RunObserver } from '../story/play/run-observer.ts';
 import { silentReporter } from '../story/play/run-reporter.ts';
-import { waitsOf } from '../story/play/traffic-rows.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { type FailureReason, reasonsOf } from './reasons.ts';
 import { InvariantViolated, type ObserverOptions, runOnce } from './run-once.ts';
@@ -68,7 +68,7 @@ export interface TrialMeasures {
 }
 
 /** Results of the requests of one flow, over the whole run. */
-export interface FlowResult {
+export interface FlowResult extends Readonly<CauseCounts> {
   readonly name: string;
   readonly requests: number;
   /** Share of successful requests, from 0 to 1. */
@@ -76,8 +76,6 @@ export interface FlowResult {
   /** Quantiles of the latency of successful requests, in ms; absent where there were none. */
   readonly p50Ms?: number;
   readonly p99Ms?: number;
-  /** How many failed requests have waited for what; absent where that is not known. */
-  readonly waits?: Readonly<Record<string, number>>;
   /** Absent where none was lost. */
   readonly lost?: LostRequests;
 }
@@ -160,9 +158,8 @@ function flowOf(name: string, phases: readonly TrafficRow[]): FlowResult {
     }
   }
   const latencies = ok === 0 ? {} : { p50Ms: quantileMs(latency, 0.5), p99Ms: quantileMs(latency, 0.99) };
-  const waits = waitsOf(phases.map(({ measured }) => measured));
-  const known = Object.keys(waits).length === 0 ? {} : { waits };
-  return { name, requests, success: ok / requests, ...latencies, ...known };
+  const causes = sumCauses(phases.map(({ measured }) => measured));
+  return { name, requests, success: ok / requests, ...latencies, ...causes };
 }
 
 /** How many requests were lost in each second that lost any: `[second since the start, count]`. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { compareLabs } from '../compare/comparison.ts';
 import { reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
 import { summarize } from './summary.ts';
@@ -64,7 +65,7 @@ test('the values of a measure are sorted from good to bad, and a missing recover
       name: 'recovery',
       unit: 'duration',
       trials: 100,
-      median: 5000,
+      median: 5050,
       p90: 9000,
       p99: 9900,
       worst: Number.POSITIVE_INFINITY,
@@ -74,7 +75,7 @@ test('the values of a measure are sorted from good to bad, and a missing recover
       name: 'visitors: answered',
       unit: 'share',
       trials: 100,
-      median: 0.95,
+      median: expect.closeTo(0.9495, 6),
       p90: 0.91,
       p99: 0.901,
       worst: 0.5,
@@ -143,4 +144,33 @@ test('what failed requests have waited for is summed over all seeds, by flow', (
   expect(waits).toEqual([
     'visitors: of the failed requests, 60% waited for the CPU of node-2, 10% waited for the CPU limit of web',
   ]);
+});
+
+test('causes that differ only in the node that each seed has lost are added up', () => {
+  const trials = Array.from({ length: 30 }, (_, i) => {
+    const waits = { [`db (the connection leads to node-${i}, which is down)`]: 4 };
+    const flow = { name: 'visitors', requests: 10, success: 0.5, waits, errors: { 'db refused the connection': 1 } };
+    return trial(i, { measures: { traffic: [flow] } });
+  });
+  expect(summarize(trials).waits).toEqual([
+    'visitors: of the failed requests, 80% waited for db (the connection leads to node-*, which is down), 20% failed because db refused the connection',
+  ]);
+});
+
+test.each([
+  [[1000, 3000, 2000], 2000],
+  [[4000, 1000, 2000, null], 3000],
+  [[null, 1000, 2000, null], Number.POSITIVE_INFINITY],
+])('a summary and a comparison have the same median of %j', (values, median) => {
+  const trials = values.map((recoveryMs, i) => trial(i, { measures: { recoveryMs, traffic: [] } }));
+  expect(summarize(trials).measures[0]?.median).toBe(median);
+  expect(compareLabs([{ name: 'a', trials }]).measures[0]?.results[0]?.centre).toBe(median);
+});
+
+test('a summary says how little time the seeds had that never recovered', () => {
+  const faults = [{ what: 'crash node node-1', atMs: 1000, untilMs: 9000, touched: 1, unit: 'actors' as const }];
+  const ended = (virtualMs: number, recoveryMs: number | null) =>
+    trial(virtualMs, { virtualMs, faults, measures: { recoveryMs, traffic: [] } });
+  expect(summarize([ended(9100, 0), ended(9500, null), ended(60_000, null)]).unrecoveredAfterMs).toBe(500);
+  expect(summarize([ended(9100, 0)]).unrecoveredAfterMs).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 /** Summarizes many trials. */
 
 import type { InjectedFault } from '../story/outcome.ts';
-import { describeWaits } from '../story/play/traffic-rows.ts';
+import { describeCauses, sumCauses } from '../story/play/causes/cause-counts.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
 import { withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';
@@ -18,7 +18,9 @@ export interface Summary {
   /** The injected faults, in the order of the story. */
   readonly faults: readonly FaultGroup[];
   readonly measures: readonly Distribution[];
-  /** What the failed requests of all trials have waited for: a sentence for each flow where that is known. */
+  /** Where some trials never recovered: the shortest time that one of them had for it, in ms. */
+  readonly unrecoveredAfterMs?: number;
+  /** Why the requests of all trials have failed: a sentence for each flow where that is known. */
   readonly waits: readonly string[];
   readonly score: Score;
   readonly sometimes: readonly SometimesCount[];
@@ -87,6 +89,7 @@ export function summarize(trials: readonly Trial[]): Summary {
     failures: failuresOf(sorted),
     faults: faultsOf(sorted),
     measures: measuresOf(sorted),
+    ...shortestWaitOf(sorted),
     waits: waitsOf(sorted),
     sometimes: sometimesOf(sorted),
     score: scoreOf(sorted),
@@ -138,13 +141,37 @@ function measuresOf(trials: readonly Trial[]): Distribution[] {
 function waitsOf(trials: readonly Trial[]): string[] {
   const all = trials.flatMap(({ measures }) => measures.traffic);
   return groupBy(all, ({ name }) => name).flatMap((group) => {
-    const waits: Record<string, number> = {};
-    for (const flow of group)
-      for (const [waitsFor, count] of Object.entries(flow.waits ?? {}))
-        waits[waitsFor] = (waits[waitsFor] ?? 0) + count;
     const failed = group.reduce((sum, { requests, success }) => sum + requests * (1 - success), 0);
-    return describeWaits({ name: group[0]?.name ?? '', failed, waits });
+    const { waits, errors } = sumCauses(group);
+    return describeCauses(group[0]?.name ?? '', failed, { waits: mergeNames(waits), errors: mergeNames(errors) });
   });
+}
+
+/** Adds up causes that differ only in numbered names: each seed loses another node. */
+function mergeNames(counts: Readonly<Record<string, number>> = {}): Record<string, number> {
+  const groups = groupBy(Object.entries(counts), ([text]) => withoutNames(text));
+  return Object.fromEntries(
+    groups.map((group) => {
+      const text = group[0]?.[0] ?? '';
+      return [group.length === 1 ? text : withoutNames(text), group.reduce((sum, [, count]) => sum + count, 0)];
+    }),
+  );
+}
+
+/** Returns the shortest time that a run without recovery went on after its last fault, in ms. */
+function shortestWaitOf(trials: readonly Trial[]): Pick<Summary, 'unrecoveredAfterMs'> {
+  const waits = trials
+    .filter(({ measures }) => measures.recoveryMs === null)
+    .map(({ faults, virtualMs }) =>
+      faults.reduce((ms, one) => Math.min(ms, virtualMs - (one.untilMs ?? one.atMs)), virtualMs),
+    );
+  return waits.length === 0 ? {} : { unrecoveredAfterMs: waits.reduce((a, b) => Math.min(a, b)) };
+}
+
+/** Returns the median of sorted values: of an even number, the mean of the two in the middle. */
+export function medianOf(sorted: readonly number[]): number {
+  const [below, above] = [sorted[(sorted.length - 1) >> 1] ?? Number.NaN, sorted[sorted.length >> 1] ?? Number.NaN];
+  return below === above ? below : (below + above) / 2;
 }
 
 function distribution(group: readonly (Measurement & MeasuredValue)[]): Distribution | undefined {
@@ -158,7 +185,8 @@ function distribution(group: readonly (Measurement & MeasuredValue)[]): Distribu
   const last = measured.at(-1) ?? first;
   const at = (share: number) => measured[Math.ceil(share * measured.length) - 1]?.value ?? last.value;
   const worst = measured.find(({ value }) => value === last.value) ?? last;
-  const quantiles = { median: at(0.5), p90: at(0.9), p99: at(0.99), worst: worst.value, worstSeed: worst.seed };
+  const median = medianOf(measured.map(({ value }) => value));
+  const quantiles = { median, p90: at(0.9), p99: at(0.99), worst: worst.value, worstSeed: worst.seed };
   return { name, unit, trials: measured.length, ...quantiles, measured };
 }
 

@@ -4,8 +4,10 @@ import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
 import type { TrafficReported, TrafficSecond } from '../../../protocol/messages/traffic.ts';
+import { type CauseCounts, describeCauses, sumCauses } from '../../story/play/causes/cause-counts.ts';
+import { FailureCauses } from '../../story/play/causes/failure-causes.ts';
 import type { RunObserver } from '../../story/play/run-observer.ts';
-import { describeWaits, waitsOf, whyFailed } from '../../story/play/traffic-rows.ts';
+import { whyFailed } from '../../story/play/traffic-rows.ts';
 
 /** Describes one flow of `traffic`, from its first request to its last. */
 export interface FlowChart {
@@ -23,7 +25,7 @@ export interface FlowInterval {
   readonly failed: number;
   /** Why requests failed, in words; absent if none did. */
   readonly why?: string;
-  /** What they have waited for, in words; absent where that is not known. */
+  /** The causes of timeouts and server errors, in words; absent where that is not known. */
   readonly waits?: string;
   /** The median and the 99th percentile of the latency of successful requests, in ms; absent if there were none. */
   readonly p50Ms?: number;
@@ -38,8 +40,11 @@ const partLengthsS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600];
 /** Keeps the last report of each traffic generator. It contains all earlier measurements. */
 export class FlowRecorder implements RunObserver {
   readonly #reports = new Map<string, readonly TrafficSecond[]>();
+  #causes: FailureCauses | undefined;
 
-  begin(): Recorder {
+  begin(engine: Engine): Recorder {
+    this.#causes = new FailureCauses(engine);
+    engine.record(this.#causes);
     return {
       delivered: (message) => {
         if (message.type !== 'traffic.reported') return;
@@ -57,18 +62,25 @@ export class FlowRecorder implements RunObserver {
     return [...this.#reports].map(([name, seconds]) => ({
       name,
       partMs,
-      parts: splitIntoParts(name, seconds, partMs, epochMs),
+      parts: splitIntoParts(
+        name,
+        seconds.map((second) => ({ ...second, causes: this.#causes?.countsOf(name, second.at) ?? {} })),
+        partMs,
+        epochMs,
+      ),
     }));
   }
 }
 
+type ExplainedSecond = TrafficSecond & { readonly causes: CauseCounts };
+
 function splitIntoParts(
   name: string,
-  seconds: readonly TrafficSecond[],
+  seconds: readonly ExplainedSecond[],
   partMs: number,
   epochMs: number,
 ): FlowInterval[] {
-  const parts = new Map<number, TrafficSecond[]>();
+  const parts = new Map<number, ExplainedSecond[]>();
   for (const second of seconds) {
     const atMs = Math.floor((second.at - epochMs) / partMs) * partMs;
     const part = parts.get(atMs);
@@ -78,21 +90,19 @@ function splitIntoParts(
   return [...parts].sort(([a], [b]) => a - b).map(([atMs, those]) => ({ atMs, ...sumOf(name, those) }));
 }
 
-function sumOf(name: string, seconds: readonly TrafficSecond[]): Omit<FlowInterval, 'atMs'> {
+function sumOf(name: string, seconds: readonly ExplainedSecond[]): Omit<FlowInterval, 'atMs'> {
   const latency: Record<number, number> = {};
   const failures: Record<string, number> = {};
-  const waits: Record<string, number> = {};
   const add = (sum: Record<string, number>, counts: Readonly<Record<string, number>>) => {
     for (const [key, count] of Object.entries(counts)) sum[key] = (sum[key] ?? 0) + count;
   };
   for (const second of seconds) {
     add(latency, second.latency);
     add(failures, second.failures);
-    add(waits, second.waits ?? {});
   }
   const answered = seconds.reduce((sum, { ok }) => sum + ok, 0);
   const failed = seconds.reduce((sum, one) => sum + one.failed, 0);
-  const [waited] = describeWaits({ name, failed, waits: waitsOf([{ failures, waits }]) });
+  const [waited] = describeCauses(name, failed, sumCauses(seconds.map(({ causes }) => causes)));
   const quantile = (share: number) => Math.round(quantileMs(latency, share) * 10) / 10;
   return {
     answered,

@@ -13,6 +13,7 @@ export const apply: ActionDefinition<Manifests> = {
   schema: manifests('kubectl apply: files, folders or objects.'),
   // A dry run checks the objects.
   check: () => {},
+  noun: 'apply',
   perform: (context, _, files) => applyManifests(context, files.manifests),
 };
 

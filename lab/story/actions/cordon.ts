@@ -11,6 +11,7 @@ function nodeCommand(verb: 'cordon' | 'uncordon'): ActionDefinition<NodeChoice> 
   return {
     schema: { ...node, description: `kubectl ${verb}.` },
     check: checkNode,
+    noun: verb === 'cordon' ? verb : undefined,
     perform(context, choice) {
       const nodes = chooseNodes(context, choice);
       for (const name of nodes) runInOrder(context, () => context.kubectl[verb](name));

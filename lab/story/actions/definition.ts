@@ -1,5 +1,6 @@
 /** What makes up an action of stories that is no fault. One that lacks a part does not compile. */
 
+import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import type { ChangesFile } from '../changes/changes-file.ts';
 import type { YamlPath } from '../field-path.ts';
@@ -14,8 +15,22 @@ export interface ActionDefinition<Value> {
   readonly schema: Schema;
   /** Refuses what the schema cannot: names that stand for nothing, and parts that contradict each other. */
   check(validator: StoryValidator, path: YamlPath, value: Value): void;
+  /** Its name in the table of traffic, as in "during the drain"; undefined if it cannot disturb requests. */
+  readonly noun: string | undefined;
   /** Does it, and adds it to the timeline. @throws StoryError */
   perform(context: ActionContext, value: Value, files: ActionFiles): void;
+}
+
+/** Runs a command that takes time. Its step waits for it, and its change lasts at least as long. */
+export function runCommand(context: ActionContext, command: Waits<void>): void {
+  let isRunning = true;
+  context.changePeriods?.extendLast(() => isRunning);
+  function* run(): Waits<void> {
+    yield* command;
+    isRunning = false;
+  }
+  if (context.beginWait === undefined) finish(run(), context.passTime);
+  else context.beginWait(run());
 }
 
 /** What was read from the files that an action names. */

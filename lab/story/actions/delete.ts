@@ -32,6 +32,7 @@ export const deleteObjects: ActionDefinition<string | readonly string[] | PodDel
     else for (const text of [deleted].flat()) validator.expectReference(path, text);
   },
 
+  noun: 'deletion',
   perform(context, deleted) {
     const isSelection = typeof deleted === 'object' && 'pod' in deleted;
     const names = isSelection ? deletePods(context, deleted) : [deleted].flat().map((text) => deleteOne(context, text));

@@ -1,22 +1,19 @@
 /** The action `drain`: a user runs kubectl drain, which lasts until the pods are gone. */
 
-import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
+import type { Waits } from '../../../deploy/kubectl/pass-time.ts';
 import type { NodeChoice } from '../format/target.ts';
 import { chooseNodes } from '../play/choose-targets.ts';
 import type { ActionContext } from '../play/run-context.ts';
 import { node } from '../schema/target.ts';
 import { checkNode } from '../validation/targets.ts';
-import { type ActionDefinition, reportAction } from './definition.ts';
+import { type ActionDefinition, reportAction, runCommand } from './definition.ts';
 import { withRetries } from './kubectl.ts';
 
 export const drain: ActionDefinition<NodeChoice> = {
   schema: { ...node, description: 'kubectl drain.' },
   check: checkNode,
-  perform(context, choice) {
-    const draining = drainNodes(context, chooseNodes(context, choice));
-    if (context.beginWait === undefined) finish(draining, context.passTime);
-    else context.beginWait(draining);
-  },
+  noun: 'drain',
+  perform: (context, choice) => runCommand(context, drainNodes(context, chooseNodes(context, choice))),
 };
 
 /** Drains nodes one after the other. Other requests do not wait for it. */

@@ -17,6 +17,7 @@ export const heal: ActionDefinition<'all' | Target> = {
   check(validator, path, whom) {
     if (whom !== 'all') checkTarget(validator, path, 'heal', whom);
   },
+  noun: undefined,
   perform(context, whom) {
     reportAction(context, 'heal', endFaults(context, whom));
     noteRepaired(context);

@@ -21,6 +21,7 @@ export const join: ActionDefinition<NodeGroup | readonly NodeGroup[]> = {
       checkGroup(validator, Array.isArray(groups) ? [...path, i] : path, group);
   },
 
+  noun: undefined,
   perform(context, groups) {
     const { zones } = context.story.cluster ?? {};
     const names = [groups].flat().flatMap((group) => {

@@ -17,6 +17,7 @@ export const label: ActionDefinition<Readonly<Record<string, Readonly<Record<str
       for (const [key, value] of Object.entries(labels)) checkLabel(validator, [...path, text, key], key, value);
     }
   },
+  noun: 'relabelling',
   perform(context, changes) {
     const labelled = Object.entries(changes).map(([text, labels]) => {
       const reference = requireObjectName(text);

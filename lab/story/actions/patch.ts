@@ -11,6 +11,7 @@ export const patch: ActionDefinition<Readonly<Record<string, object>>> = {
     { minProperties: 1, examples: [{ 'deployment/web': { spec: { replicas: 3 } } }] },
   ),
   check: checkObjectNames,
+  noun: 'patch',
   perform(context, patches) {
     for (const [text, change] of Object.entries(patches)) {
       const reference = requireObjectName(text);

@@ -20,6 +20,7 @@ export const place: ActionDefinition<{ node: NodeChoice; file: string; manifest:
     ['node', 'file', 'manifest'],
   ),
   check: (validator, path, value) => checkNode(validator, [...path, 'node'], value.node),
+  noun: 'placement',
   perform(context, { node, file }, { pod }) {
     if (pod === undefined) return;
     const nodes = chooseNodes(context, node);
@@ -36,6 +37,7 @@ export const place: ActionDefinition<{ node: NodeChoice; file: string; manifest:
 export const remove: ActionDefinition<{ node: NodeChoice; file: string }> = {
   schema: objectSchema("Removes a file from a node's manifest folder.", { node, file }, ['node', 'file']),
   check: (validator, path, value) => checkNode(validator, [...path, 'node'], value.node),
+  noun: 'removal',
   perform(context, { node, file }) {
     const nodes = chooseNodes(context, node);
     for (const name of nodes)

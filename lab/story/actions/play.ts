@@ -12,9 +12,11 @@ export const play: ActionDefinition<string> = {
   ),
   // The file is checked when it is read.
   check: () => {},
+  noun: 'playback',
   perform(context, file, { changes }) {
     if (changes === undefined) return;
     addToTimeline(context, 'act', `play ${file}: ${plural(changes.count, 'change', 'changes')}`);
     context.changes?.play(changes);
+    context.changePeriods?.extendLast(() => (context.changes?.left ?? 0) > 0);
   },
 };

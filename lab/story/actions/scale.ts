@@ -10,6 +10,7 @@ export const scale: ActionDefinition<Readonly<Record<string, number>>> = {
     examples: [{ 'rc/web': 5 }],
   }),
   check: checkObjectNames,
+  noun: 'scaling',
   perform(context, replicas) {
     const scaled = Object.entries(replicas).map(([text, count]) => {
       const reference = requireObjectName(text);

@@ -28,5 +28,6 @@ const shown = { type: 'string', pattern: `^(?:${shownTables.join('|')})$`, title
 export const show: ActionDefinition<ShownTable | readonly ShownTable[]> = {
   schema: { ...shown, type: ['string', 'array'], items: shown, description: 'Prints tables as kubectl does.' },
   check: () => {},
+  noun: undefined,
   perform: (context, tables) => context.show?.([tables].flat()),
 };

@@ -3,7 +3,7 @@
 import { controlPlaneMachine } from '../../../deploy/cluster/cluster-part.ts';
 import { versionsOf } from '../../../deploy/cluster/upgrades.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
-import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
+import type { Waits } from '../../../deploy/kubectl/pass-time.ts';
 import { refuseUpgrade } from '../../../protocol/version-skew.ts';
 import { explainVersion, readVersion } from '../../../protocol/versions.ts';
 import type { NodeChoice } from '../format/target.ts';
@@ -23,7 +23,7 @@ import { StoryError } from '../play/story-error.ts';
 import { enumSchema, type FieldSchemas, integerSchema, objectSchema, trueSchema } from '../schema/schema-builders.ts';
 import { node } from '../schema/target.ts';
 import { checkNode } from '../validation/targets.ts';
-import { type ActionDefinition, reportAction } from './definition.ts';
+import { type ActionDefinition, reportAction, runCommand } from './definition.ts';
 
 /** What a step writes. */
 export interface Upgrade {
@@ -76,6 +76,7 @@ export const upgrade: ActionDefinition<Upgrade> = {
     }
   },
 
+  noun: 'upgrade',
   perform(context, value) {
     const plan = planUpgrade(context, value);
     const to = readVersion(value.to) as string;
@@ -85,8 +86,7 @@ export const upgrade: ActionDefinition<Upgrade> = {
       throw new StoryError(`${message} (with "force: true" it is done all the same)`);
     }
     reportAction(context, 'upgrade', [`${plan.title} to ${to}`]);
-    if (context.beginWait === undefined) finish(plan.run(to), context.passTime);
-    else context.beginWait(plan.run(to));
+    runCommand(context, plan.run(to));
   },
 };
 

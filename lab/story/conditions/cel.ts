@@ -37,14 +37,14 @@ export function expressionOf(
 
 /** Returns the current values for the names in expressions. */
 export function expressionInputs(context: ConditionContext, fromMs: number): Activation {
-  const { etcd, engine, meter, faultPhases, cluster } = context;
+  const { etcd, engine, meter, cluster } = context;
   return {
     objects: etcd.objects,
     now: () => engine.now(),
     cost: () => cluster.cost ?? 0,
     flow: (name) => {
       meter.pollReports();
-      const measured = meter.measured(name, undefined, faultPhases, fromMs);
+      const measured = meter.measured(name, undefined, context, fromMs);
       const { ok, failed } = measured;
       return { requests: ok + failed, failed, latencyMs: (share) => latencyOf(measured, share) };
     },

@@ -58,7 +58,11 @@ export function evaluateReadiness(context: ReadinessContext, names: string | rea
   );
 }
 
-function evaluateObject({ view, addresses }: ReadinessContext, { kind, namespace, name }: ObjectName): ConditionResult {
+/** Evaluates the readiness of one object. */
+export function evaluateObject(
+  { view, addresses }: ReadinessContext,
+  { kind, namespace, name }: ObjectName,
+): ConditionResult {
   const resource = groupResource(kind);
   const title = `${shortKind(kind.kind)}/${name}`;
   const { checkReadiness } = findBuiltInKind(resource) ?? {};

@@ -27,13 +27,18 @@ export interface TrafficCondition {
   p99?: string;
 }
 
-const phaseText = { before: ' before the fault', fault: ' during the fault', after: ' after healing' };
+const phaseText = {
+  before: ' before the fault',
+  fault: ' during the fault',
+  after: ' after healing',
+  change: ' during changes',
+};
 
 export const traffic: ConditionDefinition<TrafficCondition> = {
   schema: objectSchema('The results of the requests.', {
     of: textSchema('Which traffic; all by default.', 'visitors'),
     during: enumSchema(
-      'The phase: before the first fault, from then until everything is ready again, or after that; all by default.',
+      'The phase: before the first fault, from then until the cluster has healed, after that, or while a change such as a rollout or a drain is in progress; all by default.',
       ...phases,
     ),
     success: percentageComparison('The share of successful requests.'),
@@ -60,8 +65,8 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
     return `${of}${during === undefined ? '' : phaseText[during]}: ${limits.join(', ')}`;
   },
 
-  evaluate({ meter, faultPhases }, { of, during, success, failed, p50, p99 }, { trafficMs }) {
-    const measured = meter.measured(of, during, faultPhases, trafficMs);
+  evaluate(context, { of, during, success, failed, p50, p99 }, { trafficMs }) {
+    const measured = context.meter.measured(of, during, context, trafficMs);
     const sum = measured.ok + measured.failed;
     if (sum === 0) return { holds: false, seen: 'no request was sent in that time' };
     const parts: ConditionResult[] = [];

@@ -9,8 +9,12 @@ export interface Condition extends ConditionFields {
   over?: DurationText;
 }
 
-/** The phases of a run: before the first fault, from then until everything is ready again, and after that. */
-export const phases = ['before', 'fault', 'after'] as const;
+/** The parts of a run by its faults: before the first one, from then until the cluster has healed, and after that. */
+export const faultPhaseNames = ['before', 'fault', 'after'] as const;
+export type FaultPhase = (typeof faultPhaseNames)[number];
+
+/** What `during` can name. A `change`, such as a rollout or a drain, can be in progress in any of the other phases. */
+export const phases = [...faultPhaseNames, 'change'] as const;
 export type Phase = (typeof phases)[number];
 
 /** A claim about all moments of a run, or about some. */

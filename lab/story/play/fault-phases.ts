@@ -1,74 +1,125 @@
-/** The phases of a run: before the first fault, until everything is ready again, and after that. */
+/** The phases of a run: before the first fault, until the cluster has healed, and after that. */
 
-import { groupResource } from '../../../protocol/kubernetes/resources.ts';
-import type { Deployment } from '../../../protocol/objects.ts';
 import { evaluateReadiness } from '../conditions/ready.ts';
 import { hasLastingEffects } from './actions/fault-effect.ts';
+import { hasUnnoticedDamage, isRoutingBehind } from './cluster-lag.ts';
+import { ReadinessBaseline } from './readiness-baseline.ts';
 import type { ActionContext, RunContext } from './run-context.ts';
 
-/** When the first fault began, and since when everything is ready again, in ms since the epoch. */
+/** The moments that divide a run, in ms since the epoch. */
 export interface FaultPhases {
+  /** When all that was applied was first ready, and when the routes of requests had caught up with that. */
+  readyAt?: number;
+  startedAt?: number;
   faultAt?: number;
   healedAt?: number;
-  /** When the last fault ended, in ms since the epoch. A fault that does not last ends as it begins. */
+  /** Since when the routes of requests have caught up with the healed cluster. Their phase ends then. */
+  routedAt?: number;
+  /** When the last fault ended. A fault that does not last ends as it begins. */
   endedAt?: number;
-  /** Whether the fault has made an object unready, or was repaired. Before that nothing can have healed. */
+  /** When the last repair was made. */
+  repairedAt?: number;
+  /** Whether any fault has done visible damage, or was repaired. Before that nothing can have healed. */
   hasShown?: boolean;
-  /** Whether a fault has begun or ended since the last check. That may not change any object. */
-  isDue?: boolean;
+  /** The same for the last fault. Until then, whatever gets unready may be its late effect. */
+  hasLastShown?: boolean;
+  /** The objects when the cluster had healed, or when the last change after that had settled. */
+  baseline?: ReadinessBaseline | undefined;
+  /** When the phases have to be checked again, even if no object changes. */
+  dueAt?: number | undefined;
 }
+
+/** How often the cluster is checked for what no write announces, in ms. Requests are counted by second. */
+const pollMs = 1000;
 
 /** Records that a fault begins now. */
 export function noteFaultBegin({ faultPhases, engine }: ActionContext): void {
   faultPhases.faultAt ??= engine.now();
   faultPhases.endedAt = engine.now();
-  faultPhases.isDue = true;
-  delete faultPhases.healedAt;
+  faultPhases.dueAt = engine.now();
+  faultPhases.hasLastShown = false;
+  reopen(faultPhases);
 }
 
 /** Records a repair: from now on everything may be ready again. */
 export function noteRepaired({ faultPhases, engine }: ActionContext): void {
   if (faultPhases.faultAt === undefined) return;
   faultPhases.hasShown = true;
-  faultPhases.isDue = true;
+  faultPhases.dueAt = engine.now();
+  faultPhases.repairedAt = engine.now();
   // If everything is ready without it, the return of a machine does not count as the end of a fault.
   if (faultPhases.healedAt === undefined) faultPhases.endedAt = engine.now();
 }
 
-/** Checks whether everything that was applied is ready and updates the phases. Returns whether the phase changed. */
-export function updateFaultPhases(context: RunContext): boolean {
-  const { faultPhases, engine } = context;
-  faultPhases.isDue = false;
-  if (faultPhases.faultAt === undefined || context.applied.size === 0) return false;
+function reopen(faultPhases: FaultPhases): void {
+  delete faultPhases.healedAt;
+  delete faultPhases.routedAt;
+  faultPhases.baseline = undefined;
+}
+
+/** Returns whether the phases may have changed although no object has. */
+export function arePhasesDue({ faultPhases, engine }: Pick<ActionContext, 'faultPhases' | 'engine'>): boolean {
+  return faultPhases.dueAt !== undefined && faultPhases.dueAt <= engine.now();
+}
+
+/** Updates the phases of faults and changes. Returns whether all that was applied has just become ready again. */
+export function updatePhases(context: RunContext): boolean {
+  const { faultPhases, changePeriods, engine } = context;
   const wasHealed = faultPhases.healedAt !== undefined;
-  const isWhole =
-    !hasLastingEffects(context) && evaluateReadiness(context, 'all').holds && (wasHealed || hasClaimedPods(context));
-  if (!isWhole) {
-    faultPhases.hasShown = true;
-    delete faultPhases.healedAt;
-  } else if (faultPhases.hasShown === true) faultPhases.healedAt ??= engine.now();
-  return wasHealed !== (faultPhases.healedAt !== undefined);
+  changePeriods.update();
+  if (faultPhases.faultAt !== undefined) updateHealing(context);
+  const isHealed = faultPhases.healedAt !== undefined;
+  const isStarting = faultPhases.readyAt !== undefined && faultPhases.startedAt === undefined;
+  const isRouting = isHealed && faultPhases.routedAt === undefined;
+  const isBehind = (isStarting || isRouting) && isRoutingBehind(context);
+  if (isStarting && !isBehind) faultPhases.startedAt = engine.now();
+  if (isRouting && !isBehind) faultPhases.routedAt = engine.now();
+  // A component can come back without any write to an object.
+  const isHealing = !isHealed && faultPhases.hasShown === true && !hasLastingEffects(context);
+  faultPhases.dueAt = isBehind || isHealing || changePeriods.isOpen ? engine.now() + pollMs : undefined;
+  return isHealed && !wasHealed && context.applied.size > 0;
 }
 
-/** Returns whether there are as many pods as workloads call ready. While no controller runs, their status is old. */
-function hasClaimedPods({ applied, view }: RunContext): boolean {
-  let claimed = 0;
-  for (const { kind, namespace, name } of applied.values()) {
-    if (kind.kind !== 'Deployment' && kind.kind !== 'StatefulSet' && kind.kind !== 'ReplicationController') continue;
-    claimed += view.find<Deployment>(groupResource(kind), namespace, name)?.status?.readyReplicas ?? 0;
+function updateHealing(context: RunContext): void {
+  const { faultPhases, changePeriods, engine } = context;
+  const { healedAt, hasLastShown, endedAt = 0, repairedAt = 0 } = faultPhases;
+  if (healedAt !== undefined && hasLastShown === true) {
+    // What a user or an autoscaler changes in the healed cluster is no part of the fault.
+    if (changePeriods.isOpen) faultPhases.baseline = undefined;
+    else faultPhases.baseline ??= new ReadinessBaseline(context);
+    if (faultPhases.baseline?.hasRelapse() !== true) return;
+  } else if (isWhole(context)) {
+    if (faultPhases.hasShown === true) faultPhases.healedAt ??= engine.now();
+    if (hasLastShown === true) faultPhases.baseline = new ReadinessBaseline(context);
+    return;
   }
-  return view.pods.length >= claimed;
+  faultPhases.hasShown = true;
+  faultPhases.hasLastShown = true;
+  // A machine that returns can make a healed cluster unready. Then its return was the end of the fault after all.
+  faultPhases.endedAt = Math.max(endedAt, repairedAt);
+  reopen(faultPhases);
 }
 
-/** At the end of a run, ends a fault that never made any object unready right after it began. */
-export function finishFaultPhases({ faultPhases }: Pick<RunContext, 'faultPhases'>): void {
-  if (faultPhases.faultAt !== undefined && faultPhases.hasShown !== true)
-    faultPhases.healedAt ??= faultPhases.faultAt + 1;
+/** Returns whether no fault lasts, and everything that was applied is ready: in the API, and in fact. */
+function isWhole(context: RunContext): boolean {
+  const isReady = () => (context.applied.size === 0 ? context.isServed() : evaluateReadiness(context, 'all').holds);
+  const isHealed = context.faultPhases.healedAt !== undefined;
+  // A command that the fault has held up belongs to it.
+  const isUndamaged = () => context.pendingUserActions === undefined && !hasUnnoticedDamage(context);
+  return !hasLastingEffects(context) && isReady() && (isHealed || isUndamaged());
+}
+
+/** At the end of a run, ends faults that never did visible damage right after the last one began. */
+export function finishFaultPhases(context: Pick<ActionContext, 'faultPhases' | 'engine'>): void {
+  const { faultPhases } = context;
+  if (faultPhases.endedAt === undefined || faultPhases.hasShown === true || arePhasesDue(context)) return;
+  faultPhases.healedAt ??= faultPhases.endedAt + 1;
+  faultPhases.routedAt ??= faultPhases.healedAt;
 }
 
 /**
- * Returns the time from the end of the last fault until everything was ready again, in ms: null where it never was,
- * undefined where there was no fault or nothing was applied.
+ * Returns the time from the end of the last fault until the cluster had healed, in ms: null where it had not by the end
+ * of the run, undefined where there was no fault or nothing was applied.
  */
 export function recoveryTime({
   faultPhases,

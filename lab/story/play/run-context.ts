@@ -17,6 +17,7 @@ import type { ServiceAddresses } from '../timeline/service-addresses.ts';
 import type { LineCategory, TimelineSink } from '../timeline/timeline-event.ts';
 import type { FaultInjection } from './actions/fault-effect.ts';
 import type { AppliedObjects } from './applied-objects.ts';
+import type { ChangePeriods } from './change-periods.ts';
 import type { ChangePlayback } from './change-playback.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { EventLog } from './event-log.ts';
@@ -50,6 +51,8 @@ export interface ActionContext {
   /** All faults injected so far. */
   readonly faults: FaultInjection[];
   readonly faultPhases: FaultPhases;
+  /** The rollouts, drains and other changes so far; absent where no traffic is measured. */
+  readonly changePeriods?: ChangePeriods;
   /** Lets time pass while an action waits. The rest of the story continues. */
   passTime: PassTime;
   /** Begins a command that takes time. Its step waits for it, and the rest of the story continues; without it, all wait. */
@@ -78,6 +81,7 @@ export interface RunContext extends ActionContext {
   readonly probes: HttpProbes;
   /** The files of changes that users play. */
   readonly changes: ChangePlayback;
+  readonly changePeriods: ChangePeriods;
   readonly running: RunningPods;
   readonly etcd: EtcdView;
   /** Returns whether an API server serves, so that a user could see anything. */

@@ -28,6 +28,7 @@ import { electionEventOf } from '../timeline/leaders.ts';
 import { ServiceAddresses } from '../timeline/service-addresses.ts';
 import { TimelineGrouping } from '../timeline/timeline-grouping.ts';
 import type { AppliedObjects } from './applied-objects.ts';
+import { ChangePeriods } from './change-periods.ts';
 import { ChangePlayback } from './change-playback.ts';
 import { ClusterView, slicesResource } from './cluster-view.ts';
 import { EventLog } from './event-log.ts';
@@ -128,6 +129,7 @@ export function setUpRun(
     chosen: new Map(),
     faults: [],
     faultPhases: {},
+    changePeriods: new ChangePeriods(() => context),
     passTime: passTimeOf(engine),
     groups: nodeGroupsOf(story.cluster),
   };

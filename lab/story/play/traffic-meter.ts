@@ -15,13 +15,17 @@ import type {
   TrafficSecond,
 } from '../../../protocol/messages/traffic.ts';
 import { clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
-import type { Phase } from '../format/condition.ts';
+import type { FaultPhase, Phase } from '../format/condition.ts';
 import type { TrafficPlan } from '../format/story.ts';
 import { parseMs, parseRate } from '../value-formats.ts';
+import { addCauses, type CauseCounts } from './causes/cause-counts.ts';
+import { FailureCauses } from './causes/failure-causes.ts';
+import { type ChangePosition, positionFinder } from './change-periods.ts';
 import type { FaultPhases } from './fault-phases.ts';
+import type { RunContext } from './run-context.ts';
 
-/** Results of requests. */
-export interface TrafficResult {
+/** Results of requests, with the causes of timeouts and server errors. */
+export interface TrafficResult extends CauseCounts {
   ok: number;
   failed: number;
   failures: Partial<Record<FailureKind, number>>;
@@ -30,9 +34,16 @@ export interface TrafficResult {
   latency: Record<number, number>;
   /** How often requests were sent again, if they were. */
   retries?: number;
-  /** What requests without an answer have waited for, with the numbers of those whose servers were asked. */
-  waits?: Record<string, number>;
 }
+
+/** A second of a flow, with its place among the faults and the changes. */
+export interface PlacedSecond extends ChangePosition {
+  readonly second: TrafficSecond;
+  readonly causes: CauseCounts | undefined;
+  readonly phase: FaultPhase;
+}
+
+type RunPhases = Pick<RunContext, 'faultPhases' | 'changePeriods'>;
 
 /** The default of `TrafficInput.timeoutMs`. */
 const defaultTimeoutMs = 1000;
@@ -41,11 +52,14 @@ const defaultTimeoutMs = 1000;
 export class TrafficMeter {
   readonly #cluster: Cluster;
   readonly #externalActor: ExternalActor;
+  readonly #causes: FailureCauses;
   readonly #started = new Map<string, TrafficPlan>();
   #reports = new Map<string, TrafficReported['body']>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    this.#causes = new FailureCauses(cluster.engine);
+    cluster.engine.record(this.#causes);
     this.#externalActor = cluster.engine.addExternalActor(this.#address('meter'), undefined, {
       machine: externalMachine,
     });
@@ -106,16 +120,25 @@ export class TrafficMeter {
   }
 
   /** Returns results as last read: of all flows or one, of one phase, and since a time. */
-  measured(of: string | undefined, phase: Phase | undefined, faultPhases: FaultPhases, fromMs = 0): TrafficResult {
-    const sum: TrafficResult = { ok: 0, failed: 0, failures: {}, latency: {} };
-    for (const [name, { seconds }] of this.#reports) {
-      if (of !== undefined && of !== name) continue;
-      for (const second of seconds) {
-        if (second.at < fromMs) continue;
-        if (phase === undefined || phaseOf(second.at, faultPhases, this.#timeoutOf(name)) === phase) add(sum, second);
-      }
-    }
-    return sum;
+  measured(of: string | undefined, phase: Phase | undefined, phases: RunPhases, fromMs = 0): TrafficResult {
+    const isMeant = (one: PlacedSecond) =>
+      phase === undefined || (phase === 'change' ? one.during !== undefined : one.phase === phase);
+    const names = of === undefined ? this.names : [of];
+    return sumOf(names.flatMap((name) => this.placedSeconds(name, phases, fromMs).filter(isMeant)));
+  }
+
+  /** Returns the seconds of a flow as last read, from a time on. */
+  placedSeconds(name: string, { faultPhases, changePeriods }: RunPhases, fromMs = 0): PlacedSecond[] {
+    const timeoutMs = this.#timeoutOf(name);
+    const positionOf = positionFinder(changePeriods.all, timeoutMs);
+    return this.secondsOfFlow(name)
+      .filter(({ at }) => at >= fromMs)
+      .map((second) => ({
+        second,
+        causes: this.#causes.countsOf(name, second.at),
+        phase: phaseOf(second.at, faultPhases, timeoutMs),
+        ...positionOf(second.at),
+      }));
   }
 
   /** Returns the results of a flow as last read, second by second. */
@@ -141,9 +164,9 @@ export class TrafficMeter {
  * Returns the phase of a second. The second in which the fault begins and the one in which it heals belong to the
  * fault, and so does one whose requests may still have been pending (for at most `timeoutMs`) when it began.
  */
-export function phaseOf(second: number, { faultAt, healedAt }: FaultPhases, timeoutMs: number): Phase {
+export function phaseOf(second: number, { faultAt, routedAt }: FaultPhases, timeoutMs: number): FaultPhase {
   if (faultAt === undefined || second + 1000 + timeoutMs <= faultAt) return 'before';
-  return healedAt !== undefined && second >= healedAt ? 'after' : 'fault';
+  return routedAt !== undefined && second >= routedAt ? 'after' : 'fault';
 }
 
 /** Returns the number of seconds with requests, from the first to the last. */
@@ -161,6 +184,16 @@ export function latencyOf({ latency }: TrafficResult, share: number): number {
   return quantileMs(latency, share);
 }
 
+/** Adds up the results of some seconds. */
+export function sumOf(seconds: readonly Pick<PlacedSecond, 'second' | 'causes'>[]): TrafficResult {
+  const sum: TrafficResult = { ok: 0, failed: 0, failures: {}, latency: {} };
+  for (const { second, causes } of seconds) {
+    add(sum, second);
+    addCauses(sum, causes);
+  }
+  return sum;
+}
+
 function add(sum: TrafficResult, second: TrafficSecond): void {
   const { from, to } = sum.span ?? { from: second.at, to: second.at };
   sum.span = { from: Math.min(from, second.at), to: Math.max(to, second.at) };
@@ -172,9 +205,5 @@ function add(sum: TrafficResult, second: TrafficSecond): void {
   }
   for (const [bucket, count] of Object.entries(second.latency)) {
     sum.latency[Number(bucket)] = (sum.latency[Number(bucket)] ?? 0) + count;
-  }
-  for (const [waitsFor, count] of Object.entries(second.waits ?? {})) {
-    sum.waits ??= {};
-    sum.waits[waitsFor] = (sum.waits[waitsFor] ?? 0) + count;
   }
 }

@@ -1,28 +1,74 @@
-/** The table of traffic results: one row for each flow and phase. */
+/** The table of traffic results: one row for each flow and phase, split at rollouts, drains and other changes. */
 
 import type { FailureKind } from '../../../protocol/messages/traffic.ts';
 import { formatPercent } from '../../text/counts.ts';
-import type { TrafficRow } from '../outcome.ts';
+import { formatElapsed } from '../../text/text-output.ts';
+import { faultPhaseNames } from '../format/condition.ts';
+import type { TrafficPart, TrafficRow } from '../outcome.ts';
+import { describeCauses, sumCauses } from './causes/cause-counts.ts';
 import type { RunContext } from './run-context.ts';
 import type { PrintedTable } from './run-reporter.ts';
-import { latencyOf, secondsOf, successOf } from './traffic-meter.ts';
-
-const phases = ['before', 'fault', 'after'] as const;
+import { latencyOf, type PlacedSecond, secondsOf, successOf, sumOf, type TrafficResult } from './traffic-meter.ts';
 
 /** Returns the rows, with results as last read. */
-export function trafficRows({ meter, faultPhases }: RunContext): TrafficRow[] {
-  return meter.names
-    .flatMap((name) =>
-      phases.map((phase): TrafficRow => {
-        const measured = meter.measured(name, phase, faultPhases);
-        return {
-          name,
-          phase: faultPhases.faultAt === undefined ? 'all' : phase,
-          seconds: secondsOf(measured),
-          measured,
-        };
-      }),
-    )
+export function trafficRows(context: RunContext): TrafficRow[] {
+  const { meter, faultPhases } = context;
+  return meter.names.flatMap((name) => {
+    const all = meter.placedSeconds(name, context);
+    return faultPhaseNames.flatMap((phase): TrafficRow[] => {
+      const seconds = all.filter((one) => one.phase === phase);
+      const measured = sumOf(seconds);
+      if (measured.ok + measured.failed === 0) return [];
+      // What is changed during a fault is part of it.
+      const parts = phase === 'fault' ? [] : (phase === 'before' ? withStartup : partsOf)(seconds, context);
+      const row = { name, phase: faultPhases.faultAt === undefined ? ('all' as const) : phase };
+      return [{ ...row, seconds: secondsOf(measured), measured, ...(parts.length > 0 && { parts }) }];
+    });
+  });
+}
+
+/**
+ * Splits the first seconds off if requests have failed in them. Traffic begins when the API calls everything ready, and
+ * then a kube-proxy may not have its rules yet, and a program without a probe may not listen.
+ */
+function withStartup(seconds: readonly PlacedSecond[], context: RunContext): TrafficPart[] {
+  const { startedAt = 0 } = context.faultPhases;
+  const count = seconds.findIndex(({ second, during }) => second.at >= startedAt || during !== undefined);
+  const [first, rest] = [seconds.slice(0, Math.max(0, count)), seconds.slice(Math.max(0, count))];
+  // Where requests go on failing as much, the startup is not the cause.
+  const [early, next] = [first, rest.slice(0, 10)].map((some) => 1 - successOf(sumOf(some))) as [number, number];
+  if (!(early > 2 * next)) return partsOf(seconds, context);
+  const partOf = (when: TrafficPart['when'], measured: TrafficResult): TrafficPart => {
+    return { when, change: 'startup', atMs: 0, seconds: secondsOf(measured), measured };
+  };
+  const later = partsOf(rest, context);
+  return [partOf('during', sumOf(first)), ...(later.length > 0 ? later : [partOf('after', sumOf(rest))])];
+}
+
+/** Splits seconds at the changes among them. The repetitions of a step share their parts. */
+function partsOf(seconds: readonly PlacedSecond[], { startMs }: RunContext): TrafficPart[] {
+  const first = seconds.find(({ during }) => during !== undefined);
+  if (first?.during === undefined) return [];
+  const parts: (Omit<TrafficPart, 'measured'> & { seconds: number; own: PlacedSecond[] })[] = [];
+  const byAction = { before: new Map(), during: new Map(), after: new Map<object, (typeof parts)[number]>() };
+  let last: { part: object; at: number } | undefined;
+  for (const one of seconds) {
+    const { at } = one.second;
+    const when = at < first.second.at ? 'before' : one.during === undefined ? 'after' : 'during';
+    const { action, noun, beganAt } = (when === 'before' ? undefined : (one.during ?? one.after)) ?? first.during;
+    let part: (typeof parts)[number] | undefined = byAction[when].get(action);
+    if (part === undefined) {
+      const atMs = byAction.during.get(action)?.atMs ?? beganAt - startMs;
+      part = { when, change: noun, atMs, seconds: 0, own: [] };
+      byAction[when].set(action, part);
+      parts.push(part);
+    }
+    part.seconds += last?.part === part ? (at - last.at) / 1000 : 1;
+    part.own.push(one);
+    last = { part, at };
+  }
+  return parts
+    .map(({ own, ...part }) => ({ ...part, measured: sumOf(own) }))
     .filter(({ measured }) => measured.ok + measured.failed > 0);
 }
 
@@ -37,24 +83,37 @@ export function trafficCells(rows: readonly TrafficRow[]): string[][] {
   // Most clients send each request once, so the table says nothing of retries then.
   const retries = rows.some(({ measured }) => measured.retries !== undefined);
   const header = ['TRAFFIC', 'WHEN', 'FOR', 'SERVED', 'FAILED', ...(retries ? ['RETRIES'] : [])];
+  const describe = partDescriber(rows.flatMap(({ parts = [] }) => parts));
   return [
     [...header, 'SUCCESS', 'P50', 'P99', 'WHY IT FAILED'],
-    ...rows.map((row) => cellsOf(row, retries ? [String(row.measured.retries ?? 0)] : [])),
+    ...rows.flatMap(({ name, phase, parts, ...whole }) =>
+      parts === undefined
+        ? [[name, phaseWords[phase], ...cellsOf(whole, retries)]]
+        : parts.map((part) => [name, describe(part, phase), ...cellsOf(part, retries)]),
+    ),
   ];
 }
 
 const phaseWords = { before: 'before the fault', fault: 'until healed', after: 'after', all: 'always' };
 
-function cellsOf({ name, phase, seconds, measured }: TrafficRow, retries: readonly string[]): string[] {
+/** Returns a function that names parts: `during the drain`. Changes of the same kind are told apart by their times. */
+function partDescriber(parts: readonly TrafficPart[]): (part: TrafficPart, phase: TrafficRow['phase']) => string {
+  const times = new Map(parts.map(({ change, atMs }) => [change, atMs]));
+  const repeated = new Set(parts.filter(({ change, atMs }) => times.get(change) !== atMs).map(({ change }) => change));
+  return ({ when, change, atMs }, phase) => {
+    if (when === 'before' && phase === 'after') return phaseWords.after;
+    return `${when} the ${change}${repeated.has(change) ? ` at ${formatElapsed(atMs)}` : ''}`;
+  };
+}
+
+function cellsOf({ seconds, measured }: Pick<TrafficRow, 'seconds' | 'measured'>, hasRetries: boolean): string[] {
   const { ok, failed } = measured;
   const latency = (share: number) => (ok === 0 ? '-' : `${latencyOf(measured, share).toFixed(1)}ms`);
   return [
-    name,
-    phaseWords[phase],
     `${seconds}s`,
     String(ok),
     String(failed),
-    ...retries,
+    ...(hasRetries ? [String(measured.retries ?? 0)] : []),
     formatPercent(successOf(measured)),
     latency(0.5),
     latency(0.99),
@@ -78,48 +137,12 @@ export function whyFailed(failures: TrafficRow['measured']['failures']): string 
   return parts.join(', ');
 }
 
-/** Says for each flow what its failed requests have waited for. */
+/** Says for each flow why its requests have timed out or got server errors. */
 export function explainFailures(rows: readonly TrafficRow[]): string[] {
   const names = new Set(rows.map(({ name }) => name));
   return [...names].flatMap((name) => {
     const own = rows.filter((row) => row.name === name).map(({ measured }) => measured);
     const failed = own.reduce((sum, one) => sum + one.failed, 0);
-    return describeWaits({ name, failed, waits: waitsOf(own) });
+    return describeCauses(name, failed, sumCauses(own));
   });
-}
-
-/** The failed requests of a flow, and how many of them have waited for what. */
-export interface FailedRequests {
-  readonly name: string;
-  readonly failed: number;
-  readonly waits: Readonly<Record<string, number>>;
-}
-
-/**
- * Returns how many requests without an answer have waited for what. Only some of them were asked, and stand for the
- * others.
- */
-export function waitsOf(
-  measured: readonly Pick<TrafficRow['measured'], 'failures' | 'waits'>[],
-): Record<string, number> {
-  const sum: Record<string, number> = {};
-  for (const { failures, waits = {} } of measured) {
-    const asked = Object.values(waits).reduce((all, count) => all + count, 0);
-    for (const [waitsFor, count] of Object.entries(waits))
-      sum[waitsFor] = (sum[waitsFor] ?? 0) + ((failures.timeout ?? 0) * count) / asked;
-  }
-  return sum;
-}
-
-/** The share of failed requests from which on a cause is named. */
-const leastNamedShare = 0.05;
-
-/** Says in a sentence what failed requests have waited for; returns none where no cause stands out. */
-export function describeWaits({ name, failed, waits }: FailedRequests): string[] {
-  const parts = Object.entries(waits)
-    .map(([waitsFor, count]) => [waitsFor, count / failed] as const)
-    .filter(([, share]) => share >= leastNamedShare)
-    .sort(([, a], [, b]) => b - a)
-    .map(([waitsFor, share]) => `${Math.round(share * 100)}% waited for ${waitsFor}`);
-  return parts.length === 0 ? [] : [`${name}: of the failed requests, ${parts.join(', ')}`];
 }

@@ -37,7 +37,7 @@ const during: Schema = {
   items: phase,
   minItems: 1,
   description:
-    'Only in these phases: before the first fault, from then until everything is ready again, or after that; all by default.',
+    'Only in these phases: before the first fault, from then until the cluster has healed, after that, or while a change such as a rollout or a drain is in progress; all by default.',
 };
 
 const weight: Schema = {

@@ -1,40 +1,61 @@
 /** What a request waits for that its client has given up, as tracing tools show it: another server, a thread, the CPU. */
 
+import type { Packet } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import type { RequestAbandon, WaitExplained } from '../../../../protocol/messages/traffic.ts';
 import { nodeOf } from '../../../../protocol/subjects.ts';
 import { isRequest } from './cpu.ts';
-import type { AppContainerSelf, ServedRequest } from './state.ts';
+import type { AppContainerSelf, AppContainerState, OutgoingCall, ServedRequest } from './state.ts';
 
 /** Says what a request waits for. A request that is unknown or done gets no answer. */
 export function explainWait(self: AppContainerSelf, event: RequestAbandon): void {
-  const { outgoing, queue, input } = self.state;
-  const { flow, exchange } = event.body;
+  const { input } = self.state;
+  const wait = findWait(self, event.body);
+  if (wait === 'thread') explain(self, event, `a free thread of ${input.config.name}`);
+  else if (wait === 'processor') self.processor.measure(input.containerId, event);
+  else if (wait !== undefined)
+    explain(self, event, `${wait.lookup === 0 ? 'an answer' : 'the address'} of ${wait.target.host}`);
+}
+
+/** Returns what a request waits for: a call to another server, a thread or the processor; undefined if it is not here. */
+export function findWait(
+  self: AppContainerSelf,
+  { flow, exchange }: Pick<Packet, 'flow' | 'exchange'>,
+): OutgoingCall | 'thread' | 'processor' | undefined {
+  const { outgoing, queue } = self.state;
   const isMeant = ({ packet }: ServedRequest) => packet.exchange === exchange && packet.flow === flow;
-  for (const { purpose, target, lookup } of outgoing?.values() ?? []) {
-    if ('asked' in purpose && isMeant(purpose.asked)) {
-      explain(self, event, `${lookup === 0 ? 'an answer' : 'the address'} of ${target.host}`);
-      return;
-    }
-  }
-  if (queue.some(isMeant)) explain(self, event, `a free thread of ${input.config.name}`);
-  else if (self.processor.isWorkingOn((note) => isRequest(note) && isMeant(note)))
-    self.processor.measure(input.containerId, event);
+  for (const call of outgoing?.values() ?? []) if ('asked' in call.purpose && isMeant(call.purpose.asked)) return call;
+  if (queue.some(isMeant)) return 'thread';
+  return self.processor.isWorkingOn((note) => isRequest(note) && isMeant(note)) ? 'processor' : undefined;
 }
 
 /** Says whether the processor, the container's limit or the program itself holds its requests up. */
 export function explainWork(self: AppContainerSelf, event: RequestAbandon, { body }: ProcessorMeasured): void {
   const { state } = self;
-  const { waitedMs, throttledMs } = body;
+  const delay = measureDelay(self, state.input.config.name, state.delay, body);
+  if (delay.atMs > state.startedMs) state.delay = delay;
+  explain(self, event, delay.waitsFor);
+}
+
+/** Finds out what has held a program up since the last measurement. If that is too recent, it is returned. */
+export function measureDelay(
+  self: AppContainerSelf,
+  name: string,
+  before: AppContainerState['delay'],
+  { waitedMs, throttledMs }: Pick<ProcessorMeasured['body'], 'waitedMs' | 'throttledMs'>,
+): NonNullable<AppContainerState['delay']> {
   const now = self.monotonic();
-  const last = state.delay ?? { atMs: state.startedMs, waitedMs: 0, throttledMs: 0, waitsFor: '' };
+  const last = before ?? {
+    atMs: self.state.startedMs,
+    waitedMs: 0,
+    throttledMs: 0,
+    waitsFor: causeOf(self, name, 0, 0),
+  };
   const passedMs = now - last.atMs;
-  if (passedMs >= comparedMs) {
-    const waited = waitedMs - last.waitedMs;
-    const waitsFor = causeOf(self, waited / passedMs, (throttledMs - last.throttledMs) / waited);
-    state.delay = { atMs: now, waitedMs, throttledMs, waitsFor };
-  }
-  explain(self, event, state.delay?.waitsFor ?? causeOf(self, 0, 0));
+  if (passedMs < comparedMs) return last;
+  const waited = waitedMs - last.waitedMs;
+  const waitsFor = causeOf(self, name, waited / passedMs, (throttledMs - last.throttledMs) / waited);
+  return { atMs: now, waitedMs, throttledMs, waitsFor };
 }
 
 /** The time for which the pressure on the processor is measured. */
@@ -42,8 +63,7 @@ const comparedMs = 1000;
 /** From this part of the time on, waiting threads matter. */
 const leastPressure = 0.1;
 
-function causeOf({ state, address }: AppContainerSelf, pressure: number, throttledPart: number): string {
-  const { name } = state.input.config;
+function causeOf({ address }: AppContainerSelf, name: string, pressure: number, throttledPart: number): string {
   if (pressure < leastPressure) return `the program of ${name}`;
   return throttledPart > 0.5 ? `the CPU limit of ${name}` : `the CPU of ${nodeOf(address)}`;
 }

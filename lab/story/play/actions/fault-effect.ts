@@ -72,11 +72,15 @@ export function endEffect(context: ActionContext, effect: FaultEffect): void {
   markEnded(context, effect);
 }
 
-/** Records that a restart has ended the effects on these targets. */
-export function endByRestart(context: ActionContext, targets: readonly string[]): void {
-  for (const effect of context.faults.flatMap(({ effects }) => effects)) {
-    if (effect.endedBy === 'restart' && targets.includes(effect.target)) markEnded(context, effect);
-  }
+/** Records that a restart has ended the effects on these targets. Returns whether there were any. */
+export function endByRestart(context: ActionContext, targets: readonly string[]): boolean {
+  const ended = context.faults
+    .flatMap(({ effects }) => effects)
+    .filter(
+      ({ endedBy, untilMs, target }) => endedBy === 'restart' && untilMs === undefined && targets.includes(target),
+    );
+  for (const effect of ended) markEnded(context, effect);
+  return ended.length > 0;
 }
 
 /** Ends all faults of the image registry. */
@@ -85,10 +89,10 @@ export function healRegistry(context: ActionContext): void {
     if (effect.endedBy === 'registry') endEffect(context, effect);
 }
 
-/** Returns whether any effect lasts that has to be healed. */
+/** Returns whether any effect lasts that the cluster cannot make up for, as it can for a crash. */
 export function hasLastingEffects({ faults }: Pick<ActionContext, 'faults'>): boolean {
   return faults.some(({ effects }) =>
-    effects.some(({ endedBy, untilMs }) => endedBy === 'heal' && untilMs === undefined),
+    effects.some(({ endedBy, untilMs }) => endedBy !== 'restart' && untilMs === undefined),
   );
 }
 

@@ -32,14 +32,13 @@ export function injectFault(
   return { verb: faults[0] === undefined ? kind : describeFaultOf(faults[0]), effects };
 }
 
-/** Powers machines on or restarts processes. Returns the names of the targets. */
-export function restart(context: ActionContext, target: Target): string[] {
+/** Powers machines on or restarts processes. Returns the names of the targets, and whether one had crashed. */
+export function restart(context: ActionContext, target: Target): { titles: string[]; hasEndedFault: boolean } {
   const faults = faultsOf(context, 'restart', target);
   const faultContext = faultContextOf(context);
   for (const fault of faults) applyFault(faultContext, fault, { id: '' });
   const titles = faults.map(({ title }) => title);
-  endByRestart(context, titles);
-  return titles;
+  return { titles, hasEndedFault: endByRestart(context, titles) };
 }
 
 /** Loses the message at which the step is triggered. */

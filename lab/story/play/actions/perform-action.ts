@@ -27,9 +27,16 @@ export function performAction(
     changes: changes?.get(step),
   };
   context.expectedRefusal = step.refused;
+  // Time passes while kubectl waits for the API server.
+  let isPerforming = true;
   try {
-    for (const { definition, value } of definedActions(step)) definition.perform(context, value, files);
+    for (const { definition, value } of definedActions(step)) {
+      if (definition.noun !== undefined && step.refused === undefined)
+        context.changePeriods?.begin(step, definition.noun, () => isPerforming);
+      definition.perform(context, value, files);
+    }
   } finally {
+    isPerforming = false;
     context.expectedRefusal = undefined;
   }
   injectFaults(context, step);
@@ -55,12 +62,18 @@ function injectFaults(context: ActionContext, step: StoryAction): void {
 }
 
 function repair(context: ActionContext, step: StoryAction): void {
-  if (step.restart !== undefined) reportAction(context, 'restart', restart(context, step.restart));
+  let isRepair = step.registry === 'available';
+  if (step.restart !== undefined) {
+    const { titles, hasEndedFault } = restart(context, step.restart);
+    reportAction(context, 'restart', titles);
+    isRepair ||= hasEndedFault || context.faultPhases.healedAt === undefined;
+    if (!hasEndedFault) context.changePeriods?.begin(step, 'restart', () => false);
+  }
   if (step.registry === 'available') {
     healRegistry(context);
     reportAction(context, 'registry', [step.registry]);
   }
-  if (step.restart !== undefined || step.registry === 'available') noteRepaired(context);
+  if (isRepair) noteRepaired(context);
 }
 
 /** Records a fault and adds it to the timeline. The first one ends the phase before the fault. */

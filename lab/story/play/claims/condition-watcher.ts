@@ -13,6 +13,7 @@ export class ConditionWatcher {
   readonly #evaluate: () => void;
   #nextMs = 0;
   #lastPhase: Phase = 'before';
+  #wasChanging = false;
 
   /** `during` has the phases in which results count; all by default. */
   constructor(
@@ -29,7 +30,7 @@ export class ConditionWatcher {
 
   /** Whether a result counts in the current phase. */
   get counts(): boolean {
-    return this.#phases.length === 0 || this.#phases.includes(this.#phase);
+    return this.#phases.length === 0 || this.#phases.includes(this.#phase) || this.#isChanging;
   }
 
   /** Evaluates the condition again if a write can change it. */
@@ -41,10 +42,17 @@ export class ConditionWatcher {
   update(): void {
     const now = this.#context.engine.now();
     const phase = this.#phase;
-    if (this.#nextMs > now && phase === this.#lastPhase) return;
+    const isChanging = this.#isChanging;
+    if (this.#nextMs > now && phase === this.#lastPhase && isChanging === this.#wasChanging) return;
+    this.#wasChanging = isChanging;
     this.#lastPhase = phase;
     this.#evaluate();
     this.#nextMs = now + this.#dependencies.everyMs;
+  }
+
+  /** Whether results count during changes, and one is in progress. */
+  get #isChanging(): boolean {
+    return this.#phases.includes('change') && this.#context.changePeriods.isInProgress;
   }
 
   get #phase(): Phase {

@@ -1,0 +1,58 @@
+/** The causes of failed requests: their words, and how they are counted. */
+
+/** Why a request has failed. */
+export interface FailureCause {
+  readonly kind: keyof CauseCounts;
+  readonly text: string;
+}
+
+/** How many failed requests have each cause. */
+export interface CauseCounts {
+  /** By what they have waited for: `the CPU of node-2`. */
+  waits?: Record<string, number>;
+  /** By the error at the end of their chain of calls: `db refused the connection`. */
+  errors?: Record<string, number>;
+}
+
+/** Returns a cause whose text completes "waited for". */
+export function waitsFor(text: string): FailureCause {
+  return { kind: 'waits', text };
+}
+
+/** Returns a cause whose text completes "failed because". */
+export function because(text: string): FailureCause {
+  return { kind: 'errors', text };
+}
+
+/** Adds counts of causes to a sum. */
+export function addCauses(sum: CauseCounts, more: Readonly<CauseCounts> | undefined): void {
+  for (const kind of ['waits', 'errors'] as const) {
+    for (const [text, count] of Object.entries(more?.[kind] ?? {})) {
+      const counts = sum[kind] ?? {};
+      counts[text] = (Object.hasOwn(counts, text) ? (counts[text] as number) : 0) + count;
+      sum[kind] = counts;
+    }
+  }
+}
+
+/** Returns the sum of counts of causes. */
+export function sumCauses(all: readonly Readonly<CauseCounts>[]): CauseCounts {
+  const sum: CauseCounts = {};
+  for (const one of all) addCauses(sum, one);
+  return sum;
+}
+
+/** The share of failed requests from which on a cause is named. */
+const leastNamedShare = 0.05;
+
+/** Says in a sentence why the requests of a flow have failed; returns none where no cause stands out. */
+export function describeCauses(name: string, failed: number, { waits = {}, errors = {} }: CauseCounts): string[] {
+  const parts = [
+    ...Object.entries(waits).map(([text, count]) => [`waited for ${text}`, count / failed] as const),
+    ...Object.entries(errors).map(([text, count]) => [`failed because ${text}`, count / failed] as const),
+  ]
+    .filter(([, share]) => share >= leastNamedShare)
+    .sort(([, a], [, b]) => b - a)
+    .map(([text, share]) => `${Math.round(share * 100)}% ${text}`);
+  return parts.length === 0 ? [] : [`${name}: of the failed requests, ${parts.join(', ')}`];
+}

@@ -1,0 +1,130 @@
+/** Follows a request without an answer from server to server, to the one that holds it up. It only reads states. */
+
+import type { ClientConnection } from '../../../../actors/client/connections/connection-pool.ts';
+import { findWait, measureDelay } from '../../../../actors/node/container/app/explain-wait.ts';
+import type { ProxyRoute } from '../../../../actors/node/container/app/ingress/routes.ts';
+import type { AppContainerSelf, AppContainerState, OutgoingCall } from '../../../../actors/node/container/app/state.ts';
+import type { Engine } from '../../../../engine/engine.ts';
+import type { ContainerInput } from '../../../../protocol/messages/container.ts';
+import type { Packet } from '../../../../protocol/messages/network.ts';
+import { nodeOf } from '../../../../protocol/subjects.ts';
+import { type FailureCause, waitsFor } from './cause-counts.ts';
+
+/** A request on its way to a server. */
+export interface Hop {
+  /** The names of its client, if that is a program in the cluster, and of what it has called. */
+  readonly caller: string | undefined;
+  readonly target: string;
+  readonly number: number;
+  readonly connection: ClientConnection | undefined;
+}
+
+/** Finding a request takes as long as its server has requests. What was found stands for those of the next ms. */
+const reuseMs = 50;
+/** Programs can call each other in a circle. */
+const depthMax = 100;
+
+/** Finds the ends of chains of calls. */
+export class WaitChains {
+  /** Why the last call for a request has failed, by the request. A proxy passes the same object on. */
+  readonly failedCalls = new WeakMap<object, FailureCause>();
+  readonly #engine: Engine;
+  /** The nodes without power that connections were opened to. */
+  readonly #deadEnds = new WeakMap<ClientConnection, string>();
+  readonly #recent = new WeakMap<AppContainerState, { readonly atMs: number; readonly cause: FailureCause }>();
+  readonly #delays = new WeakMap<AppContainerState, AppContainerState['delay']>();
+
+  constructor(engine: Engine) {
+    this.#engine = engine;
+  }
+
+  /** Records that the opening of a connection was lost on its way to an address. */
+  noteLostOpening(connection: ClientConnection, receiver: string): void {
+    const node = this.#findDeadNode(receiver);
+    if (node !== undefined) this.#deadEnds.set(connection, node);
+  }
+
+  /** Returns what the call of a program waits for. */
+  followCall(caller: AppContainerState, call: OutgoingCall, depth = 0): FailureCause {
+    const { purpose, timer, lookup, number, connection } = call;
+    const target = targetOf(call);
+    if (lookup !== 0) return waitsFor(`the address of ${target}`);
+    if (timer.kind === 'retry' && 'asked' in purpose)
+      return this.failedCalls.get(purpose.asked.packet.payload) ?? waitsFor(`another try to reach ${target}`);
+    return this.follow({ caller: workloadOf(caller.input), target, number, connection }, depth);
+  }
+
+  /** Returns what a request waits for. */
+  follow({ caller, target, number, connection }: Hop, depth = 0): FailureCause {
+    const from = caller === undefined ? '' : ` from ${caller}`;
+    const leadsTo = (end: string) => waitsFor(`${target} (the connection${from} leads to ${end})`);
+    const accepted = connection?.accepted?.payload;
+    const open = accepted?.kind === 'accepted' ? accepted.connection : undefined;
+    const deadEnd = open ? this.#findDeadNode(open.server) : connection && this.#deadEnds.get(connection);
+    // Requests from outside enter the cluster by any node, which need not be that of their server.
+    const deadEntry = connection && this.#findDeadNode(connection.network);
+    if (deadEntry !== undefined && (open === undefined || deadEnd === undefined))
+      return waitsFor(`the node by which they enter the cluster (${deadEntry}, which is down)`);
+    if (deadEnd !== undefined) return leadsTo(`${deadEnd}, which is down`);
+    if (connection === undefined || open === undefined) return waitsFor(`a connection${from} to ${target}`);
+    const { server, process } = open;
+    const summary = this.#engine.summarizeActor(server);
+    if (summary !== undefined && summary.kind !== 'container') return waitsFor(target);
+    const self = summary && (this.#engine.selfOf(server) as AppContainerSelf);
+    if (self === undefined || self.state.input.containerId !== process)
+      return leadsTo(`a container on ${nodeOf(server)} that is gone`);
+    if (JSON.stringify(summary?.stateValue).includes('"hung"')) return waitsFor(`${target} (its program hangs)`);
+    const atMs = this.#engine.now();
+    const recent = this.#recent.get(self.state);
+    if (recent !== undefined && atMs - recent.atMs < reuseMs) return recent.cause;
+    const cause = this.#findInServer(self, { flow: connection.flow, exchange: number }, depth);
+    if (cause === undefined) return waitsFor(`the network between ${caller ?? 'the client'} and ${target}`);
+    this.#recent.set(self.state, { atMs, cause });
+    return cause;
+  }
+
+  /** Returns what a request waits for in its server; undefined if it is not there. */
+  #findInServer(self: AppContainerSelf, request: Pick<Packet, 'flow' | 'exchange'>, depth: number) {
+    const { state, address } = self;
+    const name = programOf(state.input);
+    const wait = findWait(self, request);
+    if (typeof wait === 'object')
+      return depth < depthMax ? this.followCall(state, wait, depth + 1) : waitsFor(`calls in a circle through ${name}`);
+    if (wait === 'processor') {
+      const reading = this.#engine.readProcessor(nodeOf(address) ?? '');
+      const usage = reading?.delays.get(state.input.containerId) ?? { waitedMs: 0, throttledMs: 0 };
+      const delay = measureDelay(self, name, this.#delays.get(state), usage);
+      this.#delays.set(state, delay);
+      return waitsFor(delay.waitsFor);
+    }
+    // A full queue drops requests.
+    if (state.queue.length > 0) return waitsFor(`a free thread of ${name}`);
+    return state.plan?.workload.forward === undefined ? undefined : waitsFor(`the program of ${name}`);
+  }
+
+  #findDeadNode(address: string): string | undefined {
+    const node = nodeOf(address);
+    return node === undefined || this.#engine.isUp(node) ? undefined : node;
+  }
+}
+
+/** Returns the name of what a program calls. A proxy calls the address of a pod, which says nothing to people. */
+export function targetOf({ purpose, target }: OutgoingCall): string {
+  return 'passed' in purpose ? servicesOf(purpose.passed.route) : target.host;
+}
+
+/** Returns the names of the Services behind a route. */
+export function servicesOf({ backends }: ProxyRoute): string {
+  return [...new Set(backends.map(({ service }) => service))].join(' or ');
+}
+
+/** Returns the name of a container's pod without what its controllers have generated. */
+export function workloadOf({ pod }: ContainerInput): string {
+  return pod.replace(/(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfghjklmnpqrstvwxz2456789]{5}$/, '');
+}
+
+/** Returns the name of a container, with its workload where it has another one: many are only called `app`. */
+function programOf(input: ContainerInput): string {
+  const [workload, { name }] = [workloadOf(input), input.config];
+  return workload === name || workload.startsWith(`${name}-`) ? name : `${workload}/${name}`;
+}

@@ -1,0 +1,183 @@
+/** Compares what the API says with what really runs. It reads the states of actors, and changes nothing in the run. */
+
+import { isHealthy } from '../../../actors/client/cloud/balancers/health.ts';
+import type { CloudSelf } from '../../../actors/client/cloud/state.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import { isReady } from '../../../protocol/kubernetes/conditions.ts';
+import { isEndpointReady } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
+import type {
+  DaemonSet,
+  EndpointSlice,
+  KubernetesObject,
+  Pod,
+  ReplicaSet,
+  Service,
+} from '../../../protocol/objects.ts';
+import {
+  clientAddress,
+  containerAddress,
+  controlPlaneAddress,
+  nodeAddress,
+  pauseAddress,
+} from '../../../protocol/subjects.ts';
+import { slicesResource } from './cluster-view.ts';
+import type { RunContext } from './run-context.ts';
+
+type LagContext = Pick<RunContext, 'engine' | 'cluster' | 'view'>;
+
+/**
+ * Returns whether something is down that the status of objects does not show: a component of the control plane, a node
+ * or a pod that still counts as ready, or pods that their workload still counts.
+ */
+export function hasUnnoticedDamage(context: LagContext): boolean {
+  return isControlPlaneDown(context) || hasDeadReadyNode(context) || hasDeadReadyPod(context) || hasStaleCount(context);
+}
+
+/**
+ * Returns whether requests can still be sent to something that does not serve them, because an EndpointSlice, a
+ * kube-proxy or a load balancer has not caught up, or because a pod is ready before its program listens.
+ */
+export function isRoutingBehind(context: LagContext): boolean {
+  return isProxyBehind(context) || isBalancerBehind(context) || hasStaleEndpoint(context) || hasEarlyPod(context);
+}
+
+/** Returns whether a deleted pod still runs. */
+export function hasTerminatingPod(context: LagContext): boolean {
+  return context.view.pods.some(
+    (pod) => pod.metadata.deletionTimestamp !== undefined && runs(context.engine, pauseOf(context, pod)),
+  );
+}
+
+function runs(engine: Engine, address: string): boolean {
+  return engine.processOf(address) !== '';
+}
+
+function isControlPlaneDown({ engine, cluster: { spec } }: LagContext): boolean {
+  return (['etcd', 'apiserver', 'scheduler', 'controller-manager', 'dns'] as const).some((component) => {
+    const count = spec.controlPlane[component];
+    const replicas = Array.from({ length: count }, (_, i) => controlPlaneAddress(spec.name, component, i));
+    const running = replicas.filter((address) => runs(engine, address)).length;
+    return count > 0 && running <= (component === 'etcd' ? count / 2 : 0);
+  });
+}
+
+/** Returns whether a Node has had a machine in this run, and is not only an object that somebody created. */
+function isSimulated({ engine, cluster }: LagContext, node: string): boolean {
+  return engine.inputOf(nodeAddress(cluster.spec.name, node, 'kubelet')) !== undefined;
+}
+
+function readyNodes(context: LagContext): string[] {
+  const names = context.view.nodes.filter(isReady).map(({ metadata }) => metadata.name);
+  return names.filter((name) => isSimulated(context, name));
+}
+
+function hasDeadReadyNode(context: LagContext): boolean {
+  const { engine, cluster } = context;
+  const agents = ['kubelet', 'runtime', 'network', 'kube-proxy'] as const;
+  return readyNodes(context).some((node) =>
+    agents.some((agent) => !runs(engine, nodeAddress(cluster.spec.name, node, agent))),
+  );
+}
+
+function isServing(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp === undefined && isReady(pod);
+}
+
+function servingPods(context: LagContext): Pod[] {
+  return context.view.pods.filter((pod) => isServing(pod) && isSimulated(context, pod.spec.nodeName ?? ''));
+}
+
+/** The node knows a static pod by another UID than its mirror has. */
+function uidOnNode({ metadata }: Pod): string {
+  return metadata.annotations?.['kubernetes.io/config.mirror'] ?? metadata.uid ?? '';
+}
+
+function pauseOf({ cluster }: LagContext, pod: Pod): string {
+  return pauseAddress(cluster.spec.name, pod.spec.nodeName ?? '', uidOnNode(pod));
+}
+
+/** Returns the addresses of the containers and sidecars of a pod. */
+function containersOf({ cluster }: LagContext, pod: Pod): string[] {
+  const { containers, initContainers = [], nodeName = '' } = pod.spec;
+  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
+  return [...containers, ...sidecars].map(({ name }) =>
+    containerAddress(cluster.spec.name, nodeName, uidOnNode(pod), name),
+  );
+}
+
+/** Returns the state of a container's program; undefined if it has no process. */
+function programOf(engine: Engine, container: string): unknown {
+  const value = engine.summarizeActor(container)?.stateValue as { alive?: { program: unknown } } | undefined;
+  return value?.alive?.program;
+}
+
+function hasDeadReadyPod(context: LagContext): boolean {
+  const { engine, view } = context;
+  return servingPods(context).some(
+    (pod) =>
+      view.find('nodes', '', pod.spec.nodeName ?? '') === undefined ||
+      !runs(engine, pauseOf(context, pod)) ||
+      containersOf(context, pod).some((container) => programOf(engine, container) === undefined),
+  );
+}
+
+function hasEarlyPod(context: LagContext): boolean {
+  return servingPods(context).some((pod) =>
+    containersOf(context, pod).some((container) => programOf(context.engine, container) === 'starting'),
+  );
+}
+
+/** Returns whether a workload reports more ready pods than it has, as it does while its controller does not run. */
+function hasStaleCount({ view }: LagContext): boolean {
+  const counts = new Map<string | undefined, number>();
+  const countFor = ({ metadata }: KubernetesObject, count: number) => {
+    const owner = metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid;
+    counts.set(owner, (counts.get(owner) ?? 0) + count);
+  };
+  for (const pod of view.pods) if (isServing(pod)) countFor(pod, 1);
+  for (const set of view.all('replicasets.apps')) countFor(set, counts.get(set.metadata.uid) ?? 0);
+  return [
+    'deployments.apps',
+    'replicasets.apps',
+    'statefulsets.apps',
+    'daemonsets.apps',
+    'replicationcontrollers',
+  ].some((resource) =>
+    view.all<ReplicaSet & DaemonSet>(resource).some(({ metadata, status }) => {
+      const reported = status?.readyReplicas ?? status?.numberReady ?? 0;
+      return metadata.deletionTimestamp === undefined && reported > (counts.get(metadata.uid) ?? 0);
+    }),
+  );
+}
+
+function hasStaleEndpoint({ view }: LagContext): boolean {
+  return view.all<EndpointSlice>(slicesResource).some(({ metadata: { namespace = '', labels }, endpoints }) => {
+    const service = view.find<Service>('services', namespace, labels?.['kubernetes.io/service-name'] ?? '');
+    // Only the endpoints of these Services follow the readiness of their pods.
+    if (service?.spec.selector === undefined || service.spec.publishNotReadyAddresses === true) return false;
+    return (endpoints ?? []).filter(isEndpointReady).some(({ targetRef }) => {
+      const pod = view.find<Pod>('pods', namespace, targetRef?.name ?? '');
+      return targetRef?.kind === 'Pod' && (pod === undefined || !isServing(pod));
+    });
+  });
+}
+
+function isProxyBehind(context: LagContext): boolean {
+  const { engine, cluster } = context;
+  return readyNodes(context).some((node) => {
+    const proxy = engine.summarizeActor(nodeAddress(cluster.spec.name, node, 'kube-proxy'));
+    const { proxying } = (proxy?.stateValue ?? {}) as { proxying?: string };
+    return proxying !== 'settled' && proxying !== 'failed';
+  });
+}
+
+function isBalancerBehind({ engine, cluster }: LagContext): boolean {
+  const address = clientAddress(cluster.spec.name, 'cloud');
+  if (!runs(engine, address)) return false;
+  const cloud = engine.selfOf(address) as CloudSelf;
+  return [...(cloud.state.balancers?.byService.values() ?? [])].some(
+    ({ balancer, targets, changes }) =>
+      changes.length > 0 ||
+      [...targets].some(([target, pod]) => !engine.isUp(pod?.node ?? target) && isHealthy(cloud, balancer, target)),
+  );
+}

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { workload } from '../lab/story/testing/small-stories.ts';
 import { askForFacts } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';
 import { captureOutput } from './testing/captured-output.ts';
@@ -55,7 +56,27 @@ test('troupe init writes a story about manifests that are there', async () => {
   expect(await runTroupe(['run', story, '--set', 'traffic[0].rate=5/s']), output.err).toBeLessThan(2);
   expect(output.out).toMatch(/crash node node-\d/);
   expect(output.out).toMatch(/99 % of the requests to web are answered: [\d.]+% of \d+ requests answered/);
+  expect(output.out).toMatch(
+    /web +before the rollout .*\nweb +during the rollout .*\nweb +until healed .*\nweb +after /,
+  );
 });
+
+test.each(['Deployment', 'StatefulSet', 'DaemonSet'] as const)(
+  'the story about a %s goes on until the cluster has recovered from the return of the node',
+  async (kind) => {
+    const [manifests, own] = [join(folder, `${kind}.json`), join(folder, kind)];
+    writeFileSync(
+      manifests,
+      JSON.stringify({ apiVersion: 'v1', kind: 'List', items: workload('web', { kind, replicas: 2 }) }),
+    );
+    expect(await runTroupe(['init', own, '--manifests', manifests]), output.err).toBe(0);
+    await runTroupe(['run', join(own, 'story.yaml'), '--json', '--set', 'traffic[0].rate=1/s']);
+    const { recoveryMs, traffic } = JSON.parse(output.out.trim().split('\n').at(-1) ?? '');
+    expect(recoveryMs).toBeGreaterThan(0);
+    expect(recoveryMs).toBeLessThan(20_000);
+    expect(traffic.at(-1)).toMatchObject({ phase: 'after', measured: { failed: 0 } });
+  },
+);
 
 test('troupe init refuses manifests without a Service to visit', async () => {
   const manifests = join(folder, 'settings.yaml');

@@ -35,11 +35,14 @@ story:
     say: A new version is rolled out.
     patch: { ${nameOf(first.workload)}: { spec: { template: { metadata: { annotations: { version: "2" } } } } } }
   - after: 5s
-    say: The node with most of its pods loses its power, for three minutes.
-    crash: { node: { most: ${selectorOf(first.service)} } }
-    for: 3m
+    say: The node with most of its pods loses power.
+    crash: { node: { most: ${selectorOf(first.service)}, as: lost } }
+  - after: 3m
+    restart: { node: lost }
   - when: { ready: all }
     within: 15m
+  - after: 30s
+    show: pods
 
 expect:
 ${claims.join('\n')}

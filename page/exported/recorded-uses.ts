@@ -5,7 +5,6 @@ import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import { patienceOf } from '../watch/node-patience.ts';
-import { nodeUseReader } from '../watch/node-use.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 
 /** Collects it from the start of the run. */
@@ -28,6 +27,6 @@ export class RecordedUses {
 
   /** Begins to read the states of the engine that plays the run. */
   read(engine: Engine): void {
-    this.#watcher.readUse = nodeUseReader(engine, this.#cluster.name);
+    this.#watcher.readFrom(engine, this.#cluster.name);
   }
 }

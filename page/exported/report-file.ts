@@ -7,7 +7,6 @@ import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
 import { patienceOf } from '../watch/node-patience.ts';
-import { nodeUseReader } from '../watch/node-use.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { trackLineOf } from '../watch/track-lines.ts';
 import { embedJson } from './data-elements.ts';
@@ -30,7 +29,7 @@ export class WatchedRun implements RunObserver {
     const spec = clusterSpecOf(this.#story.story);
     const patience = patienceOf(spec);
     this.#watcher = new RunWatcher({ epochMs, ...patience }, (change) => this.history.add(change));
-    this.#watcher.readUse = nodeUseReader(engine, spec.name);
+    this.#watcher.readFrom(engine, spec.name);
     return this.#watcher;
   }
 

@@ -11,7 +11,6 @@ import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';
 import { patienceOf } from '../watch/node-patience.ts';
-import { nodeUseReader } from '../watch/node-use.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { trackLineOf } from '../watch/track-lines.ts';
 import { ActorArchive } from './actor-archive.ts';
@@ -45,7 +44,7 @@ export class StoryPage implements RunObserver {
 
   begin(engine: Engine): Recorder {
     this.#watcher = new RunWatcher({ epochMs: engine.epochMs, ...patienceOf(this.#spec) }, this.#thread.add);
-    this.#watcher.readUse = nodeUseReader(engine, this.#spec.name);
+    this.#watcher.readFrom(engine, this.#spec.name);
     this.#archive = new ActorArchive(engine, this.#spec, this.#version);
     return combineRecorders([this.#watcher, this.#archive.recorder]) ?? this.#watcher;
   }

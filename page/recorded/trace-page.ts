@@ -13,7 +13,6 @@ import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';
 import { patienceOf } from '../watch/node-patience.ts';
-import { nodeUseReader } from '../watch/node-use.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { ActorArchive } from './actor-archive.ts';
@@ -105,7 +104,7 @@ export class TracePage {
     const recorder = combineRecorders([this.#watcher, this.#sentences, archive.recorder]) ?? this.#watcher;
     try {
       const rerun = new Rerun(readRecordedRun(this.#reader.path), { recorder });
-      this.#watcher.readUse = nodeUseReader(rerun.engine, cluster.name);
+      this.#watcher.readFrom(rerun.engine, cluster.name);
       rerun.play();
       this.#sentences.flush();
       this.#watcher.flush(rerun.engine.now());

@@ -10,7 +10,6 @@ import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ServerMessage } from '../snapshot/page-messages.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { patienceOf } from '../watch/node-patience.ts';
-import { nodeUseReader } from '../watch/node-use.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
 import { RunWatcher } from '../watch/run-watcher.ts';
 import { ActorTap } from './actor-tap.ts';
@@ -31,7 +30,7 @@ export class ClusterWatch {
     const recorder = new RunWatcher({ epochMs: engine.epochMs, ...patienceOf(spec) }, tell);
     const sentences = new RunSentences(engine.epochMs, (line) => recorder.addLine(line));
     recorder.onWrite = sentences.handleWrite;
-    recorder.readUse = nodeUseReader(engine, spec.name);
+    recorder.readFrom(engine, spec.name);
     addPresent(cluster, recorder, sentences);
     recorder.readUses();
     const now = engine.now();

@@ -19,6 +19,8 @@ export interface ShownNode {
   readonly podsMax: number;
   /** The conditions by which the kubelet says that something is short: `MemoryPressure, DiskPressure`. */
   readonly pressure?: string;
+  /** Of a new node that has not been Ready yet: until when that is no trouble. */
+  readonly joinsUntilMs?: number;
   /** Of a silent node that counts as Ready: since when it is silent, and when it will count as NotReady. */
   readonly silentFromMs?: number;
   readonly silentToMs?: number;

@@ -1,14 +1,42 @@
 /** Counts the requests to Services, by second: answered, failed, latency, and the nodes that answered them. */
 
+import type { TrafficState } from '../../actors/client/traffic/state.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
-import type { Packet } from '../../protocol/messages/network.ts';
-import type { Service } from '../../protocol/objects.ts';
+import type { Message } from '../../protocol/message.ts';
+import type { TargetsFind } from '../../protocol/messages/balancers.ts';
+import type {
+  ConnectionRelease,
+  NameRefused,
+  NameResolve,
+  NameResolved,
+  Packet,
+} from '../../protocol/messages/network.ts';
+import type { RequestAbandon } from '../../protocol/messages/traffic.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { RequestCount } from '../snapshot/cluster-change.ts';
 import { RecentKeys } from './recent-keys.ts';
+import { RequestTargets } from './request-targets.ts';
+
+/** Returns how many requests of a traffic generator have failed until now; undefined for any other address. */
+export type FailureReader = (generator: string) => number | undefined;
+
+/** Returns a reader for the generators that an engine runs. */
+export function failureReader(engine: Engine): FailureReader {
+  return (address) => {
+    if (engine.summarizeActor(address)?.kind !== 'traffic') return undefined;
+    const { input, started, pending, pauses, measurements } = engine.selfOf(address).state as TrafficState;
+    // Requests on demand are not measured.
+    if (input.ratePerSecond === 0) return undefined;
+    const answered = Object.values(measurements.byServer).reduce((sum, count) => sum + count, 0);
+    return started - pending.size - pauses.length - answered;
+  };
+}
 
 interface PendingRequest {
   readonly service: string;
+  readonly client: string;
+  readonly flow: string;
   readonly fromMs: number;
   /** The node of the pod that it was sent to; empty before one was chosen. */
   node: string;
@@ -33,29 +61,57 @@ const givenUpMax = 10_000;
 
 /** Counts the requests to Services. */
 export class RequestCounter {
-  /** The Services by `IP:port` and, for node ports, by `:port`. */
-  readonly #byDestination = new Map<string, string>();
-  readonly #destinations = new Map<string, readonly string[]>();
+  readonly targets = new RequestTargets();
+  /** Where the run itself is at hand: it knows of failures that no message shows, such as those of a client's back-off. */
+  readFailures: FailureReader | undefined;
+  readonly #isStarting: (client: string) => boolean;
   readonly #pending = new Map<string, PendingRequest>();
+  /** The key of the last pending request on each connection. */
+  readonly #byFlow = new Map<string, string>();
+  /** The look-ups of the names of Services, by client and request number. */
+  readonly #lookups = new Map<string, PendingRequest>();
+  /** By client, the look-ups of this second that found no DNS server. They have failed unless they are repeated. */
+  readonly #unreachable = new Map<string, PendingRequest[]>();
+  /** The requests that their clients have given up in this second. */
+  #abandoned: PendingRequest[] = [];
   /** What has counted as failed already: TCP sends it again for minutes, though its client has given up. */
   readonly #givenUp = new RecentKeys<string>(givenUpMax);
+  /** How many of the failures that a generator knows of are accounted for. */
+  readonly #failedByGenerator = new Map<string, number>();
   #second = new Map<string, SecondOfService>();
 
-  /** Handles a Service that was written. */
-  setService(key: string, { spec }: Service): void {
-    this.removeService(key);
-    const ips = (spec.clusterIPs ?? [spec.clusterIP ?? '']).filter((ip) => ip !== '' && ip !== 'None');
-    const destinations = (spec.ports ?? []).flatMap(({ port, nodePort }) => [
-      ...ips.map((ip) => `${ip}:${port}`),
-      ...(nodePort === undefined ? [] : [`:${nodePort}`]),
-    ]);
-    this.#destinations.set(key, destinations);
-    for (const destination of destinations) this.#byDestination.set(destination, key);
+  /** `isStarting` says whether a client is a pod that starts: it may poll for others, and its failures do not count. */
+  constructor(isStarting: (client: string) => boolean) {
+    this.#isStarting = isStarting;
   }
 
-  removeService(key: string): void {
-    for (const destination of this.#destinations.get(key) ?? []) this.#byDestination.delete(destination);
-    this.#destinations.delete(key);
+  /** Handles a message that a client sends beside its packets. */
+  handleSent(message: Message, atMs: number): void {
+    const { type, from } = message;
+    if (type === 'connection.release') this.#abandon(this.#byFlow.get((message as ConnectionRelease).body.flow));
+    else if (type === 'request.abandon') this.#abandon(keyOf((message as RequestAbandon).body));
+    else if (type === 'targets.find') this.targets.handleBalancer(message as TargetsFind);
+    else if (type === 'name.resolve') {
+      const lookup = message as NameResolve;
+      const service = this.targets.ofLookup(lookup);
+      if (service === undefined) return;
+      const first = { service, client: from, flow: '', fromMs: atMs, node: '', lostOn: [] };
+      const pending = (lookup.body.tries ?? 1) === 1 ? first : this.#unreachable.get(from)?.pop();
+      if (pending !== undefined) this.#lookups.set(`${from} ${message.request}`, pending);
+    }
+  }
+
+  /** Handles the answer to a look-up, or its timeout. A request whose name is not resolved sends no packet. */
+  handleLookupEnd(message: Message, receiver: string, atMs: number): void {
+    const key = `${receiver} ${message.request}`;
+    const pending = this.#lookups.get(key);
+    if (pending === undefined) return;
+    this.#lookups.delete(key);
+    const { addresses = [], code, isInPods } = message.body as Partial<NameResolved['body'] & NameRefused['body']>;
+    if (addresses.length > 0) this.targets.handleResolved(receiver, pending.service, addresses);
+    else if (isInPods === true) return;
+    else if (code !== 'UNREACHABLE') this.#count(pending, false, atMs);
+    else if (this.#unreachable.get(receiver)?.push(pending) === undefined) this.#unreachable.set(receiver, [pending]);
   }
 
   /**
@@ -70,10 +126,11 @@ export class RequestCounter {
       return;
     }
     if (receiver !== origin) return;
-    const pending = this.#pending.get(keyOf(packet));
-    if (pending === undefined) return;
-    this.#pending.delete(keyOf(packet));
-    if (payload.kind !== 'accepted') this.#count(pending, payload.kind === 'response' && payload.status < 500, atMs);
+    const pending = this.#take(keyOf(packet));
+    if (pending === undefined || payload.kind === 'accepted') return;
+    // To a program, a status of 4xx is an answer like any other. To a visitor it is not.
+    const firstError = this.targets.generators.has(origin) ? 400 : 500;
+    this.#count(pending, payload.kind === 'response' && payload.status < firstError, atMs);
   }
 
   /**
@@ -90,26 +147,32 @@ export class RequestCounter {
 
   /** Handles a packet that was lost for good. */
   handleDropped(packet: Packet, receiver: string, atMs: number): void {
-    const pending = this.#pending.get(keyOf(packet));
+    const pending = this.#take(keyOf(packet));
     if (pending === undefined) return;
-    this.#pending.delete(keyOf(packet));
     if (packet.payload.kind === 'request') pending.node = nodeOf(receiver) ?? pending.node;
     this.#count(pending, false, atMs);
   }
 
   /** Returns the counts of the second that ends now, and begins the next one. */
   endSecond(fromMs: number, isDark: (node: string) => boolean = () => false): RequestCount[] {
-    for (const [flow, pending] of this.#pending) {
+    for (const [key, pending] of this.#pending) {
       const waitedMs = fromMs - pending.fromMs;
       // They are in the order in which they began.
       if (waitedMs < lostAfterMs) break;
-      const darkNode = pending.lostOn.find(isDark);
-      if (waitedMs < answerTimeoutMs && darkNode === undefined) continue;
-      pending.node = darkNode ?? pending.node;
-      this.#pending.delete(flow);
-      this.#givenUp.add(flow);
+      if (waitedMs >= answerTimeoutMs || pending.lostOn.some(isDark)) this.#abandon(key);
+    }
+    for (const [key, pending] of this.#lookups) {
+      if (fromMs - pending.fromMs < answerTimeoutMs) continue;
+      this.#lookups.delete(key);
+      this.#abandoned.push(pending);
+    }
+    for (const pending of [this.#abandoned, ...this.#unreachable.values()].flat()) {
+      pending.node = pending.lostOn.find(isDark) ?? pending.node;
       this.#count(pending, false, fromMs);
     }
+    this.#abandoned = [];
+    this.#unreachable.clear();
+    this.#addUnseenFailures();
     const counts = [...this.#second].map(([service, { answered, failed, latency, nodes }]): RequestCount => {
       const quantile = (share: number) => (answered === 0 ? 0 : Math.round(quantileMs(latency, share) * 10) / 10);
       return { service, atMs: fromMs, answered, failed, p50Ms: quantile(0.5), p99Ms: quantile(0.99), nodes };
@@ -118,22 +181,52 @@ export class RequestCounter {
     return counts;
   }
 
+  /** Counts the failures that generators know of and that no message has shown. */
+  #addUnseenFailures(): void {
+    for (const [generator, service] of this.targets.generators) {
+      const failed = this.readFailures?.(generator);
+      if (failed === undefined) continue;
+      const counted = this.#failedByGenerator.get(generator) ?? failed;
+      if (failed > counted) this.#secondOf(service).failed += failed - counted;
+      this.#failedByGenerator.set(generator, Math.max(failed, counted));
+    }
+  }
+
   #begin(packet: Packet, atMs: number): PendingRequest | undefined {
-    const { dst, originalDst } = packet;
-    const { ip, port } = originalDst ?? dst;
-    const service = this.#byDestination.get(`${ip}:${port}`) ?? this.#byDestination.get(`:${port}`);
-    if (service === undefined || this.#givenUp.has(keyOf(packet))) return undefined;
-    const pending = { service, fromMs: atMs, node: '', lostOn: [] };
-    this.#pending.set(keyOf(packet), pending);
+    const { flow, origin } = packet;
+    const key = keyOf(packet);
+    const service = this.targets.ofPacket(packet);
+    if (service === undefined || this.#givenUp.has(key)) return undefined;
+    const pending = { service, client: origin, flow, fromMs: atMs, node: '', lostOn: [] };
+    this.#pending.set(key, pending);
+    this.#byFlow.set(flow, key);
     return pending;
   }
 
-  #count({ service, fromMs, node }: PendingRequest, isAnswered: boolean, atMs: number): void {
-    let second = this.#second.get(service);
-    if (second === undefined) {
-      second = { answered: 0, failed: 0, latency: {}, nodes: {} };
-      this.#second.set(service, second);
-    }
+  #take(key: string): PendingRequest | undefined {
+    const pending = this.#pending.get(key);
+    this.#pending.delete(key);
+    if (pending !== undefined && this.#byFlow.get(pending.flow) === key) this.#byFlow.delete(pending.flow);
+    return pending;
+  }
+
+  /** Gives a request up. An answer that comes later is for nobody. */
+  #abandon(key = ''): void {
+    const pending = this.#take(key);
+    if (pending === undefined) return;
+    this.#givenUp.add(key);
+    this.#abandoned.push(pending);
+  }
+
+  #secondOf(service: string): SecondOfService {
+    const second = this.#second.get(service) ?? { answered: 0, failed: 0, latency: {}, nodes: {} };
+    this.#second.set(service, second);
+    return second;
+  }
+
+  #count({ service, client, fromMs, node }: PendingRequest, isAnswered: boolean, atMs: number): void {
+    if (!isAnswered && this.#isStarting(client)) return;
+    const second = this.#secondOf(service);
     const ofNode = second.nodes[node] ?? [0, 0];
     second.nodes[node] = ofNode;
     if (isAnswered) {
@@ -144,12 +237,14 @@ export class RequestCounter {
     } else {
       second.failed++;
       ofNode[1]++;
+      const counted = this.#failedByGenerator.get(client);
+      if (counted !== undefined) this.#failedByGenerator.set(client, counted + 1);
     }
   }
 }
 
 /** Returns what a request and its answer have in common. */
-function keyOf({ flow, exchange }: Packet): string {
+function keyOf({ flow, exchange }: Pick<Packet, 'flow' | 'exchange'>): string {
   return exchange === undefined ? flow : `${flow}/${exchange}`;
 }
 

@@ -8,7 +8,6 @@ import { runOnce } from '../../lab/trial/run-once.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../snapshot/cluster-snapshot.ts';
-import { nodeUseReader } from './node-use.ts';
 import { RunWatcher } from './run-watcher.ts';
 
 const text = `
@@ -52,7 +51,7 @@ function play(isWatched: boolean, played = text): Played {
     begin: (engine: Engine) => {
       const options = { epochMs: engine.epochMs, graceMs: 40_000, evictionMs: 300_000 };
       watcher = new RunWatcher(options, (change) => changes.push(change));
-      watcher.readUse = nodeUseReader(engine, 'c');
+      watcher.readFrom(engine, 'c');
       return watcher;
     },
     end: (engine: Engine) => {

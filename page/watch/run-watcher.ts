@@ -2,6 +2,7 @@
 
 import { atOnceMs, type FaultSpan, FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { slicesResource } from '../../lab/story/play/cluster-view.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../protocol/message.ts';
@@ -10,13 +11,13 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { SendFailed } from '../../protocol/messages/system.ts';
 import type { KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
-import type { TrackLine } from '../snapshot/cluster-change.ts';
+import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
 import { PlacedMessageCounter } from './message-counter.ts';
-import type { NodeUseReader } from './node-use.ts';
+import { type NodeUseReader, nodeUseReader } from './node-use.ts';
 import { reasonResources, WatchedReasons } from './reasons/watched-reasons.ts';
 import { RecentKeys } from './recent-keys.ts';
-import { RequestCounter } from './request-counter.ts';
+import { failureReader, RequestCounter } from './request-counter.ts';
 import { type NodePatience, WatchedNodes } from './watched-nodes.ts';
 import { WatchedPods } from './watched-pods.ts';
 import { WatchedReplicas } from './watched-replicas.ts';
@@ -54,6 +55,8 @@ const containerAddress = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)\.container\.[^.]+$/;
 const podOrContainer = /^[^.]+\.node\.[^.]+\.pod\.([^.]+)(?:\.container\.([^.]+))?$/;
 /** Matches the address of a component of a node. */
 const nodeComponentAddress = /^[^.]+\.node\.[^.]+\.([^.]+)$/;
+/** The messages with which a look-up can end. */
+const lookupEnds: ReadonlySet<string> = new Set(['name.resolved', 'name.refused', 'request.expired']);
 /** In a cluster of more nodes, messages are counted by zone. */
 const countedNodesMax = 200;
 
@@ -71,7 +74,7 @@ export class RunWatcher implements Recorder {
   readonly #nodes: WatchedNodes;
   readonly #replicas: WatchedReplicas;
   readonly #reasons: WatchedReasons;
-  readonly #requests = new RequestCounter();
+  readonly #requests = new RequestCounter((client) => this.#podOf(client)?.health === 'starting');
   readonly #messages: PlacedMessageCounter;
   readonly #faults = new FaultSpans();
   /** What ends a fault, by its description and its beginning. */
@@ -85,8 +88,7 @@ export class RunWatcher implements Recorder {
   #secondMs = 0;
   /** Called with each write of a watched object: its new and its old version. */
   onWrite: ObjectWriteListener = () => {};
-  /** Reads what is used on a node, where the run itself is at hand and not only its records. */
-  readUse: NodeUseReader | undefined;
+  #readUse: NodeUseReader | undefined;
 
   constructor({ epochMs, ...patience }: RunWatcherOptions, sink: ChangeSink) {
     this.#epochMs = epochMs;
@@ -98,11 +100,22 @@ export class RunWatcher implements Recorder {
       epochMs,
       pod: (uid) => this.#pods.shown(uid),
       node: (name) => this.#nodes.shown(name),
+      listensFrom: (uid, container) => this.#pods.listensFrom(uid, container),
       hasLeader: (component) => this.#replicas.hasLeader(component),
     });
     this.#messages = new PlacedMessageCounter((node) =>
       this.#nodes.size > countedNodesMax ? `zone/${this.#nodes.zoneOf(node)}` : `node/${node}`,
     );
+  }
+
+  /** Reads from the run itself, where it is at hand, what its records lack: the use of nodes, and some failures. */
+  readFrom(engine: Engine, cluster: string): void {
+    this.#readUse = nodeUseReader(engine, cluster);
+    this.#requests.readFailures = failureReader(engine);
+  }
+
+  #podOf(container: string): ShownPod | undefined {
+    return this.#pods.shown(unescapeToken(containerAddress.exec(container)?.[1] ?? ''));
   }
 
   /** Adds a sentence of what happened. */
@@ -163,8 +176,10 @@ export class RunWatcher implements Recorder {
     return pod && podAddress(cluster, pod.node, pod.uid);
   }
 
-  readonly spawned: NonNullable<Recorder['spawned']> = ({ address }, atMs) => {
+  readonly spawned: NonNullable<Recorder['spawned']> = ({ address, input }, atMs) => {
     this.setProcess(address, true, atMs);
+    // What ran before the recording began comes without its input.
+    if (input !== undefined) this.#setListening(address, Number.POSITIVE_INFINITY);
   };
 
   readonly ended: NonNullable<Recorder['ended']> = ({ address }, atMs) => {
@@ -178,10 +193,17 @@ export class RunWatcher implements Recorder {
   };
 
   readonly sent = (message: Message, atMs: number): void => {
+    if (message.type === 'port.listen') this.#setListening(message.from, atMs);
+    this.#requests.handleSent(message, atMs - this.#epochMs);
     if (message.type !== 'object.create' && message.type !== 'object.patch') return;
     this.#moveTo(atMs);
     this.#reasons.handleMessage(message);
   };
+
+  #setListening(address: string, fromMs: number): void {
+    const [, uid = '', container] = podOrContainer.exec(address) ?? [];
+    if (container !== undefined) this.#pods.setListening(unescapeToken(uid), unescapeToken(container), fromMs);
+  }
 
   readonly delivered = (message: Message, receiver: string, atMs: number): void => {
     const elapsedMs = this.#moveTo(atMs);
@@ -190,6 +212,7 @@ export class RunWatcher implements Recorder {
       this.#requests.handleDelivered((message as PacketForward).body, receiver, sentMs, elapsedMs);
       return;
     }
+    if (lookupEnds.has(message.type)) this.#requests.handleLookupEnd(message, receiver, elapsedMs);
     if (message.type === 'request.refused') this.#reasons.handleRefusal(message, elapsedMs);
     if (message.type === 'send.failed') this.#handleFailure(message as SendFailed, elapsedMs);
     this.#countParts(message, receiver);
@@ -281,7 +304,7 @@ export class RunWatcher implements Recorder {
 
   /** Reads what is used on all nodes. The CPU is known from the second time on. */
   readUses(): void {
-    if (this.readUse !== undefined) this.#nodes.readUses(this.readUse);
+    if (this.#readUse !== undefined) this.#nodes.readUses(this.#readUse);
   }
 
   /** Handles the start or the end of a process. */
@@ -314,7 +337,7 @@ export class RunWatcher implements Recorder {
       if (now !== undefined) this.#pods.set(now as Pod);
     } else if (resource === 'nodes') {
       if (now === undefined) this.#nodes.remove(name);
-      else this.#nodes.set(now as Node, atMs);
+      else this.#nodes.set(now as Node, atMs, Date.parse(now.metadata.creationTimestamp ?? '') - this.#epochMs);
     } else if (resource === 'services') this.#setService(key, now as Service | undefined);
     else if (key.includes('/kube-node-lease/') && now !== undefined) this.#nodes.renew(name, atMs);
   }
@@ -322,8 +345,7 @@ export class RunWatcher implements Recorder {
   #setService(key: string, service: Service | undefined): void {
     const name = key.split('/').slice(-2).join('/');
     if (name === 'default/kubernetes') return;
-    if (service === undefined) this.#requests.removeService(name);
-    else this.#requests.setService(name, service);
+    this.#requests.targets.setService(name, service);
     const ports = (service?.spec.ports ?? []).map(({ port }) => port);
     this.#collector.setService(name, service && { key: name, ports });
   }

@@ -28,6 +28,9 @@ const rackLabel = 'topology.kubernetes.io/rack';
 /** The kubelet renews its lease every 10 s. After this time the node counts as silent, in ms. */
 const silentAfterMs = 15_000;
 
+/** How long a new node may take to get Ready, in ms. */
+const joiningMs = 120_000;
+
 /** Follows all nodes, by name. */
 export class WatchedNodes {
   readonly #nodes = new Map<string, WatchedNode>();
@@ -53,14 +56,18 @@ export class WatchedNodes {
     return this.#nodes.get(name)?.shown?.zone ?? '';
   }
 
-  set(node: Node, atMs: number): void {
+  /** Handles a node that was written. `createdMs` is when its object was created. */
+  set(node: Node, atMs: number, createdMs: number): void {
     const { name = '', labels = {} } = node.metadata;
     const watched = this.#nodeOf(name);
+    const status = nodeStatus(node);
+    const isNew = watched.shown === undefined || watched.shown.joinsUntilMs !== undefined;
     this.#show(watched, atMs, {
       name,
       zone: labels[zoneLabel] ?? '',
       rack: labels[rackLabel] ?? '',
-      status: nodeStatus(node),
+      status,
+      ...(isNew && !status.startsWith('Ready') && { joinsUntilMs: createdMs + joiningMs }),
       power: powerOf(watched),
       podsMax: Number(textOf(fieldsOf(node.status?.allocatable).pods)) || 110,
       ...pressureOf(node),

@@ -13,6 +13,8 @@ interface WatchedPod {
   hasBeenReady: boolean;
   /** The running containers. */
   readonly containers: Set<string>;
+  /** By the name of a container: when its program opened a port, in ms since the Unix epoch; Infinity until then. */
+  listensFrom?: Map<string, number>;
 }
 
 /** The node and the UID of a pod. */
@@ -79,6 +81,18 @@ export class WatchedPods {
     const watched = this.#podOf(uid);
     watched.containers.add(address);
     this.#updateRuns(watched);
+  }
+
+  /** Handles that the program of a container begins to start, or has opened a port. */
+  setListening(uid: string, container: string, fromMs: number): void {
+    const watched = this.#pods.get(uid);
+    if (watched === undefined) return;
+    watched.listensFrom ??= new Map();
+    watched.listensFrom.set(container, fromMs);
+  }
+
+  listensFrom(uid: string, container: string): number | undefined {
+    return this.#pods.get(uid)?.listensFrom?.get(container);
   }
 
   endContainer(uid: string, address: string): void {

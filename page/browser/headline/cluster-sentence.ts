@@ -28,8 +28,9 @@ export function describeCluster(cluster: DescribedCluster, atMs: number): string
     describeUnnoticedNodes(cluster, atMs) ??
     describeLostNodes(cluster, atMs);
   if (cause !== undefined) return failures === undefined ? cause : `${cause}; ${failures}`;
-  const trouble = describeControllers(cluster, atMs) ?? describeUnreadyPods(cluster) ?? describeDeadReplicas(cluster);
-  if (failures === undefined) return trouble ?? describeHealth(cluster);
+  const trouble =
+    describeControllers(cluster, atMs) ?? describeUnreadyPods(cluster, atMs) ?? describeDeadReplicas(cluster);
+  if (failures === undefined) return trouble ?? describeHealth(cluster, atMs);
   const { ready, starting } = cluster.podCounts;
   const isRiddle = trouble === undefined && cluster.reasons.size === 0 && ready > 0 && starting === 0;
   return `${failures.charAt(0).toUpperCase()}${failures.slice(1)}${isRiddle ? ', though all pods are ready' : ''}`;
@@ -40,6 +41,10 @@ function isStarting({ nodes, pods }: DescribedCluster): boolean {
   return (
     pods.size === 0 && [...nodes.values()].every(({ status, power }) => power === 'on' && !status.startsWith('Ready'))
   );
+}
+
+function isJoining({ power, joinsUntilMs = 0 }: ShownNode, atMs: number): boolean {
+  return power === 'on' && atMs < joinsUntilMs;
 }
 
 function replicasOf({ replicas }: DescribedCluster, component: string): ShownReplica[] {
@@ -94,7 +99,7 @@ function describeUnnoticedNodes({ nodes, requests }: DescribedCluster, atMs: num
 
 /** Describes dead nodes that the API knows of, and what becomes of their pods. */
 function describeLostNodes(cluster: DescribedCluster, atMs: number): string | undefined {
-  const lost = [...cluster.nodes.values()].filter(({ status }) => !status.startsWith('Ready'));
+  const lost = [...cluster.nodes.values()].filter((node) => !node.status.startsWith('Ready') && !isJoining(node, atMs));
   if (lost.length === 0) return undefined;
   const isOne = lost.length === 1;
   const leftMs = Math.max(...lost.map(({ silentToMs = 0 }) => silentToMs - atMs));
@@ -111,7 +116,7 @@ function describeLostNodes(cluster: DescribedCluster, atMs: number): string | un
   );
   if (homeless > 0)
     return `${text}, and the ${homeless === 1 ? 'replacement of a pod fits' : `replacements of ${formatCount(homeless)} pods fit`} on no node`;
-  const unready = describeUnreadyPods(cluster, new Set(lost.map(({ name }) => name)));
+  const unready = describeUnreadyPods(cluster, atMs, new Set(lost.map(({ name }) => name)));
   return unready === undefined ? text : `${text}; ${unready}`;
 }
 
@@ -158,8 +163,10 @@ function describeDeadReplicas({ replicas }: DescribedCluster): string | undefine
 }
 
 /** Describes a cluster in which nothing is wrong. */
-function describeHealth({ nodes, podCounts, requests, faults }: DescribedCluster): string {
+function describeHealth({ nodes, podCounts, requests, faults }: DescribedCluster, atMs: number): string {
   const { ready, starting } = podCounts;
+  const joining = [...nodes.values()].filter((node) => isJoining(node, atMs));
+  if (joining.length > 0) return `${nameNodes(joining)} ${joining.length === 1 ? 'is' : 'are'} joining the cluster`;
   const allNodes =
     nodes.size === 1 ? 'The node' : nodes.size === 2 ? 'Both nodes' : `All ${formatCount(nodes.size)} nodes`;
   const nodeCount = `${allNodes} ${nodes.size === 1 ? 'is' : 'are'} ready`;

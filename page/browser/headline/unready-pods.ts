@@ -7,6 +7,9 @@ import type { DescribedCluster } from './cluster-sentence.ts';
 /** Matches the first word of a reason, where it is no name. */
 const ordinaryStart = /^(?:A|An|The|Its|It|No|None|There|Evicted)\b/;
 
+/** A new pod may wait this long for a node or a volume before that is trouble, in ms. */
+const newPodMs = 3_000;
+
 /** Returns a reason for the inside of a sentence, without its details. */
 export function shortReason(text: string): string {
   const [short = ''] = text.split(': ');
@@ -26,6 +29,7 @@ export function countHomeless({ reasons, pods }: DescribedCluster, sinceMs: numb
 /** Describes the pods that are not ready, but for those on `lost` nodes; undefined where none is in trouble. */
 export function describeUnreadyPods(
   { reasons, pods }: DescribedCluster,
+  atMs: number,
   lost: ReadonlySet<string> = new Set(),
 ): string | undefined {
   const unready: ShownReason[] = [];
@@ -34,7 +38,9 @@ export function describeUnreadyPods(
   for (const reason of reasons.values()) {
     if (reason.isUsual || reason.of.startsWith('Service ')) continue;
     if (reason.of.startsWith('pod/')) {
-      if (!lost.has(pods.get(Number(reason.of.slice(4)))?.node ?? '')) unready.push(reason);
+      const pod = pods.get(Number(reason.of.slice(4)));
+      const isNew = pod?.health === 'starting' && atMs - reason.sinceMs < newPodMs;
+      if (!isNew && !lost.has(pod?.node ?? '')) unready.push(reason);
     } else if (reason.missing !== undefined) missing.push(reason);
     else stuck.push(reason);
   }

@@ -146,7 +146,7 @@ export function Faults({ report }: ReportProps) {
   return <Table heads={['Fault', 'Times', 'Seeds', 'Touched']} rows={rows} />;
 }
 
-/** Lists the measurements, and says what failed requests have waited for. */
+/** Lists the measurements, and says why requests have failed. */
 export function Measures({ report }: ReportProps) {
   const rows = report.summary.measures.map(({ name, unit, trials, median, p90, p99, worst, worstSeed }) => [
     name,

@@ -129,7 +129,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {summary.measures.length > 0 && (
         <Section
           title={summary.played < 2 ? 'What was measured' : 'Over all seeds'}
-          about="Recovery is the time from the end of the last fault until all that was applied was ready again. Orange: seeds that failed."
+          about="Recovery is the time from the end of the last fault until the cluster had healed; “never” means not before the story ended. Orange: seeds that failed."
         >
           {summary.played > 1 && (
             <div class="distributions">

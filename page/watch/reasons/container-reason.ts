@@ -4,7 +4,7 @@ import type { ContainerStatus, KubernetesEvent, Pod } from '../../../protocol/ob
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { explainImage } from './image-reason.ts';
 import { explainProbe } from './probe-reason.ts';
-import { type ClusterFacts, lastEvent, type Reason } from './reason.ts';
+import { type ClusterFacts, isPassingEvent, lastEvent, type Reason } from './reason.ts';
 
 type Terminated = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
@@ -22,24 +22,22 @@ const setupFailures = [
 /** How long after the end of a container the kubelet may report why it ended it, in ms. */
 const killReportMs = 3_000;
 
+/** A program that takes longer to start is in trouble, or waits for something that is, in ms. */
+const usualStartMs = 300_000;
+
 /** Explains the first container that keeps its pod from being ready; undefined where all are well. */
 export function explainContainers(pod: Pod, facts: ClusterFacts): Reason | undefined {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
-  const events = facts.eventsOf(pod.metadata.uid);
   const setUp = initContainerStatuses.find(({ ready, state }) => !ready && state?.terminated?.exitCode !== 0);
-  if (setUp !== undefined) return explainContainer(pod, setUp, events, true);
+  if (setUp !== undefined) return explainContainer(pod, setUp, facts, true);
   const unready = containerStatuses.filter(({ ready }) => !ready);
-  const reasons = unready.map((status) => explainContainer(pod, status, events, false));
+  const reasons = unready.map((status) => explainContainer(pod, status, facts, false));
   // One container may wait for another one that is in trouble.
   return reasons.find(({ isUsual }) => isUsual === undefined) ?? reasons[0];
 }
 
-function explainContainer(
-  pod: Pod,
-  status: ContainerStatus,
-  events: readonly KubernetesEvent[],
-  isInit: boolean,
-): Reason {
+function explainContainer(pod: Pod, status: ContainerStatus, facts: ClusterFacts, isInit: boolean): Reason {
+  const events = facts.eventsOf(pod.metadata.uid);
   const { name, state = {}, lastState, image } = status;
   const { containers, initContainers = [] } = pod.spec;
   const container = [...initContainers, ...containers].find((one) => one.name === name);
@@ -48,7 +46,7 @@ function explainContainer(
   if (running !== undefined) {
     if (isInit && container?.restartPolicy !== 'Always')
       return { text: `${own} still runs; the others start after it`, isUsual: true };
-    return explainProbe(own, container, status, events);
+    return explainProbe(own, container, status, events, listeningMs(pod, status, facts));
   }
   const ended = terminated ?? lastState?.terminated;
   if (terminated !== undefined || waiting?.reason === 'CrashLoopBackOff')
@@ -60,6 +58,20 @@ function explainContainer(
   if (reason === 'ContainerCreating' || reason === 'PodInitializing' || reason === '')
     return explainCreation(events, container?.image ?? image);
   return { text: message === '' ? `${own} waits: ${reason}` : `${own} cannot be started: ${message}` };
+}
+
+/**
+ * Returns for how long the program of a container has had a port open; negative while it still starts. Undefined where
+ * that is unknown, or its start is no usual one.
+ */
+function listeningMs(
+  pod: Pod,
+  { name, restartCount, state }: ContainerStatus,
+  facts: ClusterFacts,
+): number | undefined {
+  const fromMs = facts.listensFrom(pod.metadata.uid ?? '', name);
+  const runsMs = facts.now - fromRfc3339(state?.running?.startedAt ?? '');
+  return fromMs !== undefined && restartCount === 0 && runsMs < usualStartMs ? facts.now - fromMs : undefined;
 }
 
 /** Explains what a container lacks among the objects that it refers to. */
@@ -76,7 +88,7 @@ function explainConfig(own: string, message: string): Reason {
 
 /** Explains why containers are not there yet: their volumes, their network, or their images. */
 function explainCreation(events: readonly KubernetesEvent[], image: string): Reason {
-  const last = events.findLast(({ reason = '' }) => reason !== 'Scheduled');
+  const last = events.findLast((event) => !isPassingEvent(event));
   if (last?.type === 'Warning' && setupFailures.includes(last.reason ?? '')) return explainSetup(last.message ?? '');
   if (last?.type === 'Warning') return { text: `${last.reason}: ${last.message}` };
   if (last?.reason === 'Pulling') return { text: `The image ${image} is being pulled`, isUsual: true };

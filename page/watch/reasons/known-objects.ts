@@ -15,6 +15,7 @@ const objectsWithEventsMax = 5_000;
 export interface WatchedFacts {
   node(name: string): ShownNode | undefined;
   hasLeader(component: 'scheduler' | 'controller-manager'): boolean | undefined;
+  listensFrom(uid: string, container: string): number | undefined;
 }
 
 /** Keeps objects by resource, namespace and name, and Events by the object that they are about. */
@@ -39,6 +40,10 @@ export class KnownObjects implements ClusterFacts {
 
   hasLeader(component: 'scheduler' | 'controller-manager'): boolean | undefined {
     return this.#watched.hasLeader(component);
+  }
+
+  listensFrom(uid: string, container: string): number | undefined {
+    return this.#watched.listensFrom(uid, container);
   }
 
   /** Sets the new version of an object; undefined for one that was deleted. */

@@ -35,6 +35,7 @@ function reasonsOf(objects: readonly KubernetesObject[], messages: readonly Mess
     epochMs: 0,
     node: () => node,
     hasLeader: () => true,
+    listensFrom: () => undefined,
     pod: (uid) => (uid === '' ? undefined : ({ ...pod, health: 'not ready' } satisfies ShownPod)),
   });
   const resources: Record<string, string> = { Pod: 'pods', Deployment: 'deployments.apps', Service: 'services' };

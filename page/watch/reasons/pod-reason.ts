@@ -4,7 +4,7 @@ import { conditionOf, textOf } from '../../../protocol/kubernetes/tables/fields.
 import type { Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { explainContainers } from './container-reason.ts';
-import { type ClusterFacts, formatBytes, joinNames, type Reason } from './reason.ts';
+import { type ClusterFacts, formatBytes, isPassingEvent, joinNames, type Reason } from './reason.ts';
 import { explainScheduling } from './scheduling-reason.ts';
 
 /** How much longer than it may a pod can take to end before that is worth a word, in ms. */
@@ -42,7 +42,7 @@ function explainDeletion({ metadata, spec, status }: Pod, facts: ClusterFacts): 
   if (node !== undefined && (node.power !== 'on' || !node.status.startsWith('Ready')))
     return { text: `Its deletion cannot finish, as ${describeNodeTrouble(node.name, node.power)}` };
   const lateMs = facts.now - fromRfc3339(deletionTimestamp);
-  if (lateMs > lateEndMs) return { text: 'It is deleted, but its containers have not ended in time' };
+  if (!hasEnded && lateMs > lateEndMs) return { text: 'It is deleted, but its containers have not ended in time' };
   const why = textOf(conditionOf(status?.conditions, 'DisruptionTarget')?.reason);
   const because = disruptions[why]?.replace('$node', spec.nodeName ?? 'its node');
   return { text: because === undefined ? 'It is being deleted' : `It is removed ${because}`, isUsual: true };
@@ -131,16 +131,23 @@ function describeNodeTrouble(name: string, power: 'on' | 'no kubelet' | 'no powe
   return power === 'no kubelet' ? `the kubelet of ${name} does not run` : `its node ${name} is not ready`;
 }
 
+/** A load balancer needs a few health checks until it opens the readiness gate of a new pod, in ms. */
+const usualGateMs = 60_000;
+
 /** Explains a pod whose containers are well, or not known yet. */
 function explainRest({ metadata, spec, status }: Pod, facts: ClusterFacts): Reason {
   const isTrue = (type: string) => conditionOf(status?.conditions, type)?.status === 'True';
   const gates = (spec.readinessGates ?? []).map(({ conditionType }) => conditionType).filter((type) => !isTrue(type));
-  if (gates.length > 0)
-    return { text: `It waits for its readiness gate${gates.length === 1 ? '' : 's'} ${joinNames(gates)}` };
-  const warning = facts.eventsOf(metadata.uid).findLast(({ type }) => type === 'Warning');
+  if (gates.length > 0) {
+    const text = `It waits for its readiness gate${gates.length === 1 ? '' : 's'} ${joinNames(gates)}`;
+    const since = textOf(conditionOf(status?.conditions, 'ContainersReady')?.lastTransitionTime);
+    return { text, ...(since !== '' && facts.now - fromRfc3339(since) < usualGateMs && { isUsual: true }) };
+  }
+  const warning = facts.eventsOf(metadata.uid).findLast((event) => event.type === 'Warning' && !isPassingEvent(event));
   if (warning !== undefined) return { text: `${warning.reason}: ${warning.message}` };
   const message = textOf(conditionOf(status?.conditions, 'Ready')?.message);
-  if (message !== '') return { text: message };
+  // The kubelet has not seen yet that the gates are open.
+  if (message !== '') return { text: message, ...(spec.readinessGates !== undefined && { isUsual: true }) };
   if (status?.containerStatuses === undefined)
     return { text: `The kubelet of ${spec.nodeName} has not begun with it yet`, isUsual: true };
   return { text: 'It is starting', isUsual: true };

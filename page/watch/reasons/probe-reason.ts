@@ -9,12 +9,19 @@ const countedMax = 25;
 /** A program needs a moment until it answers, so its first failures are usual. */
 const usualFailuresMax = 3;
 
-/** Explains a running container that is not ready. `own` names it at the beginning of a sentence. */
+/** How long the result of a probe may take to reach the status of its pod, in ms. */
+const statusDelayMs = 2_000;
+
+/**
+ * Explains a running container that is not ready. `own` names it at the beginning of a sentence. `listeningMs` is for
+ * how long its program has had a port open, if that is known: negative while it still starts.
+ */
 export function explainProbe(
   own: string,
   container: Container | undefined,
   { started, state }: ContainerStatus,
   events: readonly KubernetesEvent[],
+  listeningMs: number | undefined,
 ): Reason {
   const isStarting = started !== true && container?.startupProbe !== undefined;
   const probe = isStarting ? 'startup' : 'readiness';
@@ -25,10 +32,19 @@ export function explainProbe(
     return reason === 'Unhealthy' && message.toLowerCase().startsWith(`${probe} probe `) && lastTimestamp >= startedAt;
   });
   const last = failures.at(-1)?.message;
+  const settings = isStarting ? container?.startupProbe : container?.readinessProbe;
   if (last === undefined) {
-    const settings = isStarting ? container?.startupProbe : container?.readinessProbe;
     if (settings === undefined) return { text: `${own} has just started`, isUsual: true };
     return { text: `${name} has not succeeded yet`, isUsual: true };
+  }
+  const isServer = (container?.ports ?? []).length > 0 || last.includes('connection refused');
+  if (listeningMs !== undefined && isServer) {
+    const { periodSeconds = 10, successThreshold = 1 } = settings ?? {};
+    if (listeningMs < 0)
+      return { text: `${own} is still starting, and has not opened a port yet`, message: last, isUsual: true };
+    // The failures until now are those of its start.
+    if (listeningMs < periodSeconds * successThreshold * 1000 + statusDelayMs)
+      return { text: `${name} has not succeeded yet`, message: last, isUsual: true };
   }
   const count = failures.reduce((sum, event) => sum + (event.count ?? 1), 0);
   const times = count === 1 ? '' : count < countedMax ? ` ${count} times` : ` at least ${countedMax} times`;

@@ -33,11 +33,21 @@ export interface ClusterFacts {
   largestRoom(resource: string): FreeRoom | undefined;
   /** Returns whether a replica of this component leads; undefined where that is not known. */
   hasLeader(component: 'scheduler' | 'controller-manager'): boolean | undefined;
+  /** Returns when the program of a container opened a port: Infinity if it has not yet, undefined if that is unknown. */
+  listensFrom(uid: string, container: string): number | undefined;
 }
 
 /** Returns the last Event about an object with one of these reasons. */
 export function lastEvent(events: readonly KubernetesEvent[], ...reasons: string[]): KubernetesEvent | undefined {
   return events.findLast(({ reason = '' }) => reasons.includes(reason));
+}
+
+/**
+ * Returns whether an Event says nothing about a pod that has a node and no failing container: it is from before, or it
+ * has come ahead of the status of its container.
+ */
+export function isPassingEvent({ reason = '' }: KubernetesEvent): boolean {
+  return ['Scheduled', 'FailedScheduling', 'Unhealthy'].includes(reason);
 }
 
 /** Returns names as in a sentence: `a, b and c`. Of many, only the first ones. */

@@ -23,7 +23,11 @@ interface Given {
 }
 
 function known(): KnownObjects {
-  const objects = new KnownObjects({ node: (name) => nodes[name], hasLeader: () => true });
+  const objects = new KnownObjects({
+    node: (name) => nodes[name],
+    hasLeader: () => true,
+    listensFrom: () => undefined,
+  });
   objects.now = epochMs + 60_000;
   for (const [name, cpu] of [
     ['node-1', '4'],

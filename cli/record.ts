@@ -2,8 +2,10 @@
 
 import { currentCode } from '../deploy/code-version.ts';
 import { liveHosts, readCluster } from '../deploy/hosts/cluster-admin.ts';
+import type { TraceHeader } from '../deploy/trace/header.ts';
 import type { MergedCounts } from '../deploy/trace/hosts/merged-trace.ts';
 import { RecordingSession } from '../deploy/trace/hosts/recording-session.ts';
+import { fetchRecording } from '../deploy/trace/hosts/stored-recording.ts';
 import { defaultStreamLimits, type StreamLimits } from '../deploy/trace/hosts/trace-stream.ts';
 import { version } from '../deploy/version.ts';
 import { connectNats, type NatsClient } from '../engine/nats/nats-client.ts';
@@ -29,6 +31,7 @@ export const command = defineCommand({
   troupe record --nats nats://10.0.0.1:4222 -o run.troupe       until Ctrl-C
   troupe record -o run.troupe --for 60s --level full            a minute of everything, from the servers in NATS_URL
   troupe record -o run.troupe --max-bytes 4GB --max-age 1h      NATS keeps more, and not for long
+  troupe record -o run.troupe --since 10m                       what NATS still holds of recordings of the last ten minutes
   troupe trace info run.troupe                                  what is in it
 
 LEVELS
@@ -48,6 +51,12 @@ LEVELS
     for: {
       type: 'string',
       description: 'The duration, such as 60s, 5m or 1h; by default until Ctrl-C',
+      valueHint: 'TIME',
+    },
+    since: {
+      type: 'string',
+      description:
+        'Records nothing new, and fetches what NATS holds of earlier recordings: since 10m ago, or since 2026-03-01T12:00:00Z',
       valueHint: 'TIME',
     },
     'max-bytes': {
@@ -74,6 +83,9 @@ LEVELS
       ageMaxMs:
         args['max-age'] === undefined ? defaultStreamLimits.ageMaxMs : parseDurationOption('max-age', args['max-age']),
     };
+    const sinceMs = args.since === undefined ? undefined : parseSince(args.since);
+    if (sinceMs !== undefined && (args['max-bytes'] ?? args['max-age']) !== undefined)
+      throw new UsageError('--since only reads the buffer in NATS', 'leave out --max-bytes and --max-age');
     const nats = parseNatsOptions(args, 'troupe record');
     let isAllThere = true;
     const record = async (signal: AbortSignal, output: CommandOutput) => {
@@ -81,7 +93,17 @@ LEVELS
       output.log.bind({ cluster });
       const link = await connectNats({ ...nats, signal, connectTimeoutMs: natsTimeoutMs });
       try {
-        isAllThere = await recordCluster(link, { cluster, path, level, keep, lastMs }, signal, output);
+        const request = { cluster, path, level, keep, lastMs };
+        const counts = await (sinceMs === undefined
+          ? recordCluster(link, request, signal, output)
+          : fetchCluster(link, request, sinceMs, signal, output));
+        isAllThere = counts.lost === 0 && counts.uncountedGaps === 0 && counts.hosts > 0;
+      } catch (error) {
+        const { syscall, message } = error as NodeJS.ErrnoException;
+        if (syscall === undefined) throw error;
+        throw new InputError([
+          { file: path, what: `cannot be written: ${message}`, fix: 'name another file by -o FILE' },
+        ]);
       } finally {
         await link.close();
       }
@@ -101,30 +123,44 @@ interface RecordingRequest {
   readonly lastMs: number | undefined;
 }
 
-/** Records until the signal fires or the time is over. Returns whether the trace is complete. */
+/** Parses a duration before now, or a time as RFC 3339 has it, to ms since the Unix epoch. @throws UsageError */
+function parseSince(text: string): number {
+  if (!text.includes('-')) return Math.max(0, Date.now() - parseDurationOption('since', text));
+  const ms = /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
+  if (!Number.isNaN(ms)) return ms;
+  throw new UsageError(`--since must be a duration or a time, not "${text}"`, 'write 10m or 2026-03-01T12:00:00Z');
+}
+
+async function headerOf(client: NatsClient, { cluster, level }: RecordingRequest): Promise<TraceHeader> {
+  const { seed, frame } = await readCluster(client.nats, cluster);
+  return {
+    level,
+    version: version(),
+    code: currentCode(version()).fingerprint,
+    source: 'hosts',
+    epochMs: Date.now(),
+    seed,
+    cluster: { ...frame, nodes: [] },
+    boots: 0,
+    isSupervised: true,
+    disks: new Map(),
+  };
+}
+
+/** Records until the signal fires or the time is over. */
 async function recordCluster(
   client: NatsClient,
-  { cluster, path, level, keep, lastMs }: RecordingRequest,
+  request: RecordingRequest,
   signal: AbortSignal,
   { print, warn }: CommandOutput,
-): Promise<boolean> {
-  const document = await readCluster(client.nats, cluster);
-  const session = beginSession(path, {
+): Promise<MergedCounts> {
+  const { cluster, path, level, keep, lastMs } = request;
+  const header = await headerOf(client, request);
+  const session = new RecordingSession({
     connection: client.nats,
     cluster,
     path,
-    header: {
-      level,
-      version: version(),
-      code: currentCode(version()).fingerprint,
-      source: 'hosts',
-      epochMs: Date.now(),
-      seed: document.seed,
-      cluster: { ...document.frame, nodes: [] },
-      boots: 0,
-      isSupervised: true,
-      disks: new Map(),
-    },
+    header,
     hosts: async () => [...(await liveHosts(client.nats, await readCluster(client.nats, cluster)))].sort(),
     streamLimits: keep,
     log: print,
@@ -141,21 +177,31 @@ async function recordCluster(
   const began = performance.now();
   const counts = await session.run(over.signal).finally(() => clearTimeout(timer));
   for (const line of summaryLines(counts, path, performance.now() - began)) print(line);
-  return counts.lost === 0 && counts.hosts > 0;
+  if (!session.isAllRead)
+    print(`NATS may hold more. To fetch it: troupe record -o FILE --since ${new Date(header.epochMs).toISOString()}`);
+  return counts;
 }
 
-function beginSession(path: string, options: ConstructorParameters<typeof RecordingSession>[0]): RecordingSession {
-  try {
-    return new RecordingSession(options);
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === undefined) throw error;
-    throw new InputError([{ file: path, what: `cannot be written: ${message}`, fix: 'name another file by -o FILE' }]);
-  }
+/** Writes what NATS holds from a time on. */
+async function fetchCluster(
+  client: NatsClient,
+  request: RecordingRequest,
+  sinceMs: number,
+  signal: AbortSignal,
+  { print, warn }: CommandOutput,
+): Promise<MergedCounts> {
+  const { cluster, path, level, lastMs = Number.POSITIVE_INFINITY } = request;
+  const header = await headerOf(client, request);
+  const untilMs = Math.min(sinceMs + lastMs, Date.now());
+  print(`troupe record  cluster ${cluster}  level ${level}  since ${new Date(sinceMs).toISOString()}`);
+  const options = { connection: client.nats, cluster, path, header, sinceMs, untilMs, warn };
+  const { counts, fromMs, toMs } = await fetchRecording(options, signal);
+  for (const line of summaryLines(counts, path, toMs - fromMs)) print(line);
+  return counts;
 }
 
 function summaryLines(
-  { records, messages, bytes, hosts, lost, unordered }: MergedCounts,
+  { records, messages, bytes, hosts, lost, unordered, uncountedGaps }: MergedCounts,
   path: string,
   ms: number,
 ): string[] {
@@ -163,6 +209,10 @@ function summaryLines(
     `${path}: ${messages} messages of ${hosts} host${hosts === 1 ? '' : 's'} in ${(ms / 1000).toFixed(1)} s, ${records} records, ${bytes} bytes`,
   ];
   if (lost > 0) lines.push(`${lost} records are lost; where they were is told in the file`);
+  if (uncountedGaps > 0) {
+    const places = uncountedGaps === 1 ? 'one place' : `${uncountedGaps} places`;
+    lines.push(`an unknown number of records is missing in ${places}, which the file marks`);
+  }
   if (unordered > 0) lines.push(`${unordered} messages were received whose sending is not in the file`);
   return lines;
 }

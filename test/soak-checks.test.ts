@@ -4,6 +4,9 @@ import { expect, test } from 'vitest';
 import type { ApiObject } from '../bench/soak/api-client.ts';
 import { Ledger, type Write, type WriteOutcome } from '../bench/soak/ledger.ts';
 import { planFaults } from '../bench/soak/plan.ts';
+import { checkRecording, summarizeTrace } from '../bench/soak/recording-check.ts';
+import { lossReasons } from '../deploy/trace/hosts/received-blocks.ts';
+import type { TraceRecord } from '../protocol/trace/records.ts';
 
 const now = { begunMs: 100, endedMs: 200 };
 
@@ -57,4 +60,21 @@ test('a plan depends on its seed alone, and no machine has two faults at a time'
   for (const [i, { machine, at, seconds }] of plan.entries())
     for (const next of plan.slice(i + 1)) if (next.machine === machine) expect(next.at).toBeGreaterThan(at + seconds);
   expect(plan.filter(({ machine, kind }) => machine === 'b' && ['kill', 'power'].includes(kind))).toEqual([]);
+});
+
+test('a recording may lack the marked end of a dead host, but nothing that NATS holds or that a host gave up', () => {
+  const traceOf = (...records: object[]) =>
+    summarizeTrace(records.map((record) => ({ host: 'a', ...record }) as TraceRecord));
+  const [begun, sent] = [{ what: 'host.begun' }, { what: 'message.sent' }];
+  const gap = (count: number, why: string) => ({ what: 'records.lost', count, why });
+  const held = traceOf(begun, sent, begun, sent);
+  const problemsOf = (...records: object[]) => checkRecording(traceOf(...records), held).problems;
+  expect(problemsOf(begun, sent, gap(-1, lossReasons.gone), begun, sent)).toEqual([]);
+  expect(problemsOf(begun, sent, begun, sent)).toEqual([expect.stringMatching(/missing without a mark/)]);
+  expect(problemsOf(begun, gap(1, lossReasons.discarded), begun, sent)).toEqual([
+    '1 records of a are in NATS, and not in the trace',
+  ]);
+  expect(problemsOf(begun, sent, gap(7, lossReasons.dropped), begun, sent)).toEqual([
+    `7 records of a are lost: ${lossReasons.dropped}`,
+  ]);
 });

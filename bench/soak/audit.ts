@@ -61,7 +61,7 @@ export class Audit {
       'all objects are read',
       retry(() => this.#compare()),
     );
-    this.#report([...this.writers.problems, ...this.watcher.check(items, this.ledger.writes)]);
+    this.report([...this.writers.problems, ...this.watcher.check(items, this.ledger.writes)]);
     await this.watcher.stop();
   }
 
@@ -70,12 +70,13 @@ export class Audit {
     const client = clients[random.below(clients.length)] as ApiClient;
     const begunMs = performance.now();
     const { items } = await client.call<ApiList>('GET', written);
-    this.#report(this.ledger.check(items, { begunMs, endedMs: performance.now() }));
-    this.#report(await this.#placement.check(client));
+    this.report(this.ledger.check(items, { begunMs, endedMs: performance.now() }));
+    this.report(await this.#placement.check(client));
     return items;
   }
 
-  #report(problems: readonly string[]): void {
+  /** Notes problems, and prints the new ones. */
+  report(problems: readonly string[]): void {
     for (const problem of problems) {
       if (!this.problems.has(problem)) this.#options.print(`WRONG: ${problem}`);
       this.problems.add(problem);

@@ -6,7 +6,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { SoakMachine } from './machine.ts';
 import type { Program } from './program.ts';
 
-const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
+/** The command `troupe`. */
+export const troupeProgram = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 const clockModule = pathToFileURL(fileURLToPath(new URL('./clock.js', import.meta.url))).href;
 /** The names of the machines. */
 export const names = { control: ['control-1', 'control-2', 'control-3'], workers: ['workers-1', 'workers-2'] };
@@ -52,7 +53,7 @@ export async function createHosts(
     const host: Program = machine.program({
       name: 'host',
       command: process.execPath,
-      args: ['--import', clockModule, program, ...role, '--name', machine.name, '--log', log],
+      args: ['--import', clockModule, troupeProgram, ...role, '--name', machine.name, '--log', log],
       env: {
         NATS_URL: servers.map((address) => `nats://${address}:${natsPort}`).join(','),
         XDG_STATE_HOME: join(machine.folder, 'state'),

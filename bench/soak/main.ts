@@ -1,5 +1,5 @@
 /**
- * The soak: a cluster on five machines that break all the time, and clients that write all the time.
+ * The soak: a cluster on five machines that break all the time, with clients that write and a recording throughout.
  *
  *   npm run bench soak -- --minutes 60 --seed 7
  *

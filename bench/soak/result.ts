@@ -2,12 +2,14 @@
 
 import type { Audit } from './audit.ts';
 import type { PastFault } from './faults.ts';
+import type { RecordingVerdict } from './recording-check.ts';
 import type { UsageLog } from './usage.ts';
 
 /** What a soak has found out. */
 export interface SoakResult {
   readonly seed: string;
   readonly audit: Audit;
+  readonly recording: RecordingVerdict;
   readonly faults: readonly PastFault[];
   /** How long it took after the last fault until all nodes and pods were ready. */
   readonly recoverySeconds: number;
@@ -19,7 +21,8 @@ export interface SoakResult {
 }
 
 /** Prints the result. */
-export function printResult({ seed, audit, faults, recoverySeconds, usage, cores, ownEnds }: SoakResult): void {
+export function printResult(result: SoakResult): void {
+  const { seed, audit, recording, faults, recoverySeconds, usage, cores, ownEnds } = result;
   const { problems, ledger, writers, watcher } = audit;
   const refusals = [...writers.refusals].map(([code, count]) => `${count} with ${code}`).join(', ') || 'none';
   const lines = [
@@ -27,6 +30,7 @@ export function printResult({ seed, audit, faults, recoverySeconds, usage, cores
     `seed ${seed}: ${problems.size === 0 ? 'nothing was lost' : `${problems.size} PROBLEMS`}`,
     ...[...problems].map((problem) => `  ${problem}`),
     `writes: ${ledger.count('acknowledged')} acknowledged, ${ledger.count('unknown')} without an answer, ${ledger.count('refused')} refused (${refusals})`,
+    recording.summary,
     `watch: ${watcher.events} events, ${watcher.relists} times from a new list`,
     describeLongestGap(writers.successes, faults),
     `all nodes and pods ready: ${recoverySeconds.toFixed(1)} s after the last fault`,

@@ -11,6 +11,7 @@ import { createHosts, names, natsUrls, type SoakHost } from './hosts.ts';
 import { inTime } from './in-time.ts';
 import { createNetwork } from './machine.ts';
 import { planFaults } from './plan.ts';
+import { SoakRecorder } from './recorder.ts';
 import { printResult } from './result.ts';
 import { processorSeconds, UsageLog } from './usage.ts';
 import { startWorkloads, untilWorkloadsAreReady } from './workloads.ts';
@@ -51,6 +52,8 @@ export async function runSoak({ minutes, seed, folder }: SoakOptions): Promise<b
   await untilReady();
   print('the cluster is ready');
 
+  const recorder = new SoakRecorder(folder, natsUrls(hosts));
+  await inTime('all hosts record', recorder.start(machines));
   const nats = await connectNats({ servers: natsUrls(hosts), name: 'soak' });
   const audit = new Audit({ clients, nats, hosts: machines, random, print });
   usage.begin();
@@ -61,6 +64,8 @@ export async function runSoak({ minutes, seed, folder }: SoakOptions): Promise<b
   const recoverySeconds = (performance.now() - healedMs) / 1000;
   print('all nodes and pods are ready again');
   await audit.finish();
+  const recording = await inTime('the recording is written and fetched', recorder.finish());
+  audit.report(recording.problems);
   usage.end();
 
   await nats.close();
@@ -68,7 +73,7 @@ export async function runSoak({ minutes, seed, folder }: SoakOptions): Promise<b
   for (const { host } of hosts) await host.end('SIGTERM');
   for (const { nats } of hosts) await nats?.end('SIGTERM');
   const cores = (processorSeconds() * 1000) / (performance.now() - startedMs);
-  printResult({ seed, audit, faults, recoverySeconds, usage, cores, ownEnds });
+  printResult({ seed, audit, recording, faults, recoverySeconds, usage, cores, ownEnds });
   return audit.problems.size === 0;
 }
 

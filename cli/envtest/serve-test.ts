@@ -53,6 +53,8 @@ export async function serveTest(flags: ServerFlags, env: NodeJS.ProcessEnv): Pro
     speed: 1,
     warn,
     record,
+    // In a container, a process gets the same ID at each run.
+    keepsEarlierTrace: true,
     credentials,
     fsyncMs,
     gateway: {

@@ -22,6 +22,8 @@ export interface EphemeralClusterOptions {
   readonly seed: number | string;
   readonly speed: number;
   readonly record?: RecordingOptions;
+  /** Whether an existing trace is renamed, not overwritten. */
+  readonly keepsEarlierTrace?: boolean;
   readonly warn: (message: string) => void;
   /** Users with a token. */
   readonly tokens?: readonly StaticToken[];
@@ -74,7 +76,7 @@ export class EphemeralCluster {
       epochMs: Date.now() - startMs,
       version: version(),
       warn,
-      ...(record !== undefined && { record }),
+      ...(record !== undefined && { record, keepsEarlierTrace: options.keepsEarlierTrace }),
       ...(fsyncMs !== undefined && { fsyncMs }),
     });
     const clientFaults = new ClientFaults(() => newestRevision(live.cluster));

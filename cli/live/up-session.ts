@@ -99,7 +99,7 @@ export class UpSession extends LiveSession<UpOptions> {
       warn: this.output.warn,
       log: this.output.log,
       ...(folder !== undefined && disks !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
-      ...(record !== undefined && { record }),
+      ...(record !== undefined && { record, keepsEarlierTrace: true }),
     });
     const keeper = folder && new ClockPersistence(live.engine, folder, (message) => this.output.warn(message));
     this.atEnd(async () => {

@@ -119,6 +119,7 @@ export class LiveHost {
     const seed = `${document.seed}/${host}/${start}`;
     this.liveCluster = new LiveCluster({
       ...options,
+      keepsEarlierTrace: true,
       warn,
       spec: { ...document.frame, nodes },
       seed,

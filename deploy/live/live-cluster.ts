@@ -18,6 +18,7 @@ import { setUpCluster } from '../cluster/set-up.ts';
 import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';
 import { logSlowRequests } from '../log/slow-requests.ts';
+import { type EarlierTrace, keepEarlierTrace } from '../trace/earlier-trace.ts';
 import { type RecordingOptions, RunRecorder } from '../trace/run-recorder.ts';
 
 /** One host's part of a cluster. */
@@ -41,6 +42,8 @@ export interface LiveClusterOptions {
   /** How long a sync of the etcd members takes, in ms. */
   readonly fsyncMs?: number;
   readonly record?: RecordingOptions;
+  /** Whether an existing trace is renamed, not overwritten: for programs that are restarted after a crash. */
+  readonly keepsEarlierTrace?: boolean | undefined;
   readonly version: string;
   /** The source of real time; the process's own by default. */
   readonly time?: TimeSource;
@@ -73,12 +76,15 @@ export class LiveCluster {
   readonly #record: RunRecorder | undefined;
   readonly #folders: readonly DiskFolder[];
   readonly #timers: NodeJS.Timeout[] = [];
-
+  readonly #warn: (message: string) => void;
+  /** The trace that this one replaces, until the cluster starts. */
+  #earlierTrace: EarlierTrace | undefined;
   #endWatch = () => {};
 
   /** Creates the cluster; nothing happens before `start`. */
   constructor(options: LiveClusterOptions) {
     const { spec, seed, epochMs, speed, boots = 0, disks, time, hostPart, warn } = options;
+    this.#warn = warn;
     this.engine = new Engine({
       seed,
       definitions: actorDefinitions,
@@ -94,6 +100,7 @@ export class LiveCluster {
     for (const folder of this.#folders) folder.onSyncHealth = (error) => warn(describeSyncHealth(folder.path, error));
     // The recording begins before anything runs, with the present content of the disks.
     if (options.record !== undefined) {
+      if (options.keepsEarlierTrace) this.#earlierTrace = keepEarlierTrace(options.record.path);
       this.#record = beginRecording(options.record, options);
       this.engine.record(this.#record.recorder);
     }
@@ -127,6 +134,8 @@ export class LiveCluster {
    * fails.
    */
   start(behindMs = 0): Promise<void> {
+    if (this.#earlierTrace !== undefined) this.#warn(this.#earlierTrace.notice);
+    this.#earlierTrace = undefined;
     const record = this.#record;
     if (record !== undefined) {
       this.#every(flushEveryMs, () => record.flush());
@@ -148,6 +157,9 @@ export class LiveCluster {
     this.engine.halt();
     this.#record?.recordCheckpoint(this.engine.checkpoint());
     this.#record?.close();
+    // A start that has failed, as on a port that is taken, leaves no trace of its own.
+    this.#earlierTrace?.restore();
+    this.#earlierTrace = undefined;
     await this.engine.closeDisks();
   }
 

@@ -149,8 +149,8 @@ export function waitBeforeRetry(): Promise<void> {
 }
 
 /** Returns the manager of JetStream's streams, in the domain of the connection. @throws Error where there is no JetStream */
-export function jetStreamManager(connection: NatsConnection): Promise<JetStreamManager> {
-  return jetstreamManager(connection, { ...domainOptions(connection), timeout: timeoutMs });
+export function jetStreamManager(connection: NatsConnection, { checkAPI = true } = {}): Promise<JetStreamManager> {
+  return jetstreamManager(connection, { ...domainOptions(connection), timeout: timeoutMs, checkAPI });
 }
 
 /** Returns a client of JetStream, in the domain of the connection. */

@@ -7,7 +7,6 @@ import { CausalMerge } from '../../deploy/trace/hosts/causal-merge.ts';
 import { ClockEstimate } from '../../deploy/trace/hosts/clock-estimate.ts';
 import { ReceivedBlocks } from '../../deploy/trace/hosts/received-blocks.ts';
 import {
-  blockHeaders,
   blockPattern,
   encodeCommand,
   type RecordingStatus,
@@ -95,21 +94,10 @@ export class HostsRecords {
   }
 
   #handleBlock({ headers, data }: Msg): void {
-    const text = (name: string) => headers?.get(name) ?? '';
-    const host = decodeURIComponent(text(blockHeaders.host));
-    const bytes = host === '' ? undefined : this.#parts.take(host, text(blockHeaders.part), data);
-    if (bytes === undefined) return;
+    const block = this.#parts.take(headers, data);
+    if (block === undefined) return;
+    const { host, reachedMs } = block;
     const offsetMs = this.#clocks.get(host)?.offsetMs ?? 0;
-    const reachedMs = Number(text(blockHeaders.reached));
-    const block = {
-      host,
-      recording: text(blockHeaders.recording),
-      reachedMs,
-      epochMs: Number(text(blockHeaders.epoch)),
-      blocks: Number(text(blockHeaders.blocks)),
-      records: Number(text(blockHeaders.records)),
-      bytes,
-    };
     this.#merge.add(host, this.#received.decodeBlock(block, offsetMs));
     this.#merge.reached(host, reachedMs, reachedMs - offsetMs);
     this.#reached.set(host, reachedMs - offsetMs);

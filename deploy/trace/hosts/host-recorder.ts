@@ -4,7 +4,8 @@
  *   nats request c.host.a.trace 'start full'    and 'stop', and 'status'
  *
  * Without a request the engine has no recorder, and recording costs nothing. Each request expires, so that a host does
- * not record for ever when its commander has died.
+ * not record for ever when its commander has died. Time in which the host is suspended or cut off from NATS does not
+ * count, since no renewal can reach it then.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -14,7 +15,15 @@ import { type TraceLevel, traceLevels } from '../../../protocol/trace/records.ts
 import type { BlockLimits } from '../format/block-writer.ts';
 import { TraceRecorder } from '../trace-recorder.ts';
 import { BlockPublisher } from './block-publisher.ts';
-import { decodeCommand, type RecordingStatus, type TraceCommand, traceSubject } from './recording-protocol.ts';
+import { BlockQueue } from './block-queue.ts';
+import {
+  blockSubject,
+  decodeCommand,
+  type RecordingStatus,
+  retryForMs,
+  type TraceCommand,
+  traceSubject,
+} from './recording-protocol.ts';
 
 /** The options of a host's recorder. */
 export interface HostRecorderOptions {
@@ -31,12 +40,18 @@ export interface HostRecorderOptions {
   readonly warn: (line: string) => void;
   /** How long an incomplete block may wait before it is published, in ms; 500 by default. */
   readonly flushEveryMs?: number;
+  /** How many bytes may wait for NATS; 64 MB by default. */
+  readonly bufferBytesMax?: number;
 }
 
 /** The part of the engine that a recorder needs. */
 export type RecordedEngine = Pick<Engine, 'record' | 'now' | 'actors' | 'summarizeActor'>;
 
 const defaultFlushEveryMs = 500;
+/** How long a host that ends waits for NATS to store its last blocks, in ms. */
+const closeTimeoutMs = 10_000;
+/** After how many ms without an acknowledgement NATS counts as out of reach. */
+const cutOffMs = 1_000;
 /** Limits that keep a block below a quarter of NATS's default message size, however badly it compresses. */
 const publishedBlocks: BlockLimits = { bytesMax: 192 * 1024, recordsMax: 16_384 };
 
@@ -51,8 +66,8 @@ interface Recording {
 
 interface RecordingSubscription {
   readonly level: TraceLevel;
-  /** On the process's own clock, in ms. */
-  readonly untilMs: number;
+  /** The time until it expires. */
+  leftMs: number;
 }
 
 /** The present requests of all sessions. Each expires unless it is renewed. */
@@ -60,11 +75,8 @@ class RecordingSubscriptions {
   readonly #subscriptions = new Map<string, RecordingSubscription>();
 
   /** Adds or renews a request. Without `leaseMs` it never expires. */
-  add(session: string, level: TraceLevel, leaseMs: number | undefined, nowMs: number): void {
-    this.#subscriptions.set(session, {
-      level,
-      untilMs: leaseMs === undefined ? Number.POSITIVE_INFINITY : nowMs + leaseMs,
-    });
+  add(session: string, level: TraceLevel, leaseMs = Number.POSITIVE_INFINITY): void {
+    this.#subscriptions.set(session, { level, leftMs: leaseMs });
   }
 
   remove(session: string): void {
@@ -75,9 +87,10 @@ class RecordingSubscriptions {
     this.#subscriptions.clear();
   }
 
-  /** Removes the expired requests, and returns their sessions. */
-  expire(nowMs: number): string[] {
-    const expired = [...this.#subscriptions].filter(([, { untilMs }]) => untilMs <= nowMs).map(([session]) => session);
+  /** Lets time pass. Removes the expired requests, and returns their sessions. */
+  expire(elapsedMs: number): string[] {
+    for (const subscription of this.#subscriptions.values()) subscription.leftMs -= elapsedMs;
+    const expired = [...this.#subscriptions].filter(([, { leftMs }]) => leftMs <= 0).map(([session]) => session);
     for (const session of expired) this.#subscriptions.delete(session);
     return expired;
   }
@@ -99,6 +112,8 @@ export class HostRecorder {
   readonly #connection: NatsConnection;
   readonly #options: HostRecorderOptions;
   readonly #subscriptions = new RecordingSubscriptions();
+  /** One for all recordings, so that the blocks of an earlier one are stored first. */
+  readonly #queue: BlockQueue;
   #recording: Recording | undefined;
   /** The publisher of the last recording, for the status. */
   #lastPublisher: BlockPublisher | undefined;
@@ -110,6 +125,12 @@ export class HostRecorder {
     this.#engine = engine;
     this.#connection = connection;
     this.#options = options;
+    this.#queue = new BlockQueue({
+      connection,
+      subject: blockSubject(options.cluster, options.host),
+      warn: (line) => options.warn(`recording: ${line}`),
+      bytesMax: options.bufferBytesMax,
+    });
   }
 
   /** Accepts commands from now on. */
@@ -123,19 +144,22 @@ export class HostRecorder {
 
   /** Records at this level or a higher one. After `leaseMs` the request expires, unless it is repeated. */
   start(level: TraceLevel, session = 'host', leaseMs?: number): RecordingStatus {
-    this.#subscriptions.add(session, level, leaseMs, performance.now());
+    this.#subscriptions.add(session, level, leaseMs);
     this.#updateRecording();
     return this.status();
   }
 
   /** Ends a request, and with the last one the recording. The promise resolves when all records are stored or lost. */
   async stop(session = 'host', why = 'recording was ended'): Promise<RecordingStatus> {
-    const publisher = this.#recording?.publisher;
     this.#subscriptions.remove(session);
-    this.#updateRecording(why);
     this.#flush();
-    await publisher?.settle();
-    return this.status();
+    const publisher = this.#lastPublisher;
+    const recording = this.#name;
+    this.#updateRecording(why);
+    // Other sessions may go on. What is recorded for them from now on is not waited for, and so not counted.
+    const { blocks = 0, records = 0 } = publisher?.counts ?? {};
+    await this.#queue.settle();
+    return { ...this.status(), recording, blocks, records };
   }
 
   status(): RecordingStatus {
@@ -159,17 +183,16 @@ export class HostRecorder {
   /** Ends the recording and accepts no more commands. */
   async close(): Promise<void> {
     this.#subscription?.unsubscribe();
-    const publisher = this.#recording?.publisher;
     this.#subscriptions.clear();
     this.#updateRecording('the host ended');
-    await publisher?.settle();
+    await this.#queue.close(closeTimeoutMs);
   }
 
   async #answer(message: Msg): Promise<void> {
     const answer = await this.#handleCommand(message.string()).catch((error: unknown) => ({
       error: (error as Error).message,
     }));
-    if (message.reply !== undefined && message.reply !== '') message.respond(JSON.stringify(answer));
+    if (!this.#connection.isClosed()) message.respond(JSON.stringify(answer));
   }
 
   async #handleCommand(text: string): Promise<RecordingStatus> {
@@ -188,16 +211,9 @@ export class HostRecorder {
   }
 
   #begin(level: TraceLevel): void {
-    const { cluster, host, epochMs, warn, version, code, seed } = this.#options;
+    const { host, epochMs, version, code, seed, flushEveryMs = defaultFlushEveryMs } = this.#options;
     this.#name = randomBytes(8).toString('hex');
-    const publisher = new BlockPublisher({
-      connection: this.#connection,
-      cluster,
-      host,
-      recording: this.#name,
-      epochMs,
-      warn: (line) => warn(`recording: ${line}`),
-    });
+    const publisher = new BlockPublisher({ queue: this.#queue, host, recording: this.#name, epochMs });
     const clock = { host, baseMs: epochMs, offsetMs: 0 };
     const trace = new TraceRecorder(
       level,
@@ -211,7 +227,7 @@ export class HostRecorder {
     trace.begin({ version, code, seed, epochMs, level, actors }, this.#engine.now());
     this.#recording = { level, publisher, trace, off: this.#engine.record(trace) };
     this.#lastPublisher = publisher;
-    this.#timer = setInterval(() => this.#tick(), this.#options.flushEveryMs ?? defaultFlushEveryMs);
+    this.#timer = setInterval(() => this.#tick(flushEveryMs), flushEveryMs);
     this.#timer.unref();
   }
 
@@ -225,8 +241,10 @@ export class HostRecorder {
     this.#recording = undefined;
   }
 
-  #tick(): void {
-    const expired = this.#subscriptions.expire(performance.now());
+  #tick(elapsedMs: number): void {
+    const { blockedMs } = this.#queue;
+    const isCutOff = blockedMs > cutOffMs && blockedMs < retryForMs;
+    const expired = this.#subscriptions.expire(isCutOff ? 0 : elapsedMs);
     if (expired.length > 0) this.#updateRecording(`who wanted it (${expired.join(', ')}) has not said so again`);
     this.#flush();
   }

@@ -1,13 +1,14 @@
 /** Writes the records of several hosts into one trace, in causal order, while they arrive. */
 
 import { type TraceLevel, type TraceRecord, traceLevels } from '../../../protocol/trace/records.ts';
+import { keepEarlierTrace } from '../earlier-trace.ts';
 import { BlockWriter, type HostClock } from '../format/block-writer.ts';
 import { writeRecord } from '../format/write-record.ts';
 import type { TraceHeader } from '../header.ts';
 import { TraceFile } from '../trace-file.ts';
 import { fileBlocks } from '../trace-recorder.ts';
-import { CausalMerge, type MergeLimits } from './causal-merge.ts';
-import { type PublishedBlock, ReceivedBlocks } from './received-blocks.ts';
+import { CausalMerge } from './causal-merge.ts';
+import { lossReasons, type PublishedBlock, ReceivedBlocks, type ReportedPosition } from './received-blocks.ts';
 
 /** The counts of what was merged until now. */
 export interface MergedCounts {
@@ -18,7 +19,17 @@ export interface MergedCounts {
   /** Missing records, and deliveries whose sending is missing. */
   readonly lost: number;
   readonly unordered: number;
+  /** The places at which an unknown number of records is missing. */
+  readonly uncountedGaps: number;
 }
+
+/**
+ * How long the others wait for a host that is silent, and for one that has ended its recording and may begin another,
+ * in ms. A host that was only cut off sends what it has buffered, which then still gets its place in the order.
+ */
+const [silentMsMax, endedMsMax] = [90_000, 5_000];
+/** A longer time between two blocks is an outage of NATS, in which no host counts as silent. In ms. */
+const stepMsMax = 1_000;
 
 /** The lowest level that has records of a kind; `inputs` for all others. */
 const levelOfKind: Partial<Record<TraceRecord['what'], TraceLevel>> = {
@@ -41,19 +52,27 @@ export class MergedTrace {
   readonly received = new ReceivedBlocks();
   readonly #file: TraceFile;
   readonly #level: number;
-  readonly #merge: CausalMerge;
+  readonly #merge = new CausalMerge();
   readonly #writer: BlockWriter;
   /** The clock of each host, and its last measured offset. */
   readonly #clocks = new Map<string, HostClock>();
   readonly #offsets = new Map<string, number>();
+  readonly #warn: (line: string) => void;
+  /** The hosts that are waited for, with the time of their last block on `#streamMs`. */
+  readonly #heardMs = new Map<string, number>();
+  /** For how long the stream has stored blocks, and when it stored the last one. A slow reader does not change these. */
+  #streamMs = 0;
+  #storedMs = Number.POSITIVE_INFINITY;
   #messages = 0;
   #unordered = 0;
 
-  /** Creates the file, and overwrites an existing one. @throws Error of the system */
-  constructor(path: string, header: TraceHeader, limits: Partial<MergeLimits> = {}) {
+  /** Creates the file, and keeps an existing one under another name. @throws Error of the system */
+  constructor(path: string, header: TraceHeader, warn: (line: string) => void) {
+    const earlier = keepEarlierTrace(path);
+    if (earlier !== undefined) warn(earlier.notice);
+    this.#warn = warn;
     this.#file = new TraceFile(path, header);
     this.#level = traceLevels.indexOf(header.level);
-    this.#merge = new CausalMerge(limits);
     this.#writer = new BlockWriter({ host: '', baseMs: header.epochMs, offsetMs: 0 });
   }
 
@@ -65,6 +84,7 @@ export class MergedTrace {
       hosts: this.#clocks.size,
       lost: this.received.lost,
       unordered: this.#unordered,
+      uncountedGaps: this.received.uncountedGaps,
     };
   }
 
@@ -74,36 +94,62 @@ export class MergedTrace {
   }
 
   /** Handles the position of a host's recording. From now on the records of other hosts wait for this one. */
-  expect(host: string, status: { recording: string; blocks: number; records: number; atMs: number }): void {
+  expect(host: string, status: ReportedPosition): void {
     this.received.expect(host, status, this.#offsets.get(host) ?? 0);
     this.#merge.reached(host, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY);
+    this.#heardMs.set(host, this.#streamMs);
   }
 
-  add(block: PublishedBlock): void {
+  /** Handles a block that NATS stored at `storedMs`. */
+  add(block: PublishedBlock, storedMs: number): void {
     const { host, reachedMs } = block;
     const offsetMs = this.#offsets.get(host) ?? 0;
     const clock = this.#clocks.get(host);
     if (clock === undefined || clock.offsetMs !== offsetMs || clock.baseMs !== block.epochMs) {
       this.#clocks.set(host, { host, baseMs: block.epochMs, offsetMs });
     }
-    this.#merge.add(host, this.received.decodeBlock(block, offsetMs));
+    this.#add(host, this.received.decodeBlock(block, offsetMs));
     this.#merge.reached(host, reachedMs, reachedMs - offsetMs);
+    this.#streamMs += Math.max(0, Math.min(storedMs - this.#storedMs, stepMsMax));
+    this.#storedMs = storedMs;
+    this.#heardMs.set(host, this.#streamMs);
+    for (const [other, heardMs] of this.#heardMs) {
+      const waitMs = this.received.hasEnded(other) ? endedMsMax : silentMsMax;
+      if (this.#streamMs - heardMs > waitMs) this.handleLostHost(other, lossReasons.gone);
+    }
     this.#write(this.#merge.take());
   }
 
   /** Handles the end of a host's recording. What it had recorded and has not arrived is lost. */
-  end(host: string, status: { recording: string; blocks: number; records: number }): void {
-    this.#merge.add(host, this.received.close(host, status));
+  end(host: string, status: ReportedPosition, isAllRead: boolean): void {
+    this.#add(host, this.received.close(host, status, isAllRead));
     this.#endHost(host);
   }
 
-  /** Handles a host that has disappeared. */
-  handleLostHost(host: string): void {
-    this.#merge.add(host, this.received.handleLostHost(host, 'the host is gone: nobody knows what it recorded last'));
+  /** Handles a host from which nothing more is expected. Unless it has ended its recording, the end of it is missing. */
+  handleLostHost(host: string, why: string): void {
+    this.#add(host, this.received.handleLostHost(host, why));
     this.#endHost(host);
+  }
+
+  /** Handles a host that has not answered. If it never has, all of its records are missing. */
+  handleSilentHost(host: string, atMs: number): void {
+    this.#add(host, this.received.handleSilentHost(host, atMs));
+    this.#endHost(host);
+  }
+
+  #add(host: string, records: readonly TraceRecord[]): void {
+    for (const record of records) {
+      if (record.what === 'records.lost')
+        this.#warn(`${record.count < 0 ? '' : `${record.count} `}records of host ${host} are lost: ${record.why}`);
+      if (record.what === 'host.begun' && traceLevels.indexOf(record.about.level) < this.#level)
+        this.#warn(`host ${host} recorded only at level ${record.about.level}`);
+    }
+    this.#merge.add(host, records);
   }
 
   #endHost(host: string): void {
+    this.#heardMs.delete(host);
     this.#merge.end(host);
     this.#write(this.#merge.take());
   }

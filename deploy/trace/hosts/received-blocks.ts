@@ -14,49 +14,88 @@ export interface PublishedBlock {
   /** How many blocks and records the recording had at that time. */
   readonly blocks: number;
   readonly records: number;
+  /** How many of these records the host had given up. Hosts before 0.3.0 do not tell. */
+  readonly dropped?: number;
+  /** For how long the block waited on its host. */
+  readonly waitedMs?: number;
   /** Empty where nothing new was recorded. */
   readonly bytes: Uint8Array;
 }
 
+/** A position in a recording, as its host reports it. */
+export interface ReportedPosition {
+  readonly recording: string;
+  readonly blocks: number;
+  readonly records: number;
+  readonly lostRecords: number;
+  readonly atMs: number;
+}
+
 /** The position in a host's recording up to which its blocks are here. */
 interface RecordingPosition {
-  recording: string;
   blocks: number;
   records: number;
+  /** How many records the host had given up until then. */
+  dropped: number;
   /** The time of its last records: ms since the Unix epoch on the host's clock. */
   atMs: number;
   offsetMs: number;
-  /** Whether the host has said that nothing more follows. */
-  hasEnded: boolean;
+  /** When the host's process began; unknown until a block has arrived. */
+  epochMs?: number;
+  /** `ended`: the host has said that nothing more follows. `cut off`: the trace says that its end is missing. */
+  state: 'open' | 'ended' | 'cut off';
 }
 
-const notStored = 'NATS has not stored them, or has discarded them';
+/** The reasons that a trace gives for missing records. */
+export const lossReasons = {
+  dropped: 'the host could not store them in NATS',
+  discarded: 'NATS stored them, but no longer had them when they were read',
+  notStored: 'NATS has not stored them, or has discarded them',
+  damaged: 'a block came damaged',
+  unread: 'they could not be read from NATS in time; troupe record --since fetches what it holds',
+  gone: 'the host stopped or was cut off before NATS had its last records',
+  silent: 'the host never confirmed that it records',
+  paused: 'the host did not record for a while, since no recorder asked it to',
+} as const;
 
-/** The received part of each host's recording. */
+/** A recording that begins this many ms after the end of another one only continues it at another level. */
+const continuesWithinMs = 1;
+
+/** The received part of each host's recordings. */
 export class ReceivedBlocks {
+  /** By the ID of the recording. A copy of a block may arrive when its host has long begun another recording. */
   readonly #places = new Map<string, RecordingPosition>();
+  /** The present recording of each host. */
+  readonly #latest = new Map<string, RecordingPosition>();
   #lost = 0;
+  #uncountedGaps = 0;
 
   /** Returns how many records are known to be missing. */
   get lost(): number {
     return this.#lost;
   }
 
+  /** Returns in how many places an unknown number of records is missing. */
+  get uncountedGaps(): number {
+    return this.#uncountedGaps;
+  }
+
   /** Returns whether all of a recording up to a block is here, or reported as lost. */
-  hasReceived(host: string, recording: string, blocks: number): boolean {
-    const place = this.#places.get(host);
-    return place?.recording === recording && place.blocks >= blocks;
+  hasReceived({ recording, blocks }: ReportedPosition): boolean {
+    return (this.#places.get(recording)?.blocks ?? 0) >= blocks;
+  }
+
+  /** Returns whether a host has said that its recording is over. */
+  hasEnded(host: string): boolean {
+    return this.#latest.get(host)?.state === 'ended';
   }
 
   /** Sets the position from which a host's recording is expected. What came before it does not count as lost. */
-  expect(
-    host: string,
-    status: { recording: string; blocks: number; records: number; atMs: number },
-    offsetMs: number,
-  ): void {
-    if (this.#places.has(host)) return;
-    const { recording, blocks, records, atMs } = status;
-    this.#places.set(host, { recording, blocks, records, atMs, offsetMs, hasEnded: false });
+  expect(host: string, { recording, blocks, records, lostRecords, atMs }: ReportedPosition, offsetMs: number): void {
+    if (this.#latest.has(host)) return;
+    const place: RecordingPosition = { blocks, records, dropped: lostRecords, atMs, offsetMs, state: 'open' };
+    this.#places.set(recording, place);
+    this.#latest.set(host, place);
   }
 
   /**
@@ -65,68 +104,90 @@ export class ReceivedBlocks {
    * ahead.
    */
   decodeBlock(block: PublishedBlock, offsetMs: number): TraceRecord[] {
-    const { host, bytes, blocks, records } = block;
+    const { host, bytes, recording, dropped } = block;
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const head = buffer.length === 0 ? undefined : decodeHead(buffer.subarray(0, headBytes), 0);
-    const content = head && decodeContent(buffer);
-    const before = this.#begin(block, offsetMs, head?.number ?? blocks, head?.recordsBefore ?? records);
-    const place = this.#places.get(host) as RecordingPosition;
-    place.offsetMs = offsetMs;
-    const found = content && recordsIn(content);
-    if (head === undefined || found === undefined) {
-      const why = buffer.length === 0 ? notStored : 'a block came damaged';
-      return [...before, ...this.#moveTo(host, place, blocks, records, why)];
-    }
+    const start = { blocks: head?.number ?? block.blocks, records: head?.recordsBefore ?? block.records };
+    const before = this.#places.has(recording) ? [] : this.#begin(block, offsetMs, start, head?.fromMs);
+    const place = this.#places.get(recording) as RecordingPosition;
     // A repeated block is here already.
-    if (head.number < place.blocks) return before;
-    const gap = this.#moveTo(host, place, head.number, head.recordsBefore, notStored);
+    if (start.blocks < place.blocks) return before;
+    place.offsetMs = offsetMs;
+    place.epochMs = block.epochMs;
+    const gap = this.#moveTo(host, place, start, reasonOfGap(place, start.records, dropped));
+    if (gap.length > 0) place.dropped = dropped ?? 0;
+    const content = head && decodeContent(buffer);
+    const found = buffer.length === 0 ? [] : content && recordsIn(content);
+    if (found === undefined) return [...before, ...gap, ...this.#moveTo(host, place, block, lossReasons.damaged)];
     const received = found.map((record) => ({ ...record, host, clockMs: record.atMs - offsetMs }));
-    place.blocks = head.number + 1;
-    place.records = head.recordsBefore + head.records;
-    place.atMs = block.reachedMs;
-    place.hasEnded = received.at(-1)?.what === 'host.ended';
+    Object.assign(place, { blocks: block.blocks, records: block.records, atMs: block.reachedMs });
+    if (received.length > 0) place.state = received.at(-1)?.what === 'host.ended' ? 'ended' : 'open';
     return [...before, ...gap, ...received];
   }
 
-  /** Compares a finished recording with what is here. Returns a record for what is missing. */
-  close(host: string, status: { recording: string; blocks: number; records: number }): TraceRecord[] {
-    const place = this.#places.get(host);
-    if (place?.recording !== status.recording) return [];
-    return this.#moveTo(host, place, status.blocks, status.records, notStored);
+  /**
+   * Compares the end of a recording with what is here. Returns a record for what is missing. `isAllRead` says whether
+   * the stream was read to its end.
+   */
+  close(host: string, status: ReportedPosition, isAllRead: boolean): TraceRecord[] {
+    const place = this.#places.get(status.recording);
+    if (place === undefined) return this.handleLostHost(host, isAllRead ? lossReasons.gone : lossReasons.unread);
+    const why = isAllRead ? reasonOfGap(place, status.records, status.lostRecords) : lossReasons.unread;
+    return this.#moveTo(host, place, status, why);
   }
 
   /** Handles a host that is gone. Unless it has ended its recording, an unknown number of records is missing. */
-  handleLostHost(host: string, why: string): TraceRecord[] {
-    const place = this.#places.get(host);
-    if (place === undefined || place.hasEnded) return [];
-    place.hasEnded = true;
+  handleLostHost(host: string, why: string): RecordsLost[] {
+    const place = this.#latest.get(host);
+    if (place?.state !== 'open') return [];
+    place.state = 'cut off';
+    this.#uncountedGaps++;
     return [lostRecordsAt(host, place, -1, why)];
   }
 
-  /** Starts at a position in a recording, if it is another one than the host's last. */
+  /** Handles a host that does not answer. If no recording of it is known, an unknown number of records is missing. */
+  handleSilentHost(host: string, atMs: number): RecordsLost[] {
+    if (this.#latest.has(host)) return [];
+    this.#uncountedGaps++;
+    return [lostRecordsAt(host, { atMs, offsetMs: 0 }, -1, lossReasons.silent)];
+  }
+
+  /** Starts on a recording of which no block has arrived yet. Returns a record if something is missing before it. */
   #begin(
-    { host, recording, reachedMs }: PublishedBlock,
+    { host, recording, reachedMs, epochMs, dropped = 0 }: PublishedBlock,
     offsetMs: number,
-    blocks: number,
-    records: number,
+    start: { blocks: number; records: number },
+    fromMs = reachedMs,
   ): RecordsLost[] {
-    const last = this.#places.get(host);
-    if (last?.recording === recording) return [];
-    const lost = this.handleLostHost(host, 'the host ended without a word: nobody knows what it recorded last');
+    const last = this.#latest.get(host);
+    const lost = this.handleLostHost(host, lossReasons.gone);
+    if (last?.state === 'ended' && last.epochMs === epochMs && fromMs > last.atMs + continuesWithinMs) {
+      this.#uncountedGaps++;
+      lost.push(lostRecordsAt(host, last, -1, lossReasons.paused));
+    }
     // A recording that began during this session is expected from its beginning.
-    const from = last === undefined ? { blocks, records } : { blocks: 0, records: 0 };
-    this.#places.set(host, { recording, ...from, atMs: reachedMs, offsetMs, hasEnded: false });
-    return lost as RecordsLost[];
+    const from = last === undefined ? { ...start, dropped } : { blocks: 0, records: 0, dropped: 0 };
+    const place: RecordingPosition = { ...from, atMs: fromMs, offsetMs, state: 'open' };
+    this.#places.set(recording, place);
+    this.#latest.set(host, place);
+    return lost;
   }
 
   /** Moves to a position in a recording, and reports the records between as lost. */
-  #moveTo(host: string, place: RecordingPosition, blocks: number, records: number, why: string): RecordsLost[] {
-    if (blocks <= place.blocks) return [];
-    const count = records - place.records;
-    Object.assign(place, { blocks, records });
+  #moveTo(host: string, place: RecordingPosition, to: { blocks: number; records: number }, why: string): RecordsLost[] {
+    if (to.blocks <= place.blocks) return [];
+    const count = to.records - place.records;
+    Object.assign(place, { blocks: to.blocks, records: to.records });
     this.#lost += count;
     return [lostRecordsAt(host, place, count, why)];
   }
+}
+
+/** Returns who has lost the records between a position and a later count of them: the host, NATS, or both. */
+function reasonOfGap(place: RecordingPosition, records: number, dropped: number | undefined): string {
+  if (dropped === undefined) return lossReasons.notStored;
+  if (dropped === place.dropped) return lossReasons.discarded;
+  return dropped - place.dropped >= records - place.records ? lossReasons.dropped : lossReasons.notStored;
 }
 
 /** Returns the records of a block; undefined where its writer has made an error. */
@@ -139,6 +200,11 @@ function recordsIn(content: Buffer): TraceRecord[] | undefined {
   }
 }
 
-function lostRecordsAt(host: string, { atMs, offsetMs }: RecordingPosition, count: number, why: string): RecordsLost {
+function lostRecordsAt(
+  host: string,
+  { atMs, offsetMs }: Pick<RecordingPosition, 'atMs' | 'offsetMs'>,
+  count: number,
+  why: string,
+): RecordsLost {
   return { what: 'records.lost', count, why, atMs, clockMs: atMs - offsetMs, host };
 }

@@ -36,7 +36,13 @@ export const blockHeaders = {
   records: 'Troupe-Records',
   /** `2/5` for the second of five parts of a block that is larger than a message; absent for a whole block. */
   part: 'Troupe-Part',
+  /** How many of those records the host has given up, and for how many ms this block waited on the host. */
+  dropped: 'Troupe-Dropped',
+  waited: 'Troupe-Waited',
 } as const;
+
+/** For how long a host retries a block, and the stream recognizes a duplicate of it, in ms. */
+export const retryForMs = 10 * 60_000;
 
 /** A command to a host: a word, with its options as JSON. */
 export type TraceCommand =

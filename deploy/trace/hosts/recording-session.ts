@@ -4,28 +4,15 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { type Consumer, DeliverPolicy, type JsMsg } from '@nats-io/jetstream';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
-import { jetStreamClient } from '../../nats/kv-bucket.ts';
 import type { TraceHeader } from '../header.ts';
-import { BlockParts } from './block-parts.ts';
 import { ClockEstimate } from './clock-estimate.ts';
 import { type MergedCounts, MergedTrace } from './merged-trace.ts';
-import type { PublishedBlock } from './received-blocks.ts';
-import {
-  blockHeaders,
-  encodeCommand,
-  type RecordingStatus,
-  type TraceCommand,
-  traceSubject,
-} from './recording-protocol.ts';
-import {
-  defaultStreamLimits,
-  explainStreamError,
-  openTraceStream,
-  type StreamLimits,
-  traceStreamName,
-} from './trace-stream.ts';
+import { lossReasons } from './received-blocks.ts';
+import { encodeCommand, type RecordingStatus, type TraceCommand, traceSubject } from './recording-protocol.ts';
+import { StreamReader } from './stream-reader.ts';
+import { defaultStreamLimits, openTraceStream, type StreamLimits } from './trace-stream.ts';
 
 /** The options of a session. */
 export interface SessionOptions {
@@ -48,86 +35,64 @@ export interface SessionOptions {
 const [leaseMs, renewEveryMs] = [30_000, 2_500];
 /** Timeout for the answer of a host, in ms. */
 const answerTimeoutMs = 2_000;
-/** How long to wait for a host's last blocks, and the interval between two checks, in ms. */
-const [lastBlocksTimeoutMs, pollMs] = [10_000, 20];
-/** How many blocks are fetched in advance. */
-const prefetchMax = 32;
+/** How long a host may take to store its last blocks and say so, in ms, and how often it is asked. */
+const [stopTimeoutMs, stopAttempts] = [10_000, 3];
+const retryDelayMs = 1_000;
 
 /** One recording of a cluster. */
 export class RecordingSession {
   readonly #options: SessionOptions;
   readonly #name = `record-${randomBytes(6).toString('hex')}`;
   readonly #trace: MergedTrace;
-  /** The present hosts: whether each has ever confirmed that it records, and whether it answered the last command. */
-  readonly #hosts = new Map<string, { records: boolean; answers: boolean }>();
+  /** All hosts so far: whether each has a lease, has ever confirmed that it records, and answered the last command. */
+  readonly #hosts = new Map<string, { isPresent: boolean; records: boolean; answers: boolean }>();
   readonly #clocks = new Map<string, ClockEstimate>();
-  readonly #parts = new BlockParts();
-  #reportedLost = 0;
+  #isAllRead = true;
 
   /** Creates the file. @throws Error of the system */
   constructor(options: SessionOptions) {
     this.#options = options;
-    this.#trace = new MergedTrace(options.path, options.header);
+    this.#trace = new MergedTrace(options.path, options.header, options.warn);
   }
 
   get counts(): MergedCounts {
     return this.#trace.counts;
   }
 
-  /** Records until the signal. @throws TraceError where NATS cannot store the recording */
+  /** Returns whether the session has read all that NATS had at its end. */
+  get isAllRead(): boolean {
+    return this.#isAllRead;
+  }
+
+  /** Records until the signal. @throws TraceError where NATS cannot store the recording; Error of the system */
   async run(signal: AbortSignal): Promise<MergedCounts> {
     const { connection, cluster, streamLimits = defaultStreamLimits } = this.#options;
+    const ended = new AbortController();
+    const end = () => ended.abort();
+    if (signal.aborted) end();
+    signal.addEventListener('abort', end);
+    let reader: StreamReader | undefined;
     try {
-      const { state } = await openTraceStream(connection, cluster, streamLimits);
-      const consumer = await this.#openConsumer(state.last_seq + 1);
-      const blocks = await consumer.consume({ max_messages: prefetchMax });
-      const ended = new AbortController();
-      const end = () => ended.abort();
-      if (signal.aborted) end();
-      signal.addEventListener('abort', end);
-      const reading = this.#read(blocks).finally(end);
-      // Its failure is handled where `reading` is awaited.
-      reading.catch(() => {});
-      try {
-        // After NATS has lost a server, the list of hosts may be late. Known hosts get their repeated commands in the
-        // meantime.
-        const loops = [() => this.#updateHosts(), () => this.#renew()].map((task) => repeat(task, ended.signal));
-        await Promise.all(loops);
-        if (!signal.aborted) this.#options.warn('NATS gives nothing more of what is recorded: the record ends here');
-        await this.#end();
-      } finally {
-        signal.removeEventListener('abort', end);
-        await blocks.close();
-        await reading;
-      }
+      const openStream = () => openTraceStream(connection, cluster, streamLimits);
+      reader = new StreamReader({
+        connection,
+        cluster,
+        after: (await openStream()).state.last_seq,
+        onBlock: (block, storedMs) => this.#trace.add(block, storedMs),
+        onMissing: openStream,
+      });
+      // After NATS has lost a server, the list of hosts may be late. Known hosts get their repeated commands in the
+      // meantime.
+      const loops = [() => this.#updateHosts(), () => this.#renew()].map((task) => repeat(task, ended.signal));
+      await Promise.all([reader.follow(ended.signal).finally(end), ...loops]);
+      if (!signal.aborted) this.#options.warn('the connection to NATS is closed: the recording ends here');
+      await this.#end(reader);
     } finally {
+      signal.removeEventListener('abort', end);
+      reader?.close();
       this.#trace.close();
     }
     return this.counts;
-  }
-
-  /** Opens a reader of the stream, from a message on. @throws TraceError */
-  async #openConsumer(from: number): Promise<Consumer> {
-    const { connection, cluster } = this.#options;
-    const start = { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq: from };
-    try {
-      return await jetStreamClient(connection).consumers.get(traceStreamName(cluster), start);
-    } catch (error) {
-      throw explainStreamError(error, connection);
-    }
-  }
-
-  async #read(messages: AsyncIterable<JsMsg>): Promise<void> {
-    for await (const message of messages) {
-      const block = blockOf(message);
-      const bytes = block && this.#parts.take(block.host, message.headers?.get(blockHeaders.part) ?? '', block.bytes);
-      if (block === undefined || bytes === undefined) continue;
-      this.#trace.add({ ...block, bytes });
-      const { lost } = this.counts;
-      if (lost > this.#reportedLost)
-        this.#options.warn(`${lost - this.#reportedLost} records of host ${block.host} are lost`);
-      this.#reportedLost = lost;
-    }
   }
 
   /** Updates the list of hosts, and starts the recording on new ones. */
@@ -138,19 +103,18 @@ export class RecordingSession {
       return undefined;
     });
     if (names === undefined) return;
-    const joined = names.filter((name) => !this.#hosts.has(name));
-    for (const name of joined) this.#hosts.set(name, { records: false, answers: true });
+    const joined = names.filter((name) => this.#hosts.get(name)?.isPresent !== true);
+    for (const name of joined)
+      this.#hosts.set(name, { isPresent: true, records: this.#hosts.get(name)?.records ?? false, answers: true });
     await Promise.all(joined.map((name) => this.#startOn(name)));
-    for (const [name, { records }] of this.#hosts) {
-      if (names.includes(name)) continue;
-      this.#hosts.delete(name);
-      if (!records) continue;
-      this.#trace.handleLostHost(name);
-      warn(`host ${name} is gone`);
+    for (const [name, host] of this.#hosts) {
+      if (names.includes(name) || !host.isPresent) continue;
+      host.isPresent = false;
+      if (host.records) warn(`host ${name} is gone`);
     }
   }
 
-  /** Repeats the start command to every known host. */
+  /** Repeats the start command to every host. One that has lost its lease may only be cut off, and still record. */
   async #renew(): Promise<void> {
     await Promise.all([...this.#hosts.keys()].map((name) => this.#startOn(name)));
   }
@@ -160,7 +124,8 @@ export class RecordingSession {
     const answer = await this.#sendCommand(name, { do: 'start', level: header.level, session: this.#name, leaseMs });
     const host = this.#hosts.get(name);
     if (host === undefined) return;
-    if (answer === undefined && host.answers) warn(`host ${name} does not answer, and may not record`);
+    if (answer === undefined && host.answers && host.isPresent)
+      warn(`host ${name} does not answer, and may not record`);
     if (answer !== undefined && !host.records) {
       this.#trace.expect(name, answer);
       host.records = true;
@@ -169,28 +134,40 @@ export class RecordingSession {
     host.answers = answer !== undefined;
   }
 
-  /** Stops the recording on every host, and waits for the last blocks. */
-  async #end(): Promise<void> {
-    const { warn } = this.#options;
-    await Promise.all(
-      [...this.#hosts].map(async ([name, { records }]) => {
-        if (!records) return;
-        const status = await this.#sendCommand(name, { do: 'stop', session: this.#name }, lastBlocksTimeoutMs);
-        if (status === undefined) {
-          warn(`host ${name} does not answer: it stops by itself, and its last records are not here`);
-          this.#trace.handleLostHost(name);
-          return;
-        }
-        await this.#waitUntil(() => this.#trace.received.hasReceived(name, status.recording, status.blocks));
-        this.#trace.end(name, status);
-      }),
+  /** Stops the recording on every host, and reads the last blocks. */
+  async #end(reader: StreamReader): Promise<void> {
+    const ends = await Promise.all(
+      [...this.#hosts.keys()].map(async (name) => [name, await this.#stopOn(name)] as const),
     );
+    this.#isAllRead = await reader.catchUp();
+    if (
+      this.#isAllRead &&
+      !ends.every(([, status]) => status === undefined || this.#trace.received.hasReceived(status))
+    ) {
+      // A host of 0.2.0 also counts the blocks that are still on their way to the stream.
+      await pause(retryDelayMs);
+      this.#isAllRead = await reader.catchUp();
+    }
+    for (const [name, status] of ends) {
+      // A host that was restarted at the last moment answers, but not for the recording that it had.
+      if (status?.recording) this.#trace.end(name, status, this.#isAllRead);
+      else this.#trace.handleLostHost(name, this.#isAllRead ? lossReasons.gone : lossReasons.unread);
+      if (status === undefined && this.#hosts.get(name)?.isPresent) this.#trace.handleSilentHost(name, Date.now());
+    }
   }
 
-  /** Waits until a condition holds, or until the timeout. Blocks that arrive may change the condition. */
-  async #waitUntil(holds: () => boolean): Promise<void> {
-    const end = performance.now() + lastBlocksTimeoutMs;
-    while (!holds() && performance.now() < end) await new Promise((resolve) => setTimeout(resolve, pollMs));
+  /** Returns the host's answer, which comes when NATS has stored its last block; undefined without one. */
+  async #stopOn(name: string): Promise<RecordingStatus | undefined> {
+    const { connection, warn } = this.#options;
+    const command = { do: 'stop', session: this.#name } as const;
+    if (this.#hosts.get(name)?.isPresent !== true) return this.#sendCommand(name, command);
+    for (let attempt = 1; attempt <= stopAttempts && !connection.isClosed(); attempt++) {
+      if (attempt > 1) await pause(retryDelayMs);
+      const status = await this.#sendCommand(name, command, stopTimeoutMs);
+      if (status !== undefined) return status;
+    }
+    warn(`host ${name} does not answer: it stops recording by itself`);
+    return undefined;
   }
 
   #compareClocks(host: string, atMs: number, askedAtMs: number, tookMs: number): void {
@@ -223,40 +200,10 @@ export class RecordingSession {
   }
 }
 
-/** Returns the block in a message; undefined where the message does not come from a host. */
-function blockOf({ data, headers }: JsMsg): PublishedBlock | undefined {
-  const [host, recording] = [headers?.get(blockHeaders.host), headers?.get(blockHeaders.recording)];
-  if (host === undefined || host === '' || recording === undefined || recording === '') return undefined;
-  const number = (name: string) => Number(headers?.get(name));
-  return {
-    host: decodeURIComponent(host),
-    recording,
-    reachedMs: number(blockHeaders.reached),
-    epochMs: number(blockHeaders.epoch),
-    blocks: number(blockHeaders.blocks),
-    records: number(blockHeaders.records),
-    bytes: data,
-  };
-}
-
 /** Repeats a task every few seconds until the signal. */
 async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await task();
-    await delay(renewEveryMs, signal);
+    await pause(renewEveryMs, undefined, { signal }).catch(() => {});
   }
-}
-
-/** Waits for `ms`, or until the signal. */
-function delay(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = () => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener('abort', end);
-    if (signal.aborted) end();
-  });
 }

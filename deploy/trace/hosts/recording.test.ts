@@ -8,15 +8,18 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { errors } from 'nats';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { connectNats, type NatsClient } from '../../../engine/nats/nats-client.ts';
 import { TestHost, until } from '../../../engine/nats/testing/hosts.ts';
-import { hasNatsServer, NatsServer } from '../../../engine/nats/testing/server.ts';
+import { hasNatsServer, NatsServer, startServerCluster } from '../../../engine/nats/testing/server.ts';
 import type { MessageSent, TraceLevel, TraceRecord } from '../../../protocol/trace/records.ts';
+import { hostsHeader } from '../testing/hosts-header.ts';
 import { TraceReader } from '../trace-reader.ts';
-import { HostRecorder } from './host-recorder.ts';
+import { HostRecorder, type HostRecorderOptions } from './host-recorder.ts';
 import { traceSubject } from './recording-protocol.ts';
 import { RecordingSession, type SessionOptions } from './recording-session.ts';
+import { fetchRecording } from './stored-recording.ts';
 import { openTraceStream, traceStreamName } from './trace-stream.ts';
 
 describe.skipIf(!hasNatsServer)('recording across hosts', () => {
@@ -48,11 +51,15 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function startHost(name: string): Promise<{ host: TestHost; recorder: HostRecorder }> {
+  async function startHost(name: string, more: Partial<HostRecorderOptions> = {}, urls = [server.url]) {
     const epochMs = Date.now();
-    const host = await TestHost.start(name, [server.url], { engine: { epochMs } });
+    const host = await TestHost.start(name, urls, { engine: { epochMs } });
     const facts = { cluster: 'c', host: name, version: '0.1.0', code: 'x', seed: name, epochMs, flushEveryMs: 20 };
-    const recorder = new HostRecorder(host.engine, host.link.nats, { ...facts, warn: (line) => warnings.push(line) });
+    const recorder = new HostRecorder(host.engine, host.link.nats, {
+      ...facts,
+      ...more,
+      warn: (line) => warnings.push(line),
+    });
     recorder.listen();
     await host.settle();
     hosts.push({ host, recorder });
@@ -67,18 +74,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
       connection: client.nats,
       cluster: 'c',
       path,
-      header: {
-        level,
-        version: '0.1.0',
-        code: 'x',
-        source: 'hosts',
-        epochMs: Date.now(),
-        seed: '',
-        cluster: undefined,
-        boots: 0,
-        isSupervised: true,
-        disks: new Map(),
-      },
+      header: { ...hostsHeader, level, epochMs: Date.now() },
       hosts: async () => names(),
       log: (line) => said.push(line),
       warn: (line) => said.push(line),
@@ -167,7 +163,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await until(() => recorder.status().lostRecords >= 60, 'its records are refused');
     await streams.update(traceStreamName('c'), { ...before, max_msg_size: -1 });
     externalActor.send('c.node.a.here', 'self.told', 'last');
-    const isThere = () => warnings.includes('recording: what is recorded is stored again');
+    const isThere = () => warnings.includes('recording: NATS stores the records again');
     await until(isThere, 'it is stored again');
     const { counts, records } = await end();
     const { lostRecords, trouble } = recorder.status();
@@ -175,8 +171,145 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     const gaps = records.filter((one) => one.what === 'records.lost');
     expect(gaps.reduce((sum, gap) => sum + gap.count, 0)).toBe(lostRecords);
     expect(counts.lost).toBe(lostRecords);
-    expect(said.at(-1)).toMatch(/records of host a are lost/);
+    expect(said.at(-1)).toMatch(/records of host a are lost: the host could not store them/);
   });
+
+  /** Lets a host send itself numbered messages, until the returned function is called. That returns how many. */
+  function keepSending(host: TestHost): () => Promise<number> {
+    const externalActor = host.addExternalActor('here');
+    let count = 0;
+    const timer = setInterval(() => externalActor.send(`c.node.${host.name}.here`, 'self.told', count++), 10);
+    return async () => {
+      clearInterval(timer);
+      await until(() => externalActor.received.length === count, 'all messages have arrived');
+      return count;
+    };
+  }
+
+  test('a block whose acknowledgement is lost is sent again, and stored once', async () => {
+    const { host, recorder } = await startHost('a', { flushEveryMs: 60_000 });
+    await openTraceStream(client.nats, 'c');
+    const request = host.link.nats.request.bind(host.link.nats);
+    const requests = vi.spyOn(host.link.nats, 'request').mockImplementationOnce(async (...all) => {
+      await request(...all);
+      throw new errors.TimeoutError();
+    });
+    recorder.start('messages');
+    const { blocks, lostBlocks } = await recorder.stop();
+    expect([requests.mock.calls.length, lostBlocks]).toEqual([blocks + 1, 0]);
+    expect((await openTraceStream(client.nats, 'c')).state.messages).toBe(blocks);
+  });
+
+  test('a host that cannot reach the stream buffers its records, and its request does not expire meanwhile', async () => {
+    const { host, recorder } = await startHost('a');
+    const sinceMs = Date.now();
+    recorder.start('messages', 'x', 1_500);
+    const sent = keepSending(host);
+    await until(() => recorder.status().blocks > 100, 'the request would have expired');
+    const count = await sent();
+    expect(recorder.status()).toMatchObject({ sessions: ['x'], bytes: 0 });
+    await openTraceStream(client.nats, 'c');
+    await recorder.stop('x');
+    expect(numbersIn((await fetched(sinceMs)).records)).toEqual(upTo(count));
+    expect(warnings).toEqual([
+      'recording: the stream for recordings has no leader, or does not exist; the records are buffered and retried',
+      'recording: NATS stores the records again',
+    ]);
+  });
+
+  test('a full buffer drops its oldest blocks, and the trace counts their records', async () => {
+    const { host, recorder } = await startHost('a', { bufferBytesMax: 2_000 });
+    const sinceMs = Date.now();
+    recorder.start('messages');
+    const sent = keepSending(host);
+    await until(() => recorder.status().lostBlocks > 3, 'the buffer overflows');
+    const count = await sent();
+    await openTraceStream(client.nats, 'c');
+    const { lostRecords } = await recorder.stop();
+    const { counts, records } = await fetched(sinceMs);
+    expect(counts.lost).toBe(lostRecords);
+    expect(numbersIn(records).at(-1)).toBe(count - 1);
+  });
+
+  async function fetched(sinceMs: number, untilMs = Date.now()) {
+    const path = join(folder, 'fetched');
+    const options = { connection: client.nats, cluster: 'c', path, header: hostsHeader, sinceMs, untilMs };
+    const { counts } = await fetchRecording({ ...options, warn: () => {} }, new AbortController().signal);
+    return { counts, records: readAll(path) };
+  }
+
+  test('what NATS holds is fetched later, from a time on and up to a time', async () => {
+    const { host } = await startHost('a');
+    await expect(fetched(0)).rejects.toThrow(/has no records of cluster c/);
+    const externalActor = host.addExternalActor('here');
+    const [times, traces] = [[] as number[], [] as TraceRecord[][]];
+    for (const n of [0, 1]) {
+      const { said, end } = session('first', 'messages', () => ['a']);
+      await until(() => said.includes('host a records'), 'it records');
+      externalActor.send('c.node.a.here', 'self.told', n);
+      await until(() => externalActor.received.length > n, 'its message');
+      traces.push((await end()).records);
+      const endMs = Date.now();
+      await until(() => Date.now() > endMs + 2, 'a later time');
+      times.push(endMs + 1);
+    }
+    const withoutClocks = (records: TraceRecord[] = []) => records.map(({ clockMs, ...rest }) => rest);
+    expect(withoutClocks((await fetched(0, times[0])).records)).toEqual(withoutClocks(traces[0]));
+    expect(withoutClocks((await fetched(times[0] as number)).records)).toEqual(withoutClocks(traces[1]));
+    await expect(fetched(Date.now() + 1)).rejects.toThrow(/from that time; it has some from 20/);
+  });
+
+  test('a host that never answers is marked in the trace', async () => {
+    await startHost('a');
+    const { said, end } = session('silent', 'messages', () => ['a', 'b']);
+    await until(() => said.length === 2, 'both hosts were asked');
+    const { counts, records } = await end();
+    expect(counts.uncountedGaps).toBe(1);
+    expect(records.filter(({ what }) => what === 'records.lost')).toMatchObject([{ host: 'b', count: -1 }]);
+  });
+
+  test('a short --max-age is accepted for an existing stream, and a page leaves the limits alone', async () => {
+    await openTraceStream(client.nats, 'c');
+    await openTraceStream(client.nats, 'c', { bytesMax: 1e6, ageMaxMs: 60_000 });
+    expect((await openTraceStream(client.nats, 'c')).config).toMatchObject({ max_bytes: 1e6, max_age: 60e9 });
+  });
+
+  test('nothing is lost when the leader of the stream dies, or the server that the reader reads from freezes', async () => {
+    const servers = await startServerCluster(3, { jetstream: true });
+    const urls = servers.map(({ url }) => url);
+    const own = await connectNats({ servers: urls, name: 'recorder' });
+    onTestFinished(async () => {
+      await own.close();
+      await Promise.all(servers.map((one) => one.dispose()));
+    });
+    const allAreHealthy = async () =>
+      expect(await Promise.all(servers.map((one) => one.health()))).toEqual(['ok', 'ok', 'ok']);
+    await vi.waitFor(allAreHealthy, 60_000);
+    const serverNamed = (name = '') => servers[Number(name.slice(1))] as NatsServer;
+    const { streams, consumers } = await jetstreamManager(own.nats);
+    const { host } = await startHost('a', {}, urls);
+    const { recording, said, end } = session('outage', 'messages', () => ['a'], { connection: own.nats });
+    await until(() => recording.counts.records > 0, 'something is recorded', 60_000);
+    const sent = keepSending(host);
+
+    const leader = serverNamed((await streams.info(traceStreamName('c'))).cluster?.leader);
+    await leader.kill();
+    await until(() => warnings.includes('recording: NATS stores the records again'), 'there is a new leader', 60_000);
+    await leader.start();
+    await vi.waitFor(allAreHealthy, 60_000);
+    const { records } = recording.counts;
+    await until(() => recording.counts.records > records, 'the reader goes on', 60_000);
+
+    const readers = await vi.waitFor(() => consumers.list(traceStreamName('c')).next(), 60_000);
+    const newest = readers.toSorted((a, b) => a.created.localeCompare(b.created)).at(-1);
+    serverNamed(newest?.cluster?.leader).pause();
+    const before = recording.counts.records + 500;
+    await until(() => recording.counts.records > before, 'the reader has another server', 90_000);
+    const count = await sent();
+    const trace = await end();
+    expect(said.filter((line) => line.includes('lost'))).toEqual([]);
+    expect(numbersIn(trace.records)).toEqual(upTo(count));
+  }, 300_000);
 
   test('a block that is larger than a message is sent in parts', async () => {
     const { host, recorder } = await startHost('a');
@@ -201,7 +334,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await until(() => recording.counts.records > 0, 'something is recorded');
     await own.close();
     await running;
-    expect(said).toContain('NATS gives nothing more of what is recorded: the record ends here');
+    expect(said).toContain('the connection to NATS is closed: the recording ends here');
     expect(readAll(join(folder, 'closed')).some(({ what }) => what === 'host.begun')).toBe(true);
   });
 
@@ -213,6 +346,14 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await plain.dispose();
   });
 });
+
+function numbersIn(records: readonly TraceRecord[]): unknown[] {
+  return records.flatMap((one) => (one.what === 'message.sent' ? [one.message.body] : []));
+}
+
+function upTo(count: number): number[] {
+  return Array.from({ length: count }, (_, n) => n);
+}
 
 function readAll(path: string): TraceRecord[] {
   const reader = new TraceReader(path);

@@ -4,10 +4,10 @@ import { JetStreamApiError, RetentionPolicy, StorageType, type StreamInfo } from
 import type { NatsConnection } from 'nats';
 import { escapeKey } from '../../nats/cluster-buckets.ts';
 import { HostsError } from '../../nats/hosts-error.ts';
-import { jetStreamManager, withReplication } from '../../nats/kv-bucket.ts';
+import { addReplicas, jetStreamManager, undefinedIfNotFound, withReplication } from '../../nats/kv-bucket.ts';
 import { explainNatsError, serverOf } from '../../nats/nats-error.ts';
 import { TraceError } from '../trace-error.ts';
-import { blockPattern } from './recording-protocol.ts';
+import { blockPattern, retryForMs } from './recording-protocol.ts';
 
 /** The limits of the stream; the oldest records are discarded first. */
 export interface StreamLimits {
@@ -19,38 +19,50 @@ export interface StreamLimits {
 /** Enough for an hour of a busy cluster; discarded after a day. */
 export const defaultStreamLimits: StreamLimits = { bytesMax: 1024 * 1024 * 1024, ageMaxMs: 24 * 3_600_000 };
 
-/** JetStream's error codes: there is no such stream; there is no space left. */
-const [notFound, noRoom] = [10059, [10023, 10028, 10047]];
+/** JetStream's error codes for a lack of space. */
+const noRoom = [10023, 10028, 10047];
 
 /** Returns the name of a cluster's stream. */
 export function traceStreamName(cluster: string): string {
   return `troupe-${escapeKey(cluster)}-trace`;
 }
 
-/** Creates the stream, or changes the limits of an existing one. Returns the stream's state. @throws TraceError */
+/**
+ * Creates the stream, or changes the limits of an existing one. Without `limits`, an existing one keeps its own.
+ * Returns the stream's state.
+ *
+ * @throws TraceError
+ */
 export async function openTraceStream(
   connection: NatsConnection,
   cluster: string,
-  { bytesMax, ageMaxMs }: StreamLimits = defaultStreamLimits,
+  limits?: StreamLimits,
 ): Promise<StreamInfo> {
   const name = traceStreamName(cluster);
-  const limits = { max_bytes: bytesMax, max_age: ageMaxMs * 1e6 };
+  const { bytesMax, ageMaxMs } = limits ?? defaultStreamLimits;
   try {
-    const { streams } = await jetStreamManager(connection);
-    const existing = await streams.info(name).catch((error: unknown) => {
-      if (error instanceof JetStreamApiError && error.code === notFound) return undefined;
-      throw error;
-    });
-    if (existing !== undefined) return await streams.update(name, { ...existing.config, ...limits });
-    const config = {
-      name,
-      description: `Troupe's cluster ${cluster}: what its hosts record`,
-      subjects: [blockPattern(cluster)],
-      storage: StorageType.File,
-      retention: RetentionPolicy.Limits,
-      ...limits,
+    const manager = await jetStreamManager(connection);
+    const { streams } = manager;
+    const existing = await streams.info(name).catch(undefinedIfNotFound);
+    if (existing !== undefined && limits === undefined) return existing;
+    const save = async (duplicatesMs: number) => {
+      const settings = { max_bytes: bytesMax, max_age: ageMaxMs * 1e6, duplicate_window: duplicatesMs * 1e6 };
+      if (existing !== undefined)
+        return addReplicas(manager, await streams.update(name, { ...existing.config, ...settings }));
+      const config = {
+        name,
+        description: `Troupe's cluster ${cluster}: what its hosts record`,
+        subjects: [blockPattern(cluster)],
+        storage: StorageType.File,
+        retention: RetentionPolicy.Limits,
+        ...settings,
+      };
+      return withReplication((replicas) => streams.add({ ...config, num_replicas: replicas }));
     };
-    return await withReplication((replicas) => streams.add({ ...config, num_replicas: replicas }));
+    // A server may allow only a shorter window for duplicates. With 0 it chooses one.
+    return await save(Math.min(retryForMs, ageMaxMs)).catch((error: Error) =>
+      error.message.includes('duplicates window') ? save(0) : Promise.reject(error),
+    );
   } catch (error) {
     throw explainStreamError(error, connection);
   }

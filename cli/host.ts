@@ -70,7 +70,8 @@ export const command = defineCommand({
     release: { type: 'boolean', description: 'Releases the nodes and roles of this host when it stops' },
     'data-dir': {
       type: 'string',
-      description: 'The folder of the etcd data; by default a folder for this host',
+      description:
+        'The folder for the data of etcd and the files of volumes; a host of the control plane has one by default',
       valueHint: 'DIR',
     },
     'accept-data-loss': {

@@ -317,6 +317,8 @@ function forgetMachine(core: EngineCore, machine: Machine): void {
   for (const slot of slotsOn(core, machine)) {
     slot.isRoot = false;
     slot.disk = undefined;
+    slot.isErased = true;
+    slot.folderSyncer?.erase?.();
   }
 }
 

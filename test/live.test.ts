@@ -7,7 +7,7 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -188,6 +188,47 @@ test('a recording can be run again in another process, even after its writer was
   const cut = troupe('rerun', record);
   expect(cut.stdout).toContain('the record was cut off or is damaged: it is played up to there\n');
   expect(cut.status).toBe(0);
+});
+
+test('after kill -9 a restart keeps the files of a claimed volume, and the trace of the crash', async () => {
+  const own = mkdtempSync(join(folder, 'restart-'));
+  const record = join(own, 'run.troupe');
+  const options = ['--data-dir', join(own, 'data'), '--record', record, '--speed', '20'];
+  const pods = '/api/v1/namespaces/default/pods';
+  const runPod = async (name: string, script: string) => {
+    const client = new Client();
+    const container = { name, image: 'busybox', command: ['sh', '-c', script] };
+    const spec = {
+      restartPolicy: 'Never',
+      containers: [{ ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+    };
+    await client.ask('POST', pods, { metadata: { name }, spec });
+    const phase = async () => (await client.ask('GET', `${pods}/${name}`)).json.status.phase;
+    await expect.poll(phase, { timeout: 60_000 }).toMatch(/Succeeded|Failed/);
+    return phase();
+  };
+  const { process } = await startUp(...options);
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  await new Client().ask('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
+    metadata: { name: 'data' },
+    spec: claim,
+  });
+  expect(await runPod('writer', 'echo kept > /data/note')).toBe('Succeeded');
+  process.kill('SIGKILL');
+  await once(process, 'exit');
+  const crash = readFileSync(record);
+
+  const { said } = await startUp(...options);
+  expect(await runPod('reader', 'grep kept /data/note')).toBe('Succeeded');
+  const [, kept = ''] = /the earlier trace in \S+ is now (\S+)/.exec(said()) ?? [];
+  expect(readFileSync(kept).equals(crash)).toBe(true);
+
+  // A start that fails leaves the trace of the running cluster where it is.
+  const { port } = new URL(parse(readFileSync(kubeconfig, 'utf8')).clusters[0].cluster.server);
+  expect(troupe('up', '--port', port, '--record', record).status).toBe(1);
+  expect(readdirSync(own).filter((name) => name.endsWith('.troupe'))).toHaveLength(2);
+  expect(troupe('trace', 'grep', '-c', 'grep kept', record).stdout).toMatch(/^[1-9]/);
 });
 
 test.skipIf(!hasChromium)('a fault of the page, its command and time itself work on a live cluster', async () => {

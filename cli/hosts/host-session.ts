@@ -84,6 +84,7 @@ export class HostSession extends LiveSession<HostOptions> {
       log,
       tracePropagation: tracer,
       ...(disks.size > 0 && folder !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
+      volumes: folder?.volumes({ acceptsLoss: this.options.acceptsLoss === true }),
       ...(this.options.record !== undefined && { record: this.options.record }),
     });
     this.atEnd(() => host.stop());

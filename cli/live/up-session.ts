@@ -99,6 +99,7 @@ export class UpSession extends LiveSession<UpOptions> {
       warn: this.output.warn,
       log: this.output.log,
       ...(folder !== undefined && disks !== undefined && { disks, fsyncMs: measureSyncMs(folder) }),
+      volumes: folder?.volumes({ acceptsLoss }),
       ...(record !== undefined && { record, keepsEarlierTrace: true }),
     });
     const keeper = folder && new ClockPersistence(live.engine, folder, (message) => this.output.warn(message));

@@ -1,6 +1,6 @@
 /**
- * A host's folder on its own disk: the data of its etcd members, each with the ID by which the cluster knows them, and
- * copies of what the cluster keeps in NATS, so that it outlives the loss of that.
+ * A host's folder on its own disk: the data of its etcd members, each with the ID by which the cluster knows them, the
+ * files of its volumes, and copies of what the cluster keeps in NATS, so that it outlives the loss of that.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -98,6 +98,11 @@ export class HostFolder {
   /** Returns the disk of a member, as `DataFolder.etcd` does. @throws FolderError, DataError */
   disk(member: number, options: { readonly acceptsLoss?: boolean } = {}): DiskFolder {
     return this.#folder.etcd(member, options);
+  }
+
+  /** Returns the disk with the files of volumes, as `DataFolder.volumes` does. @throws FolderError, DataError */
+  volumes(options: { readonly acceptsLoss?: boolean } = {}): DiskFolder {
+    return this.#folder.volumes(options);
   }
 
   /** Measures how long a sync takes here, in ms. */

@@ -23,7 +23,8 @@ import { HostWatch } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 
 /** The options of a live host. */
-export interface LiveHostOptions extends Pick<LiveClusterOptions, 'disks' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
+export interface LiveHostOptions
+  extends Pick<LiveClusterOptions, 'disks' | 'volumes' | 'fsyncMs' | 'record' | 'version' | 'warn'> {
   readonly log: Log;
   /** Called with a sentence about what happens. */
   readonly print: (line: string) => void;

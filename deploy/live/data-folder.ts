@@ -6,6 +6,7 @@
  *   up.json        the process that runs it now
  *   pki/           the certificate authority and the key that signs service account tokens
  *   etcd/<n>/      the disk of each member of etcd (engine/disk/folder.ts)
+ *   volumes/       the files in persistent volumes and folders of nodes (volume-disks.ts); created where it is missing
  */
 
 import {
@@ -22,7 +23,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { syncFolder } from '../../engine/disk/file-operations.ts';
-import { DataLossError, DiskFolder } from '../../engine/disk/folder.ts';
+import { DataLossError, DiskFolder, type FolderExpectations } from '../../engine/disk/folder.ts';
 import { DataError, writeBelow } from './data-error.ts';
 import { type InitialRunState, RunFile } from './run-file.ts';
 
@@ -31,6 +32,7 @@ export { DataError };
 const format = 1;
 const descriptionFile = 'cluster.json';
 const syncSamples = 9;
+const lossFix = 'restore the folder from a copy, or go on with what is left: --accept-data-loss';
 
 /** The description of a folder's cluster. `Requested` is the type of the cluster's options. */
 export interface ClusterDescription<Requested> {
@@ -137,15 +139,24 @@ export class DataFolder<Requested> {
    * @throws FolderError naming the file that cannot be read; DataError when data are missing, or it cannot be written
    */
   etcd(member: number, { acceptsLoss = false }: { readonly acceptsLoss?: boolean } = {}): DiskFolder {
-    const path = join(this.path, 'etcd', String(member));
     // The clock is stored from the first run on, when all disks are there.
-    const isUsed = this.readClock() > 0;
+    return this.#openDisk(join(this.path, 'etcd', String(member)), { isUsed: this.readClock() > 0, acceptsLoss });
+  }
+
+  /** Returns the disk with the files of volumes, as `etcd` does. @throws FolderError, DataError */
+  volumes({ acceptsLoss = false }: { readonly acceptsLoss?: boolean } = {}): DiskFolder {
+    const disk = this.#openDisk(join(this.path, 'volumes'), { acceptsLoss });
+    const [damage] = disk.damaged();
+    if (damage === undefined || acceptsLoss) return disk;
+    throw new DataError(damage.path, `is damaged: files in the volumes of ${damage.file} have decayed`, lossFix);
+  }
+
+  #openDisk(path: string, expectations: FolderExpectations): DiskFolder {
     try {
-      return writeBelow(this.path, () => new DiskFolder(path, { isUsed, acceptsLoss }));
+      return writeBelow(this.path, () => new DiskFolder(path, expectations));
     } catch (error) {
       if (!(error instanceof DataLossError)) throw error;
-      const fix = 'restore the folder from a copy, or go on with what is left: --accept-data-loss';
-      throw new DataError(path, error.message.slice(path.length + 1), fix);
+      throw new DataError(path, error.message.slice(path.length + 1), lossFix);
     }
   }
 

@@ -19,7 +19,9 @@ import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';
 import { logSlowRequests } from '../log/slow-requests.ts';
 import { type EarlierTrace, keepEarlierTrace } from '../trace/earlier-trace.ts';
+import type { RunHeader } from '../trace/header.ts';
 import { type RecordingOptions, RunRecorder } from '../trace/run-recorder.ts';
+import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 
 /** One host's part of a cluster. */
 export interface HostPart {
@@ -39,6 +41,8 @@ export interface LiveClusterOptions {
   readonly boots?: number;
   /** The stored disks, by the address of their actor. */
   readonly disks?: ReadonlyMap<string, StoredDisk>;
+  /** The folder that keeps the files of volumes. */
+  readonly volumes?: DiskFolder | undefined;
   /** How long a sync of the etcd members takes, in ms. */
   readonly fsyncMs?: number;
   readonly record?: RecordingOptions;
@@ -85,6 +89,8 @@ export class LiveCluster {
   constructor(options: LiveClusterOptions) {
     const { spec, seed, epochMs, speed, boots = 0, disks, time, hostPart, warn } = options;
     this.#warn = warn;
+    const volumes = options.volumes ? storedVolumes(options.volumes) : hostPart && unstoredVolumes(warn);
+    const diskAt = (address: string) => disks?.get(address) ?? volumes?.diskAt(address);
     this.engine = new Engine({
       seed,
       definitions: actorDefinitions,
@@ -93,15 +99,20 @@ export class LiveCluster {
       onFailure: 'crash',
       fingerprint: options.record !== undefined,
       wall: { speed, onLag: (behindMs) => warn(describeLag(behindMs)), ...(time !== undefined && { time }) },
-      ...(disks !== undefined && { disks: (address: string) => disks.get(address) }),
+      ...((disks ?? volumes) !== undefined && { disks: diskAt }),
       ...(hostPart !== undefined && { transport: hostPart.transport, numbersFrom: hostPart.numbersFrom }),
     });
     this.#folders = [...(disks?.values() ?? [])].filter((disk) => disk instanceof DiskFolder);
     for (const folder of this.#folders) folder.onSyncHealth = (error) => warn(describeSyncHealth(folder.path, error));
+    const volumesFolder = options.volumes;
+    if (volumesFolder !== undefined)
+      volumesFolder.onSyncHealth = (error) => warn(describeVolumesHealth(volumesFolder.path, error));
     // The recording begins before anything runs, with the present content of the disks.
     if (options.record !== undefined) {
       if (options.keepsEarlierTrace) this.#earlierTrace = keepEarlierTrace(options.record.path);
-      this.#record = beginRecording(options.record, options);
+      const addresses = [...(disks?.keys() ?? []), ...(volumes?.addresses ?? [])];
+      const contents = new Map(addresses.map((address) => [address, contentsOf(diskAt(address))] as const));
+      this.#record = beginRecording(options.record, options, contents);
       this.engine.record(this.#record.recorder);
     }
     const { log } = options;
@@ -173,9 +184,12 @@ export class LiveCluster {
   }
 }
 
-function beginRecording(recording: RecordingOptions, options: LiveClusterOptions): RunRecorder {
-  const { seed, epochMs, spec, boots = 0, version, disks, hostPart } = options;
-  const contents = [...(disks ?? [])].map(([address, disk]) => [address, contentsOf(disk)] as const);
+function beginRecording(
+  recording: RecordingOptions,
+  options: LiveClusterOptions,
+  disks: RunHeader['disks'],
+): RunRecorder {
+  const { seed, epochMs, spec, boots = 0, version, hostPart } = options;
   const header = {
     version,
     seed,
@@ -183,7 +197,7 @@ function beginRecording(recording: RecordingOptions, options: LiveClusterOptions
     cluster: spec,
     boots,
     isSupervised: true,
-    disks: new Map(contents),
+    disks,
     ...(hostPart !== undefined && { part: hostPart.part, numbersFrom: hostPart.numbersFrom }),
   };
   return new RunRecorder(recording, header, (error) => {
@@ -192,14 +206,22 @@ function beginRecording(recording: RecordingOptions, options: LiveClusterOptions
   });
 }
 
-function contentsOf(disk: StoredDisk): ReadonlyMap<string, readonly unknown[]> {
-  return disk instanceof DiskFolder ? disk.contents() : disk;
+function contentsOf(disk: StoredDisk = new Map()): ReadonlyMap<string, readonly unknown[]> {
+  return 'contents' in disk ? disk.contents() : disk;
 }
 
 function describeSyncHealth(path: string, error: Error | undefined): string {
   if (error === undefined) return `${path} can be written again: the cluster accepts changes`;
-  const problem = isFullDiskError(error) ? 'its disk is full; free some room there' : error.message;
-  return `${path} cannot be written: ${problem}. Until then the cluster can be read, and refuses changes`;
+  return `${describeFailure(path, error)}. Until then the cluster can be read, and refuses changes`;
+}
+
+function describeVolumesHealth(path: string, error: Error | undefined): string {
+  if (error === undefined) return `${path} can be written again`;
+  return `${describeFailure(path, error)}. A restart would lose what pods write to volumes meanwhile`;
+}
+
+function describeFailure(path: string, error: Error): string {
+  return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free some room there' : error.message}`;
 }
 
 function describeLag(behindMs: number): string {

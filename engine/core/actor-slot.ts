@@ -2,7 +2,7 @@
 
 import type { ActorDefinition, AnyEvent, Self } from '../../protocol/actor.ts';
 import type { SimulatedDisk } from '../disk/disk.ts';
-import type { FolderSyncer } from '../disk/folder-syncer.ts';
+import type { DiskSyncer } from '../disk/folder-syncer.ts';
 import { highHash, key53, lowHash } from '../hash/hash.ts';
 import type { Random } from '../hash/random.ts';
 import type { ControlGroup } from '../processor/control-group.ts';
@@ -201,7 +201,9 @@ export class ActorSlot implements EventOrigin {
   /** The sync that began last; it ends earlier when the disk has become faster. */
   pendingSync: { reschedule(): void } | undefined;
   /** Writes its disk to a real folder, where it has one. */
-  folderSyncer: FolderSyncer | undefined;
+  folderSyncer: DiskSyncer | undefined;
+  /** Whether its machine was removed. The next one of that name does not get the stored files. */
+  isErased = false;
   /** The syncs that must fail, as they did in the run that is repeated: error messages by the number of the sync. */
   syncFailures: Map<number, string> | undefined;
 

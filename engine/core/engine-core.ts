@@ -2,7 +2,7 @@
 
 import type { ActorDefinition, FileName } from '../../protocol/actor.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
-import type { DiskFolder } from '../disk/folder.ts';
+import type { DurableDisk } from '../disk/folder-syncer.ts';
 import { type Seed, seedOf } from '../hash/random.ts';
 import type { Chart, ChartFactory } from '../statechart/chart.ts';
 import type { ActorFailure } from './actor-failure.ts';
@@ -22,7 +22,7 @@ import { SubscriptionTable } from './subscription-table.ts';
 import type { Transport } from './transport.ts';
 
 /** What is on an actor's disk when the run begins: a real folder, which then keeps its data, or plain data. */
-export type StoredDisk = DiskFolder | ReadonlyMap<FileName, readonly unknown[]>;
+export type StoredDisk = DurableDisk | ReadonlyMap<FileName, readonly unknown[]>;
 
 /** The settings of an engine: its options with all defaults filled in. */
 export interface EngineSettings {

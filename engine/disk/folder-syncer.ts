@@ -1,7 +1,22 @@
 /** The syncs of one real folder: one after the other, in the background of a run that follows the wall clock. */
 
+import type { FileName } from '../../protocol/actor.ts';
 import { OpenFiles, removeAll, removeAllNow, runOperations, runOperationsNow } from './file-operations.ts';
 import type { DesiredFile, DiskFolder, SyncPlan } from './folder.ts';
+
+/** What takes the syncs of a simulated disk to a real one. */
+export interface DiskSyncer extends Pick<FolderSyncer, 'syncNow' | 'begin' | 'close'> {
+  /** Returns whether a sync of these files concerns the real disk; by default each does. */
+  isNeededFor?(files: readonly DesiredFile[]): boolean;
+  /** Removes all files, since their machine is gone. */
+  erase?(): void;
+}
+
+/** A disk whose files outlast the run. */
+export interface DurableDisk {
+  contents(): ReadonlyMap<FileName, readonly unknown[]>;
+  openSyncer(): DiskSyncer;
+}
 
 /** Carries out the syncs of a folder. */
 export class FolderSyncer {

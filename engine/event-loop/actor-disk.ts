@@ -33,7 +33,7 @@ function makeDisk(core: EngineCore, slot: ActorSlot): SimulatedDisk {
     slot.pendingSync = sync;
     sync.begin();
   };
-  return new SimulatedDisk(startSync, observer, contents);
+  return new SimulatedDisk(startSync, observer, slot.isErased ? undefined : contents);
 }
 
 /** Drops what a disk has not synced, or leaves it half written, according to the settings of its machine's disks. */

@@ -5,7 +5,7 @@ import type { EngineCore } from '../core/engine-core.ts';
 import { type Envelope, makeSystemEnvelope } from '../core/envelope.ts';
 import type { ScheduledTask } from '../core/queued-event.ts';
 import type { SimulatedDisk } from '../disk/disk.ts';
-import type { FolderSyncer } from '../disk/folder-syncer.ts';
+import type { DiskSyncer } from '../disk/folder-syncer.ts';
 
 /** A sync that waits in the event queue for its end. */
 export class PendingSync implements ScheduledTask {
@@ -66,13 +66,14 @@ export class PendingSync implements ScheduledTask {
   }
 
   /** Starts the real sync. It takes another time than the simulated one, at whose end the run waits for it. */
-  #beginReal(syncer: FolderSyncer): void {
+  #beginReal(syncer: DiskSyncer): void {
     const core = this.core;
     const slot = this.slot;
     const disk = this.disk;
     const run = this.number;
     const dueUs = this.dueUs;
     const files = disk.flushing();
+    if (syncer.isNeededFor?.(files) === false) return;
     if (!core.canWait) {
       this.realFailure = syncer.syncNow(files);
       return;

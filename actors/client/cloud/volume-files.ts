@@ -22,6 +22,9 @@ export interface VolumeFiles {
 /** A write on disk, after the contents. */
 type LoggedWrite = VolumeWrite['body'];
 
+/** The files in which the cloud and a node's runtime keep their volumes. A data folder stores these two. */
+export const [cloudVolumesFile, nodeFoldersFile] = ['volumes', 'folders'];
+
 /** The fewest writes after which the contents are written again. */
 const rewriteAfterMin = 100;
 
@@ -65,7 +68,7 @@ export function foldersOf({ volumes }: ContainerConfig): { folders: string[] } |
 /** Reads volumes from disk: their contents, and the writes since then. */
 export function readVolumes(disk: Disk, file: string): MutableVolumes {
   const [contents = {}, ...writes] = disk.read(file);
-  const volumes = copyVolumes(contents as VolumeContents);
+  const volumes = copyVolumes(damageOf(contents) === undefined ? (contents as VolumeContents) : {});
   for (const write of writes) if (damageOf(write) === undefined) changeFile(volumes, write as LoggedWrite);
   return volumes;
 }

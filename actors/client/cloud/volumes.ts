@@ -2,12 +2,10 @@
 
 import type { FoldersRead, VolumesListed, VolumeWrite, VolumeWritten } from '../../../protocol/messages/container.ts';
 import type { CloudSelf } from './state.ts';
-import { applyWrite, readVolumes, type VolumeFiles } from './volume-files.ts';
-
-const volumesFile = 'volumes';
+import { applyWrite, cloudVolumesFile, readVolumes, type VolumeFiles } from './volume-files.ts';
 
 function filesOf({ state, disk }: CloudSelf): VolumeFiles {
-  state.volumes ??= { volumes: readVolumes(disk, volumesFile), written: undefined };
+  state.volumes ??= { volumes: readVolumes(disk, cloudVolumesFile), written: undefined };
   return state.volumes;
 }
 
@@ -20,7 +18,7 @@ export function listVolumes(self: CloudSelf, event: FoldersRead): void {
 
 /** Writes a file. */
 export function writeVolume(self: CloudSelf, event: VolumeWrite): void {
-  applyWrite(filesOf(self), self.disk, volumesFile, event);
+  applyWrite(filesOf(self), self.disk, cloudVolumesFile, event);
   const { volume, path } = event.body;
   self.reply<VolumeWritten>(event, 'volume.written', { volume, path });
 }

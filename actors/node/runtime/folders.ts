@@ -5,15 +5,19 @@
 
 import type { FoldersRead, VolumesListed, VolumeWrite, VolumeWritten } from '../../../protocol/messages/container.ts';
 import { cloudSubject, clusterOf } from '../../../protocol/subjects.ts';
-import { applyWrite, isInCloud, readVolumes, type VolumeFiles } from '../../client/cloud/volume-files.ts';
+import {
+  applyWrite,
+  isInCloud,
+  nodeFoldersFile,
+  readVolumes,
+  type VolumeFiles,
+} from '../../client/cloud/volume-files.ts';
 import { systemCall } from '../container/system-call.ts';
 import type { RuntimeSelf } from './state.ts';
 
-const foldersFile = 'folders';
-
 /** Reads the folders when they are first needed, since most nodes have none. */
 function foldersOf({ state, disk }: RuntimeSelf): VolumeFiles {
-  state.folders ??= { volumes: readVolumes(disk, foldersFile), written: undefined };
+  state.folders ??= { volumes: readVolumes(disk, nodeFoldersFile), written: undefined };
   return state.folders;
 }
 
@@ -49,6 +53,6 @@ export function writeFolder(self: RuntimeSelf, event: VolumeWrite): void {
     self.forward(event, cloudSubject(clusterOf(self.address)));
     return;
   }
-  applyWrite(foldersOf(self), self.disk, foldersFile, event);
+  applyWrite(foldersOf(self), self.disk, nodeFoldersFile, event);
   self.reply<VolumeWritten>(event, 'volume.written', { volume, path });
 }

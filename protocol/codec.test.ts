@@ -4,9 +4,8 @@ import { Codec, CodecError } from './codec.ts';
 import type { WireMessage } from './message.ts';
 import { MessageMeter } from './message-size.ts';
 
-/** Plain data as in message bodies. It has no key `__proto__`, which msgpackr refuses. */
+/** Plain data as in message bodies. */
 const bodies = fc.anything({
-  key: fc.string().filter((key) => key !== '__proto__'),
   withNullPrototype: false,
   maxDepth: 4,
 });

@@ -1,10 +1,10 @@
 /** The wire format of envelopes: msgpack with the fields in a fixed order, so that their names are not written. */
 
-import { Packr, RESERVE_START_SPACE } from 'msgpackr';
 import type { SendOptions } from './actor.ts';
 import { DecodedBodyCache, EncodedBodyCache } from './body-cache.ts';
 import { encodedBodyFlag, fieldCount, flatten, optionsFlag, unchanged } from './flat-messages.ts';
 import type { WireMessage } from './message.ts';
+import { MessagePack } from './msgpack.ts';
 
 /** Thrown for bytes that are not a frame of envelopes. */
 export class CodecError extends Error {
@@ -19,7 +19,7 @@ export class CodecError extends Error {
  * kept.
  */
 export class Codec {
-  readonly #packr = new Packr({ moreTypes: true, maxSharedStructures: 0 });
+  readonly #packr = new MessagePack();
   readonly #written = new EncodedBodyCache((body) => this.#packr.pack(body));
   readonly #read = new DecodedBodyCache((bytes) => this.#packr.unpack(bytes));
 
@@ -28,7 +28,7 @@ export class Codec {
    * The first `room` of them (at most 255) are free for a header. `note` is not encoded.
    */
   encodeFrame(messages: readonly WireMessage[], room = 0): Uint8Array {
-    return this.#packr.pack(flatten(messages, this.#written), RESERVE_START_SPACE | room);
+    return this.#packr.pack(flatten(messages, this.#written), room);
   }
 
   /** Decodes a frame. @throws CodecError if it is damaged */

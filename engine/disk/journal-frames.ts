@@ -4,7 +4,7 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { Packr } from 'msgpackr';
+import { MessagePack } from '../../protocol/msgpack.ts';
 
 /**
  * `TRPF`, at the beginning of every frame: it helps to find the next frame after one whose length cannot be trusted.
@@ -17,7 +17,7 @@ const magic = Buffer.from('TRPF', 'latin1');
 export const headerBytes = 20;
 
 // Every frame is encoded independently, since any of them may be lost. Maps, Sets and undefined are preserved.
-const packr = new Packr({ moreTypes: true });
+const packr = new MessagePack();
 
 /** A frame that was found in a file. */
 export interface JournalFrame {

@@ -1,5 +1,6 @@
 /** Translation of HTTP requests about objects into messages to the API server. */
 
+import { ownField } from '../protocol/copy-object.ts';
 import { apiVersionOf, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
 import { verbsOf } from '../protocol/kubernetes/served-verbs.ts';
 import { failure } from '../protocol/kubernetes/status.ts';
@@ -121,7 +122,7 @@ const subresourceObjects: Readonly<Record<string, ExpectedObject>> = {
 function expectedObjectOf(kind: ResourceKind, subresource: string): ExpectedObject {
   const apiVersion = apiVersionOf(kind);
   const own = { apiVersion, kind: kind.kind, takesProtobuf: layoutOfKind(apiVersion, kind.kind) !== undefined };
-  return subresourceObjects[subresource] ?? own;
+  return ownField(subresourceObjects, subresource) ?? own;
 }
 
 async function patchCall(
@@ -130,7 +131,7 @@ async function patchCall(
   { query }: ResourceRequest,
   request: HttpRequest,
 ): Promise<ApiCall> {
-  const patchType = patchTypes[contentType(request)];
+  const patchType = ownField(patchTypes, contentType(request));
   if (patchType === undefined) throw new StatusError(unknownPatch(kind));
   const options = writeOptions(
     query,

@@ -1,4 +1,4 @@
-/** Copies of plain objects with changed fields. */
+/** Copies of plain objects with changed fields, and access to fields of any name. */
 
 import { knownKeys, rememberKeys } from './large-maps.ts';
 
@@ -12,6 +12,12 @@ import { knownKeys, rememberKeys } from './large-maps.ts';
 export function copyOf<T extends object>(object: T): T {
   // Assigning a field of that name would set the copy's prototype.
   return Object.hasOwn(object, '__proto__') ? { ...object } : Object.assign({}, object);
+}
+
+/** Reads a field whose name a user has chosen. `fields[name]` would also find `constructor`, which every object inherits. */
+export function ownField<Value>(fields: Readonly<Record<string, Value>> | undefined, name: string): Value | undefined {
+  const value = fields?.[name];
+  return value === undefined || Object.hasOwn(fields as object, name) ? value : undefined;
 }
 
 /** Sets a field with any name, even `__proto__`. */
@@ -45,7 +51,7 @@ export function withFields(object: object, change: Readonly<Record<string, unkno
   let isLess = false;
   for (const field in change) {
     if (change[field] !== undefined) setField(copy, field, change[field]);
-    else if (copy[field] !== undefined) isLess = true;
+    else if (ownField(copy, field) !== undefined) isLess = true;
   }
   if (!isLess) return copy;
   // A new object, since deleting from a copy would make V8 keep it as a slow map.

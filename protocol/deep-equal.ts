@@ -1,5 +1,6 @@
 /** Deep equality of JSON values. Parts that both share by reference are not compared. */
 
+import { ownField } from './copy-object.ts';
 import { knownKeys } from './large-maps.ts';
 
 /** Returns whether two JSON values are equal. An undefined field counts as absent. */
@@ -23,7 +24,7 @@ function equalMaps(a: Readonly<Record<string, unknown>>, b: Readonly<Record<stri
   let missing = 0;
   for (const field in a) {
     if (a[field] === undefined) continue;
-    if (!deepEqual(a[field], b[field])) return false;
+    if (!deepEqual(a[field], ownField(b, field))) return false;
     missing++;
   }
   for (const field in b) if (b[field] !== undefined) missing--;
@@ -36,5 +37,8 @@ function equalLargeMaps(
   b: Readonly<Record<string, unknown>>,
   otherKeys: readonly string[],
 ): boolean {
-  return keys.every((key) => deepEqual(a[key], b[key])) && otherKeys.every((key) => b[key] === undefined || key in a);
+  return (
+    keys.every((key) => deepEqual(a[key], ownField(b, key))) &&
+    otherKeys.every((key) => b[key] === undefined || Object.hasOwn(a, key))
+  );
 }

@@ -1,5 +1,6 @@
 /** The commands of `troupe walk`. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 import { findActor } from '../../replay/walk/addresses.ts';
@@ -98,7 +99,7 @@ export function runWalkCommand(cursor: TraceCursor, line: string): CommandOutput
   const [name = '', ...words] = splitWords(line);
   if (name === '') return { lines: [], isUncut: true };
   const found = commandNames.filter((one) => one.startsWith(name));
-  const command = commands[name] ?? (found.length === 1 ? commands[found[0] as string] : undefined);
+  const command = ownField(commands, name) ?? (found.length === 1 ? commands[found[0] as string] : undefined);
   if (command !== undefined) return { lines: command.run(cursor, words), isUncut: command.isWhole === true };
   const close = found.length > 1 ? found.join(' or ') : closestWord(name, commandNames);
   throw new WalkError(

@@ -1,5 +1,6 @@
 /** The strategic merge patch of `kubectl apply`, made from the last applied, the wanted and the live object. */
 
+import { ownField, setField } from '../../protocol/copy-object.ts';
 import type { JsonObject } from '../../protocol/json-object.ts';
 import { fieldOf, mergeKeyOf, type SchemaNode } from '../../protocol/kubernetes/schema/schema.ts';
 
@@ -21,9 +22,15 @@ export function threeWayPatch(
 ): Patch {
   const patch: Patch = {};
   for (const field of Object.keys(wanted)) {
-    diffField(patch, field, { last: last[field], wanted: wanted[field], live: live[field] }, fieldOf(shape, field));
+    diffField(
+      patch,
+      field,
+      { last: ownField(last, field), wanted: wanted[field], live: ownField(live, field) },
+      fieldOf(shape, field),
+    );
   }
-  for (const field of Object.keys(last)) if (!(field in wanted) && field in live) patch[field] = null;
+  for (const field of Object.keys(last))
+    if (!Object.hasOwn(wanted, field) && Object.hasOwn(live, field)) setField(patch, field, null);
   return patch;
 }
 
@@ -38,11 +45,11 @@ function diffField(patch: Patch, field: string, sides: Sides, node: SchemaNode |
   const { last, wanted, live } = sides;
   if (isFields(wanted) && isFields(live) && node?.patchStrategy !== 'replace') {
     const inner = diffMaps({ last, wanted, live }, node, isRetaining(node));
-    if (Object.keys(inner).length > 0) patch[field] = inner;
+    if (Object.keys(inner).length > 0) setField(patch, field, inner);
   } else if (Array.isArray(wanted) && Array.isArray(live) && node?.patchStrategy?.includes('merge')) {
     diffLists(patch, field, { last, wanted, live }, node);
   } else if (!isEqual(wanted, live)) {
-    patch[field] = wanted;
+    setField(patch, field, wanted);
   }
 }
 
@@ -55,7 +62,7 @@ function diffMaps(
   if (!isRetaining) return patch;
   // Only the wanted members of a union stay, even against members that nobody ever applied.
   const kept = Object.keys(wanted).filter((field) => wanted[field] !== null);
-  const hasMore = Object.keys(live).some((field) => !(field in wanted) && live[field] !== null);
+  const hasMore = Object.keys(live).some((field) => !Object.hasOwn(wanted, field) && live[field] !== null);
   return kept.length > 0 && (hasMore || Object.keys(patch).length > 0) ? { ...patch, $retainKeys: kept.sort() } : patch;
 }
 
@@ -64,7 +71,7 @@ function diffLists(patch: Patch, field: string, sides: Sides<List>, node: Schema
   const last = Array.isArray(sides.last) ? (sides.last as List) : [];
   const key = mergeKeyOf(node);
   if (live.length === 0) {
-    if (wanted.length > 0) patch[field] = wanted;
+    if (wanted.length > 0) setField(patch, field, wanted);
   } else if (key === undefined || !isFields(wanted[0] ?? live[0])) {
     diffScalars(patch, field, { last, wanted, live });
   } else {
@@ -79,7 +86,7 @@ function diffScalars(
 ): void {
   const added = wanted.filter((item) => !live.includes(item));
   const removed = last.filter((item) => !wanted.includes(item));
-  if (added.length > 0) patch[field] = added;
+  if (added.length > 0) setField(patch, field, added);
   if (removed.length > 0) patch[`$deleteFromPrimitiveList/${field}`] = [...new Set(removed)];
   // As Kubernetes, which has sorted the live list before it compares the order.
   if (removed.length > 0 || !isEqual(wanted, [...live].sort())) patch[`$setElementOrder/${field}`] = wanted;
@@ -106,7 +113,7 @@ function diffItems(
     .map((item) => ({ $patch: 'delete', [key]: idOf(item) }));
   const items = [...changed, ...removed];
   const hasSameOrder = wanted.length === live.length && wanted.every((item, i) => idOf(item) === idOf(live[i]));
-  if (items.length > 0) patch[field] = items;
+  if (items.length > 0) setField(patch, field, items);
   if (items.length > 0 || !hasSameOrder) {
     patch[`$setElementOrder/${field}`] = wanted.map((item) => ({ [key]: idOf(item) }));
   }
@@ -125,5 +132,8 @@ function isEqual(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
   if (!isFields(a) || !isFields(b)) return false;
   const fields = Object.keys(a);
-  return fields.length === Object.keys(b).length && fields.every((field) => field in b && isEqual(a[field], b[field]));
+  return (
+    fields.length === Object.keys(b).length &&
+    fields.every((field) => Object.hasOwn(b, field) && isEqual(a[field], b[field]))
+  );
 }

@@ -1,5 +1,6 @@
 /** Applies faults to the actors of one engine: in live clusters, in stories, and in reruns with a change. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import { type ClusterInventory, completePattern, parseFaultTarget, readCloudPart } from './cluster-inventory.ts';
 import { type FaultKind, faultCatalog, formOf } from './fault-catalog.ts';
 import type { FaultSpec, FaultSpecOf, LinkSpec, TargetFields } from './fault-command.ts';
@@ -62,7 +63,7 @@ function readLink(
   const readEnd = (places: LinkSpec['a'], field: string) =>
     [places].flat().map((title): NamedTarget => {
       const target = parseFaultTarget(inventory, title, field);
-      const addresses = pods[title];
+      const addresses = ownField(pods, title);
       return { title, target: addresses !== undefined && isPod(target) ? { ...target, addresses } : target };
     });
   const [from, to] = [readEnd(a, fieldA), readEnd(b, fieldB)];

@@ -1,5 +1,6 @@
 /** The changes of `kubectl label` and `kubectl annotate`: keys that are set, kept or removed. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { KubectlError } from './kubectl-error.ts';
 
@@ -18,8 +19,8 @@ export function planChange(
   overwrite: boolean,
 ): object | undefined {
   const before = metadata[field] ?? {};
-  const changed = Object.entries(changes).filter(([key, value]) => (before[key] ?? null) !== value);
-  const overwritten = changed.filter(([key, value]) => value !== null && key in before);
+  const changed = Object.entries(changes).filter(([key, value]) => (ownField(before, key) ?? null) !== value);
+  const overwritten = changed.filter(([key, value]) => value !== null && Object.hasOwn(before, key));
   if (overwritten.length > 0 && !overwrite) {
     throw new KubectlError(
       refusalFor(

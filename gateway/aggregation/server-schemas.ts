@@ -1,5 +1,6 @@
 /** The schemas of the kinds that a server behind an APIService serves, from its OpenAPI document. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import type { JsonSchema } from '../kinds/json-schema.ts';
 import type { APIService } from './api-service.ts';
 
@@ -64,7 +65,7 @@ function resolve(
   const ref = $ref ?? (allOf.length === 1 ? allOf[0]?.$ref : undefined);
   if (ref !== undefined) {
     const name = ref.slice(prefix.length);
-    const target = schemas[name];
+    const target = ownField(schemas, name);
     return target === undefined || inside.includes(name)
       ? open
       : { ...resolve(target, schemas, [...inside, name]), ...own };

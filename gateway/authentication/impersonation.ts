@@ -2,6 +2,7 @@
  * The impersonated user of a request, from its `Impersonate-` headers. The API server decides whether it is allowed.
  */
 
+import { setField } from '../../protocol/copy-object.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';
 import type { HttpRequest } from '../http/http.ts';
@@ -48,7 +49,7 @@ function extraOf(headers: HttpRequest['headers']): Record<string, string[]> {
   const extra: Record<string, string[]> = {};
   for (const [header, value] of Object.entries(headers)) {
     if (!header.startsWith(extraPrefix)) continue;
-    extra[unescaped(header.slice(extraPrefix.length))] = valuesOf(value);
+    setField(extra, unescaped(header.slice(extraPrefix.length)), valuesOf(value));
   }
   return extra;
 }

@@ -3,6 +3,7 @@
  * `certificatesigningrequest-signing-controller`.
  */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
 import type * as certificates from 'kubernetes-types/certificates/v1.js';
@@ -85,7 +86,7 @@ export async function signedStatusOf(
   const { spec, status = {} } = request;
   const { conditions = [], certificate } = status;
   const hasCondition = (type: string) => conditions.some((one) => one.type === type && one.status === 'True');
-  const problemOf = signers[spec.signerName];
+  const problemOf = ownField(signers, spec.signerName);
   if (
     problemOf === undefined ||
     certificate ||

@@ -41,15 +41,22 @@ export class VirtualGateway {
   readonly door: ApiHandler;
   readonly link: ClusterClient;
   readonly apiserver: string;
+  readonly kinds = new RestMapper();
 
   constructor(
-    options: { seed?: number; parts?: (link: ClusterClient, apiserver: string) => Partial<ApiHandlerOptions> } = {},
+    options: {
+      seed?: number;
+      /** False for a cluster in which only clients write. */
+      hasControllers?: boolean;
+      parts?: (link: ClusterClient, apiserver: string) => Partial<ApiHandlerOptions>;
+    } = {},
   ) {
     this.engine = new Engine({ seed: options.seed ?? 1, definitions: actorDefinitions, freezeMessages: true });
+    const count = options.hasControllers === false ? 0 : 1;
     const cluster = new Cluster(this.engine, {
       name: 'c',
-      nodes: nodesOf([{ count: 1 }]),
-      controlPlane: singleControlPlane,
+      nodes: nodesOf([{ count }]),
+      controlPlane: { ...singleControlPlane, 'controller-manager': count, scheduler: count },
       settings: {},
       images: [],
     });
@@ -60,7 +67,7 @@ export class VirtualGateway {
     this.door = new ApiHandler({
       client: this.link,
       apiserver: cluster.apiserver,
-      kinds: new RestMapper(),
+      kinds: this.kinds,
       authenticate: () => ({ user: administrator }),
       handleDocument: () => undefined,
       handleConnect: () => encodeStatus(failure.badRequest('nothing is connected here')),

@@ -1,5 +1,6 @@
 /** The differences between the final objects of two runs, field by field. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import type { JsonValue, StableObjects } from './stable-objects.ts';
 
 /** A field with different values; undefined where it is missing. */
@@ -95,7 +96,9 @@ function compareValues(expected: JsonValue | undefined, actual: JsonValue | unde
     return JSON.stringify(expected) === JSON.stringify(actual) ? [] : [{ path, expected, actual }];
   }
   const names = [...new Set([...Object.keys(expected), ...Object.keys(actual)])].sort();
-  return names.flatMap((name) => compareValues(expected[name], actual[name], path === '' ? name : `${path}.${name}`));
+  return names.flatMap((name) =>
+    compareValues(ownField(expected, name), ownField(actual, name), path === '' ? name : `${path}.${name}`),
+  );
 }
 
 /**

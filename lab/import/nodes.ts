@@ -1,6 +1,7 @@
 /** The nodes of an imported cluster: like the recorded ones, or as many as the pods need. */
 
 import { defaultCapacity, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import { ownField } from '../../protocol/copy-object.ts';
 import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { PodChange } from './pod-changes.ts';
 
@@ -105,7 +106,7 @@ function commonLabels(changes: readonly PodChange[]): Record<string, string> | u
   const joint: Record<string, string> = {};
   for (const change of changes) {
     for (const [key, value] of Object.entries(requiredLabelsOf(change))) {
-      if ((joint[key] ?? value) !== value) return undefined;
+      if ((ownField(joint, key) ?? value) !== value) return undefined;
       joint[key] = value;
     }
   }

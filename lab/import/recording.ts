@@ -1,5 +1,6 @@
 /** The common form of recordings of other tools: versions of objects with their times, and how long pods ran. */
 
+import { ownField, setField } from '../../protocol/copy-object.ts';
 import { decodeBySchema } from '../../protocol/kubernetes/decoding/decode.ts';
 import {
   apiVersionOf,
@@ -258,8 +259,8 @@ function shareFields(before: Fields, now: Fields): Fields {
   const fields = Object.keys(now);
   let isSame = fields.length === Object.keys(before).length;
   for (const field of fields) {
-    shared[field] = shareUnchanged(before[field], now[field]);
-    isSame &&= field in before && shared[field] === before[field];
+    setField(shared, field, shareUnchanged(ownField(before, field), now[field]));
+    isSame &&= Object.hasOwn(before, field) && shared[field] === before[field];
   }
   return isSame ? before : shared;
 }

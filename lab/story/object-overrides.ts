@@ -1,6 +1,7 @@
 /** Changes fields of the objects in a story's manifests: `--set deployment/web.spec.replicas=5`. */
 
 import type { Manifest } from '../../deploy/manifests/object.ts';
+import { ownField, setField } from '../../protocol/copy-object.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
@@ -122,11 +123,11 @@ function changeField(
       const field = fieldOf(path.slice(0, depth));
       return { what: `${field} has no item ${step}`, fix: `it has ${describeItems(list ?? [])}` };
     }
-    if (value === null && at[key] === undefined) {
+    if (value === null && !Object.hasOwn(at, key)) {
       return { what: 'there is no such field to remove', fix: 'look at the path: null removes a field that is there' };
     }
     if (depth === path.length - 1) {
-      if (value !== null) at[key] = value;
+      if (value !== null) setField(at, String(key), value);
       else if (list === undefined) delete at[key];
       else {
         const item = {};
@@ -134,7 +135,7 @@ function changeField(
         gaps.push({ list, item });
       }
     } else {
-      at[key] ??= typeof path[depth + 1] === 'number' ? [] : {};
+      setField(at, String(key), ownField(at, String(key)) ?? (typeof path[depth + 1] === 'number' ? [] : {}));
       if (typeof at[key] !== 'object') {
         return { what: `${fieldOf(path.slice(0, depth + 1))} has no fields`, fix: 'set the field itself' };
       }

@@ -1,5 +1,6 @@
 /** Finds the verb of a command line: `-n shop get pods` is `get`, and `rollout status` is a verb below another. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import { quoted } from '../../protocol/kubernetes/field-errors.ts';
 import { globalFlags } from './invocation.ts';
 import { CommandError } from './kubectl-errors.ts';
@@ -67,7 +68,7 @@ const otherWords: Partial<Record<string, readonly string[]>> = {
 
 /** Returns whether a word is the beginning of a verb, or at most two letters away from it. */
 function isMeant(name: string, known: string): boolean {
-  if (known.startsWith(name) || otherWords[name]?.includes(known)) return true;
+  if (known.startsWith(name) || ownField(otherWords, name)?.includes(known)) return true;
   if (Math.abs(known.length - name.length) > 2) return false;
   let row = Array.from({ length: known.length + 1 }, (_, i) => i);
   for (let i = 1; i <= name.length; i++) {

@@ -1,5 +1,6 @@
 /** Counts the requests to Services, by second: answered, failed, latency, and the nodes that answered them. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
 import type { Packet } from '../../protocol/messages/network.ts';
 import type { Service } from '../../protocol/objects.ts';
@@ -134,7 +135,7 @@ export class RequestCounter {
       second = { answered: 0, failed: 0, latency: {}, nodes: {} };
       this.#second.set(service, second);
     }
-    const ofNode = second.nodes[node] ?? [0, 0];
+    const ofNode = ownField(second.nodes, node) ?? [0, 0];
     second.nodes[node] = ofNode;
     if (isAnswered) {
       second.answered++;

@@ -1,5 +1,6 @@
 /** Nodes that somebody creates by the API, and that get a machine for it: which ones, and what their machine is like. */
 
+import { ownField, setField } from '../copy-object.ts';
 import type { NodeCapacity, NodeConfig } from '../node-config.ts';
 import type { KubernetesObject, Node } from '../objects.ts';
 import { canonicalQuantity, compareQuantities, parseQuantity } from './quantity.ts';
@@ -59,9 +60,9 @@ type Quantities = Readonly<Record<string, string>>;
 function largestOf(capacity: Quantities, allocatable: Quantities): Record<string, string> {
   const largest = canonical(capacity);
   for (const [name, amount] of Object.entries(canonical(allocatable))) {
-    const before = largest[name];
+    const before = ownField(largest, name);
     if (before === undefined || compareQuantities(parseQuantity(before), parseQuantity(amount)) < 0)
-      largest[name] = amount;
+      setField(largest, name, amount);
   }
   return largest;
 }

@@ -1,5 +1,6 @@
 /** The fields in which two values differ. For API objects, effects of chance, time and order do not count. */
 
+import { ownField } from '../../protocol/copy-object.ts';
 import type { FieldDifference } from '../rerun/field-difference.ts';
 
 /** Fields that differ in every run and mean nothing. */
@@ -68,7 +69,9 @@ export function differingFields(
   const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
   return [...keys]
     .filter((key) => !rules.ignoredFields.has(key))
-    .flatMap((key) => differingFields(one[key], other[key], rules, path === '' ? key : `${path}.${key}`));
+    .flatMap((key) =>
+      differingFields(ownField(one, key), ownField(other, key), rules, path === '' ? key : `${path}.${key}`),
+    );
 }
 
 /** Compares items that have the same identity; items without one are compared in any order. */

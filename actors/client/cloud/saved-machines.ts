@@ -1,6 +1,7 @@
 /** The machines of the cloud on its disk, so that it knows them after a crash. Each has a file. */
 
 import { damageOf } from '../../../protocol/actor.ts';
+import { ownField } from '../../../protocol/copy-object.ts';
 import { deadlineOf, setDeadline } from '../../client-go/deadline-heap.ts';
 import { planInterruption } from './group-machine.ts';
 import type { CloudMachine, CloudSelf } from './state.ts';
@@ -54,7 +55,7 @@ export function restoreMachines(self: CloudSelf): void {
     disk.read(file).find((one) => damageOf(one) === undefined) as Saved | undefined;
   const known = readFile<SavedGroups>(groupsFile);
   state.spent = known?.spent ?? 0;
-  for (const [name, group] of state.groups) group.machineCount = known?.counts[name] ?? 0;
+  for (const [name, group] of state.groups) group.machineCount = ownField(known?.counts, name) ?? 0;
   const inFuture = (at: number) => self.monotonic() + Math.max(0, at - self.now());
   const saved = disk.files().filter((file) => file.startsWith(machinePrefix));
   const found = saved.flatMap((file) => readFile<SavedMachine>(file) ?? []);

@@ -4,6 +4,7 @@
  */
 
 import { type Disk, damageOf } from '../../../protocol/actor.ts';
+import { ownField, setField } from '../../../protocol/copy-object.ts';
 import type { VolumeContents, VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 
@@ -98,7 +99,8 @@ export function applyWrite(files: VolumeFiles, disk: Disk, file: string, { from,
 }
 
 function changeFile(volumes: MutableVolumes, { volume, path, content }: LoggedWrite): void {
-  volumes[volume] ??= {};
-  if (content === undefined) delete volumes[volume][path];
-  else volumes[volume][path] = content;
+  const files = ownField(volumes, volume) ?? {};
+  volumes[volume] = files;
+  if (content === undefined) delete files[path];
+  else setField(files, path, content);
 }

@@ -1,5 +1,6 @@
 /** The measurements of a traffic generator, by second. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { latencyBucket } from '../../../protocol/latency-buckets.ts';
 import type { FailureKind, TrafficSecond } from '../../../protocol/messages/traffic.ts';
 
@@ -15,7 +16,7 @@ export function countAnswer(measurements: Measurements, sentAt: number, latencyM
   const bucket = latencyBucket(latencyMs);
   second.ok += 1;
   second.latency[bucket] = (second.latency[bucket] ?? 0) + 1;
-  measurements.byServer[server] = (measurements.byServer[server] ?? 0) + 1;
+  measurements.byServer[server] = (ownField(measurements.byServer, server) ?? 0) + 1;
 }
 
 /** Counts a failure, in the second when its request was sent. Returns how many of the kind were in that second. */

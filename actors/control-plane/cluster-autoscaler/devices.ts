@@ -5,6 +5,7 @@
  * resource of a DeviceClass needs a node with free devices, and leaves them free.
  */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { controllerOf, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
 import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
@@ -133,7 +134,7 @@ function shareOf(pool: readonly ResourceSlice[], taken: ReadonlySet<string>): nu
   const consumed = used.flatMap(({ device }) => device.consumesCounters ?? []);
   const fullest = sets.map(({ name, counters }) => {
     const own = consumed.filter(({ counterSet }) => counterSet === name);
-    const sumOf = (counter: string) => own.reduce((sum, one) => sum + amountOf(one.counters[counter]), 0);
+    const sumOf = (counter: string) => own.reduce((sum, one) => sum + amountOf(ownField(one.counters, counter)), 0);
     return Math.max(0, ...Object.entries(counters).map(([counter, total]) => sumOf(counter) / amountOf(total) || 0));
   });
   const wholes = new Set(all.flatMap(({ device }) => (device.consumesCounters ?? []).map((one) => one.counterSet)));

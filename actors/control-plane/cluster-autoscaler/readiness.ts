@@ -1,5 +1,6 @@
 /** Whether a node is ready, as the autoscaler sees it: its conditions and its taints count. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import type { KubernetesObject, Node } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 
@@ -26,7 +27,7 @@ export function readinessOf({ spec, status }: Node): { isReady: boolean; sinceMs
   const times = [...conditions.map((one) => one.lastTransitionTime), ...taints.map(({ timeAdded }) => timeAdded)];
   const isReady = conditions.some(({ type }) => type === 'Ready') && taints.length === 0;
   return {
-    isReady: isReady && !conditions.some((one) => spoiling[one.type]?.includes(one.status)),
+    isReady: isReady && !conditions.some((one) => ownField(spoiling, one.type)?.includes(one.status)),
     sinceMs: Math.max(0, ...times.map((time) => (time === undefined ? 0 : fromRfc3339(time)))),
   };
 }

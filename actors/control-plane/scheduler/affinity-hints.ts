@@ -1,5 +1,6 @@
 /** The queueing hints of InterPodAffinity: the events that may help a pod which the affinity of pods keeps away. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { affinityOf, matchesPod, type NamespaceLabels, type PodTerm } from './affinity.ts';
 import { areLabelsChanged, type ClusterEvent } from './cluster-events.ts';
@@ -22,8 +23,8 @@ export function isAffinityChanged(waiting: WaitingPod, event: ClusterEvent): boo
 /** Returns whether a node gets a topology that has wanted pods, or leaves one that has unwanted pods. */
 function isNodeRelevant({ needs: { affinity } }: WaitingPod, old: Node | undefined, now: Node): boolean {
   const valuesOf = ({ topologyKey }: PodTerm) => [
-    old?.metadata.labels?.[topologyKey],
-    now.metadata.labels?.[topologyKey],
+    ownField(old?.metadata.labels, topologyKey),
+    ownField(now.metadata.labels, topologyKey),
   ];
   const joins = affinity.near.some((term) => {
     const [before, after] = valuesOf(term);

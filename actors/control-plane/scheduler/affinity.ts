@@ -1,5 +1,6 @@
 /** The inter-pod affinity and anti-affinity of a pod. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import {
   formatSelector,
   matchesLabels,
@@ -84,7 +85,7 @@ function selectorOf(term: TermSpec, pod: Pod): Selector {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term;
   const requirementsFrom = (keys: string[], operator: string) =>
     keys.flatMap((key) => {
-      const value = pod.metadata.labels?.[key];
+      const value = ownField(pod.metadata.labels, key);
       return value === undefined ? [] : [{ key, operator, values: [value] }];
     });
   const more = [...requirementsFrom(matchLabelKeys, 'In'), ...requirementsFrom(mismatchLabelKeys, 'NotIn')];

@@ -1,5 +1,6 @@
 /** The scheduler's data about one node: its resources, and what its pods use, including assumed ones. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Node, Pod, Taint } from '../../../protocol/objects.ts';
 import { hostnameLabel, zoneLabel } from './labels.ts';
@@ -93,7 +94,7 @@ export function clearNodeInfo(entry: NodeInfo): void {
 export function labelOf(entry: NodeInfo, key: string): string | undefined {
   if (key === hostnameLabel) return entry.hostname;
   if (key === zoneLabel) return entry.zone;
-  return entry.node?.metadata.labels?.[key];
+  return ownField(entry.node?.metadata.labels, key);
 }
 
 /** Adds a pod to a node, and updates the used resources. */

@@ -1,5 +1,6 @@
 /** The requirements of a pod on the labels and the name of its node: nodeSelector and node affinity. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import {
   meetsRequirement,
   type Requirement,
@@ -122,7 +123,8 @@ export function preferenceFor(affinity: NodeAffinity, node: Node): number {
 function matchesTerm(term: NodeTerm, node: Node): boolean {
   if (term.labels.length === 0 && term.fields.length === 0) return false;
   const labels = node.metadata.labels;
-  for (const requirement of term.labels) if (!meetsRequirement(requirement, labels?.[requirement.key])) return false;
+  for (const requirement of term.labels)
+    if (!meetsRequirement(requirement, ownField(labels, requirement.key))) return false;
   for (const requirement of term.fields) if (!meetsRequirement(requirement, node.metadata.name)) return false;
   return true;
 }

@@ -3,6 +3,7 @@
  * node.
  */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { memoizeByObject } from '../../../protocol/memoize.ts';
 import type { PodDisruptionBudget } from '../../../protocol/objects.ts';
@@ -205,7 +206,7 @@ function protectedPods(pods: readonly PodInfo[], budgets: readonly PodDisruption
     const own = pods.filter(
       ({ pod: { metadata } }) =>
         metadata.namespace === budget.metadata.namespace &&
-        disruptedPods[metadata.name] === undefined &&
+        ownField(disruptedPods, metadata.name) === undefined &&
         matchesLabels(selector, metadata.labels),
     );
     for (const pod of own.slice(Math.max(0, disruptionsAllowed))) protectedSet.add(pod);

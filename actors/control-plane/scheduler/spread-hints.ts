@@ -1,5 +1,6 @@
 /** The queueing hints of PodTopologySpread: the events that may help a pod which its spread constraints keep away. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { matchesLabels } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import { areLabelsChanged, type ClusterEvent, dataDiffers } from './cluster-events.ts';
@@ -24,7 +25,7 @@ export function isSpreadChanged(pod: Pod, { spread }: PodRequirements, event: Cl
 /** Returns whether a node joins or leaves the counted ones, or moves between them. */
 function isNodeRelevant(hard: readonly SpreadConstraint[], old: Node | undefined, now: Node | undefined): boolean {
   const isCounted = (node: Node | undefined) =>
-    node !== undefined && hard.every(({ topologyKey }) => node.metadata.labels?.[topologyKey] !== undefined);
+    node !== undefined && hard.every(({ topologyKey }) => ownField(node.metadata.labels, topologyKey) !== undefined);
   if (old === undefined || now === undefined) return isCounted(old ?? now);
   if (isCounted(old) !== isCounted(now)) return true;
   const isMoved = hard.some(

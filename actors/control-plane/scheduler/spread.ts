@@ -1,5 +1,6 @@
 /** The topology spread constraints of a pod: its own, or the defaults of the cluster. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import {
   combineSelectors,
   type Selector,
@@ -34,7 +35,7 @@ export function spreadConstraintsOf(pod: Pod): readonly SpreadConstraint[] {
   return constraints.map((constraint) => {
     const { labelSelector, matchLabelKeys = [] } = constraint;
     const own = matchLabelKeys.flatMap((key) => {
-      const value = pod.metadata.labels?.[key];
+      const value = ownField(pod.metadata.labels, key);
       return value === undefined ? [] : [{ key, operator: 'In', values: [value] }];
     });
     const extendedSelector =

@@ -1,5 +1,6 @@
 /** The scheduler's cache of storage objects, and how a pod's claims can get volumes on a node. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import {
   classNameOf,
   findVolumes,
@@ -80,7 +81,7 @@ export function provisionFor(
     const volume = volumes.find((one) => isReachable(one, node));
     if (volume !== undefined) return { volume };
     const isThere = allowedTopologies.some(({ matchLabelExpressions = [] }) =>
-      matchLabelExpressions.every(({ key, values }) => values.includes(node.metadata.labels?.[key] ?? '')),
+      matchLabelExpressions.every(({ key, values }) => values.includes(ownField(node.metadata.labels, key) ?? '')),
     );
     return isMade && (allowedTopologies.length === 0 || isThere) ? { isMade } : undefined;
   };

@@ -3,6 +3,7 @@
  * as in Go.
  */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { type CelType, simpleType } from '../../../protocol/kubernetes/cel/cel-type.ts';
 import { escapeName } from '../../../protocol/kubernetes/cel/declared-type.ts';
 import { parseTimestamp } from '../../../protocol/kubernetes/cel/timestamps.ts';
@@ -63,7 +64,7 @@ function fieldsValue(value: unknown, { type }: SchemaNode, nodeOf: (name: string
     () => Object.keys(object),
     (key) => {
       const name = nameOf(key, object);
-      return name === undefined ? undefined : itemValue(object[name], nodeOf(name));
+      return name === undefined ? undefined : itemValue(ownField(object, name), nodeOf(name));
     },
     type === 'object',
     (key) => {

@@ -1,5 +1,6 @@
 /** Converts Kubernetes Events into timeline events. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import { localPathProvisioner } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
 import type { TimelineEvent } from './timeline-event.ts';
@@ -129,7 +130,7 @@ export function timelineEventOf(event: KubernetesEvent, atMs: number): TimelineE
   // `rancher.io/local-path_local-path-provisioner`.
   const component = (source?.component ?? reportingComponent ?? '').replace(/^.*_/, '');
   const who = component.replace('default-scheduler', 'kube-scheduler');
-  const text = (describers[reason] ?? describeAnyEvent)(event, name);
+  const text = (ownField(describers, reason) ?? describeAnyEvent)(event, name);
   return text === undefined ? undefined : { atMs, who, ...text };
 }
 
@@ -170,7 +171,7 @@ export function shortKind(kind: string | undefined): string {
     HorizontalPodAutoscaler: 'hpa',
     PersistentVolumeClaim: 'pvc',
   };
-  return short[kind ?? ''] ?? (kind ?? '').toLowerCase();
+  return ownField(short, kind ?? '') ?? (kind ?? '').toLowerCase();
 }
 
 function lowered(text: string): string {

@@ -1,5 +1,6 @@
 /** How many of the last requests fail, and to whom. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import type { RequestCount } from '../../snapshot/cluster-change.ts';
 import type { DescribedCluster } from './cluster-sentence.ts';
 import { shortReason } from './unready-pods.ts';
@@ -30,7 +31,9 @@ export function describeFailures({ requests, reasons }: DescribedCluster, atMs: 
 
 /** Returns whether a node has failed to answer requests lately. */
 export function failsOn(node: string, requests: DescribedCluster['requests'], atMs: number): boolean {
-  return [...requests.values()].flat().some((count) => isRecent(count, atMs) && (count.nodes[node]?.[1] ?? 0) > 0);
+  return [...requests.values()]
+    .flat()
+    .some((count) => isRecent(count, atMs) && (ownField(count.nodes, node)?.[1] ?? 0) > 0);
 }
 
 /** Returns whether a second counts for what is so now. It is told when it is over. */

@@ -1,5 +1,6 @@
 /** `kubectl create configmap` and `secret`. */
 
+import { setField } from '../../../protocol/copy-object.ts';
 import { encodeBase64 } from '../../../protocol/kubernetes/base64.ts';
 import { configMapKey } from '../../../protocol/kubernetes/names.ts';
 import { listFlag, repeatedFlag, textFlag } from '../flags.ts';
@@ -32,7 +33,7 @@ function readData(call: Invocation<typeof dataFlags>, kind: Kind, name: string):
           ? `cannot add key ${JSON.stringify(key)}, another key by that name already exists in Data for ConfigMap ${JSON.stringify(name)}`
           : `cannot add key ${key}, another key by that name already exists`,
       );
-    data[key] = value;
+    setField(data, key, value);
   };
   for (const file of files) for (const [key, text] of filesOf(call, file)) add(key, text);
   for (const literal of literals) add(...splitLiteral(literal));

@@ -94,7 +94,7 @@ function fieldsOf(value: unknown, fields: readonly string[]): unknown {
   return fields.reduce((inner, field) => {
     if (inner === undefined || inner === null) return undefined;
     if (typeof inner !== 'object' || Array.isArray(inner)) throw new Error(`can't evaluate field ${field}`);
-    return (inner as Record<string, unknown>)[field];
+    return itemAt(inner, field);
   }, value);
 }
 

@@ -1,5 +1,6 @@
 /** Prints the tables of the API server, with the columns that the user added. */
 
+import { ownField } from '../../../protocol/copy-object.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import type { TabWriter } from './tab-writer.ts';
@@ -76,7 +77,7 @@ export class TablePrinter {
       ...(event === undefined ? [] : [event.padEnd(8)]),
       ...(showsNamespace ? [namespace] : []),
       ...shown,
-      ...labelColumns.map((label) => labels[label] ?? ''),
+      ...labelColumns.map((label) => ownField(labels, label) ?? ''),
       ...(showsLabels ? [formatLabels(labels)] : []),
     ];
   }

@@ -1,5 +1,6 @@
 /** `kubectl label` and `kubectl annotate`: change the metadata of objects by `key=value` and `key-`. */
 
+import { ownField, setField } from '../../../protocol/copy-object.ts';
 import { labelValue } from '../../../protocol/kubernetes/names.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import { booleanFlag, textFlag } from '../flags.ts';
@@ -121,9 +122,9 @@ const annotations: MetadataField = {
 };
 
 function setOnce(changes: Record<string, string | null>, key: string, value: string | null, problem: string): void {
-  const before = changes[key];
+  const before = ownField(changes, key);
   if (before !== undefined && (before === null) !== (value === null)) throw new CommandError(problem);
-  changes[key] = value;
+  setField(changes, key, value);
 }
 
 function findChanged(current: Readonly<Record<string, string>>, changes: KeyChanges): [string, string][] {
@@ -180,7 +181,7 @@ async function changeOne(
   const current: Record<string, string> = object.metadata[field] ?? {};
   const isRehearsal = dryRunOf(call) === 'client';
   if (kind === labels && !isRehearsal) {
-    const missing = Object.keys(changes).filter((key) => changes[key] === null && !(key in current));
+    const missing = Object.keys(changes).filter((key) => changes[key] === null && !Object.hasOwn(current, key));
     for (const key of missing) call.print(`label ${JSON.stringify(key)} not found.`);
   }
   if (!call.flags.overwrite) kind.findOverwrites(current, changes);
@@ -190,7 +191,7 @@ async function changeOne(
   const after = { ...object, metadata };
   const done = kind.describe(object, after, call.flags.overwrite);
   if (isRehearsal) return printDone(call, after, done);
-  const differing = Object.entries(changes).filter(([key, value]) => (current[key] ?? null) !== value);
+  const differing = Object.entries(changes).filter(([key, value]) => (ownField(current, key) ?? null) !== value);
   const resourceVersion = call.flags['resource-version'] || undefined;
   const patch = differing.length === 0 ? {} : { metadata: { [field]: Object.fromEntries(differing), resourceVersion } };
   const answer = await patchObject(call, one, 'merge', patch, {

@@ -1,5 +1,6 @@
 /** The comparison of two objects: which fields were added, modified and removed (structured-merge-diff's `Compare`). */
 
+import { ownField } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
 import type { JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
@@ -129,13 +130,14 @@ function compareMaps(before: unknown, after: unknown, node: SchemaNode | undefin
   if (isEmptyMap(old) && isEmptyMap(updated) && isEmptyMap(empty)) return compareLeaves(before, after);
   const children = new ChildChanges();
   const visit = (name: string) => {
-    const oldValue = old[name] === undefined && isMap(before) ? empty[name] : old[name];
-    const newValue = updated[name] === undefined && isMap(after) ? empty[name] : updated[name];
+    const oldValue = ownField(old, name) === undefined && isMap(before) ? ownField(empty, name) : ownField(old, name);
+    const newValue =
+      ownField(updated, name) === undefined && isMap(after) ? ownField(empty, name) : ownField(updated, name);
     if (oldValue !== newValue) children.add(fieldElement(name), compare(oldValue, newValue, innerNode(node, name)));
   };
   for (const name of keysOf(old)) visit(name);
-  for (const name of keysOf(updated)) if (!(name in old)) visit(name);
-  for (const name in empty) if (!(name in old) && !(name in updated)) visit(name);
+  for (const name of keysOf(updated)) if (!Object.hasOwn(old, name)) visit(name);
+  for (const name in empty) if (!Object.hasOwn(old, name) && !Object.hasOwn(updated, name)) visit(name);
   return children.inside(before, after);
 }
 

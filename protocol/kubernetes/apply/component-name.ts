@@ -1,5 +1,6 @@
 /** The field manager names of the cluster's components: the names of their programs. */
 
+import { ownField } from '../../copy-object.ts';
 import { unescapeToken } from '../../subjects.ts';
 
 /** The programs by the second or fourth token of an address. The kubelet's child actors use the kubelet's name. */
@@ -20,5 +21,5 @@ const programs: Readonly<Record<string, string>> = {
 export function componentName(address: string): string {
   const [, role, name = '', component = ''] = address.split('.');
   if (role === 'client') return unescapeToken(name);
-  return programs[role === 'node' ? component : name] ?? 'unknown';
+  return ownField(programs, role === 'node' ? component : name) ?? 'unknown';
 }

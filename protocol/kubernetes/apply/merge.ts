@@ -1,6 +1,6 @@
 /** The merge of an applied configuration into an object (structured-merge-diff's `Merge`). It removes nothing. */
 
-import { setField, withFields } from '../../copy-object.ts';
+import { ownField, setField, withFields } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
@@ -29,8 +29,8 @@ function mergeMaps(live: unknown, applied: unknown, node: SchemaNode | undefined
   if (isEmptyMap(updates)) return isEmptyMap(old) ? applied : live;
   let changed: Record<string, unknown> | undefined;
   for (const name of keysOf(updates)) {
-    const value = merge(old[name], updates[name], innerNode(node, name));
-    if (value === old[name]) continue;
+    const value = merge(ownField(old, name), updates[name], innerNode(node, name));
+    if (value === ownField(old, name)) continue;
     changed ??= {};
     setField(changed, name, value);
   }

@@ -1,5 +1,6 @@
 /** How the values of a schema are managed: as a whole, by field, or by item (structured-merge-diff's atoms). */
 
+import { ownField } from '../../copy-object.ts';
 import type { JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
@@ -104,7 +105,7 @@ function keyedElement(item: unknown, keys: readonly string[], items: SchemaNode 
   if (!isMap(item)) return { problem: 'associative list with keys may not have non-map elements' };
   const fields: KeyField[] = [];
   for (const key of keys) {
-    const value = item[key] ?? items?.fields?.[key]?.default;
+    const value = ownField(item, key) ?? items?.fields?.[key]?.default;
     if (value === undefined) {
       const detail = `omits key field "${key}" (and doesn't have default value)`;
       return { problem: `associative list with keys has an element that ${detail}` };

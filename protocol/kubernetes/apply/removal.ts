@@ -1,5 +1,6 @@
 /** The removal of fields from an object (structured-merge-diff's `RemoveItems`). */
 
+import { setField } from '../../copy-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { childrenAt, type FieldNode, type FieldSet, hasElement, leaf, makeNode } from './field-set.ts';
@@ -32,7 +33,7 @@ function removeFromMap(map: Readonly<Record<string, unknown>>, set: FieldSet, no
       : removeFields(map[name], childrenAt(set, element), innerNode(node, name));
     if (remaining !== map[name]) isSame = false;
     if (remaining === undefined) continue;
-    rest[name] = remaining;
+    setField(rest, name, remaining);
     isEmpty = false;
   }
   if (isSame) return map;

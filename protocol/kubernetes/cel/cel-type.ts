@@ -1,5 +1,7 @@
 /** The types of CEL expressions, and the assignment of types to each other (cel-go's `checker`). */
 
+import { ownField } from '../../copy-object.ts';
+
 /** The kinds of types without parameters. */
 type SimpleKind = 'int' | 'uint' | 'double' | 'string' | 'bool' | 'bytes' | 'null' | 'dyn' | 'timestamp' | 'duration';
 
@@ -102,7 +104,7 @@ export function parseType(text: string): CelType {
     return { kind: name === 'optional' ? 'optional' : 'type', of: parseType(first) };
   }
   if (/^[A-Z]$/.test(name)) return { kind: 'param', name };
-  const opaque = byName[name];
+  const opaque = ownField(byName, name);
   if (opaque !== undefined) return { kind: 'opaque', name: opaque };
   if (!simpleTypes.includes(name)) throw new Error(`there is no type "${text}"`);
   return { kind: name as SimpleKind };

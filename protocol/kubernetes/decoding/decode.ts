@@ -3,6 +3,7 @@
  * canonical.
  */
 
+import { setField } from '../../copy-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import { canonicalRfc3339, isRfc3339 } from '../../time.ts';
 import { canonicalBase64, findBase64Error } from '../base64.ts';
@@ -174,7 +175,7 @@ function fieldsBefore(input: Fields, end: string): Fields {
   const copy: Fields = {};
   for (const name in input) {
     if (name === end) break;
-    copy[name] = input[name];
+    setField(copy, name, input[name]);
   }
   return copy;
 }
@@ -214,7 +215,7 @@ function decodeMap(input: Fields, node: SchemaNode, parent: FieldPosition, probl
     if (typeof result === 'string' && items.type === 'quantity' && !exactAmounts.includes(parent.owner))
       result = problems.typeError === undefined ? inThousandths(result) : result;
     if (decoded === undefined && result !== value) decoded = fieldsBefore(input, key);
-    if (decoded !== undefined && result !== undefined) decoded[key] = result;
+    if (decoded !== undefined && result !== undefined) setField(decoded, key, result);
   }
   return decoded ?? input;
 }

@@ -1,6 +1,6 @@
 /** The comparison of quantities by their amount: `1Ki` and `1024` are the same, but are stored as the client writes them. */
 
-import { setField, withFields, withItems } from '../../copy-object.ts';
+import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
 import { isQuantity, parseQuantity } from '../quantity.ts';
 import { fieldOf, type SchemaNode, schemaOf } from '../schema/schema.ts';
 
@@ -34,7 +34,7 @@ function respellFields(old: Fields, now: Fields, node: SchemaNode): Fields {
   let changed: Record<string, unknown> | undefined;
   for (const name in old) {
     const before = old[name];
-    const after = now[name];
+    const after = ownField(now, name);
     if (before === after) continue;
     const value = respell(before, after, fieldOf(node, name));
     if (value === before) continue;

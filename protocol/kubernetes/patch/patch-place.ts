@@ -1,6 +1,6 @@
 /** The places in a document that a JSON patch reads and changes. */
 
-import { setField } from '../../copy-object.ts';
+import { ownField, setField } from '../../copy-object.ts';
 import { PatchError } from './strategic-merge.ts';
 
 type Fields = Record<string, unknown>;
@@ -19,7 +19,7 @@ export function findPlace(root: unknown, pointer: string): PatchPlace | undefine
   let container = root;
   for (const outer of keys) {
     if (!isContainer(container)) return undefined;
-    container = Array.isArray(container) ? itemAt(container, outer) : fieldOf(container, outer);
+    container = Array.isArray(container) ? itemAt(container, outer) : ownField(container, outer);
   }
   return isContainer(container) ? { container, key } : undefined;
 }
@@ -32,10 +32,6 @@ function isContainer(value: unknown): value is Fields | unknown[] {
   return typeof value === 'object' && value !== null;
 }
 
-function fieldOf(fields: Fields, name: string): unknown {
-  return Object.hasOwn(fields, name) ? fields[name] : undefined;
-}
-
 function itemAt(list: readonly unknown[], key: string): unknown {
   const index = parseIndex(key, list.length);
   return typeof index === 'string' ? undefined : list[index];
@@ -43,7 +39,7 @@ function itemAt(list: readonly unknown[], key: string): unknown {
 
 /** Returns the value at a place; undefined for a missing field. @throws PatchError for a missing item */
 export function valueAt({ container, key }: PatchPlace): unknown {
-  return Array.isArray(container) ? container[indexOf(key, container.length)] : fieldOf(container, key);
+  return Array.isArray(container) ? container[indexOf(key, container.length)] : ownField(container, key);
 }
 
 /** Sets a field, or inserts an item; `-` is the end of the list. @throws PatchError if the list is too short */

@@ -1,6 +1,6 @@
 /** Strategic merge patch, which merges lists by their merge keys and follows the directives in the patch. */
 
-import { setField, withFields, withItems } from '../../copy-object.ts';
+import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import { goPlain } from '../apply/go-json.ts';
 import { fieldOf, mergeKeyOf, type SchemaNode } from '../schema/schema.ts';
@@ -48,7 +48,7 @@ function isDirective(field: string): boolean {
 function mergePlain(original: Fields, patch: Fields, node: SchemaNode | undefined): Fields {
   let changed: Record<string, unknown> | undefined;
   for (const field of keysOf(patch)) {
-    const old = original[field];
+    const old = ownField(original, field);
     const patched = patch[field];
     const value = patched === null ? undefined : mergeValue(old, patched, fieldOf(node, field));
     if (value === old) continue;
@@ -62,8 +62,8 @@ function mergeDirected(original: Fields, patch: Fields, node: SchemaNode | undef
   const base = applyRetainKeys(original, patch);
   const changed: Record<string, unknown> = {};
   for (const [field, change] of fieldChanges(patch)) {
-    const value = mergeField(base[field], change, fieldOf(node, field));
-    if (value !== base[field]) setField(changed, field, value);
+    const value = mergeField(ownField(base, field), change, fieldOf(node, field));
+    if (value !== ownField(base, field)) setField(changed, field, value);
   }
   return Object.keys(changed).length === 0 ? base : withFields(base, changed);
 }

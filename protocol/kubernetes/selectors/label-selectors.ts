@@ -1,5 +1,6 @@
 /** Label selectors: parsing, matching and formatting. */
 
+import { ownField } from '../../copy-object.ts';
 import type { LabelSelector, Labels } from '../../objects.ts';
 import { quoted } from '../field-errors.ts';
 import {
@@ -63,7 +64,7 @@ export function selectorFromLabelSelector(selector: LabelSelector | undefined): 
     makeRequirement(key, '=', [value]),
   );
   const expressions = (selector.matchExpressions ?? []).map(({ key = '', operator = '', values }) => {
-    const meant = expressionOperators[operator];
+    const meant = ownField(expressionOperators, operator);
     if (meant === undefined) throw new SelectorError(`${quoted(operator)} is not a valid label selector operator`);
     return makeRequirement(key, meant, values ?? []);
   });

@@ -1,6 +1,7 @@
 /** The validation of compute resources: their names and quantities. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { ownField } from '../../copy-object.ts';
 import { type FieldError, forbidden, invalid, required } from '../field-errors.ts';
 import { validateClaimReferences } from '../kinds/core/pod/pod-claims.ts';
 import { qualifiedName } from '../names.ts';
@@ -124,7 +125,7 @@ function validateQuantity(
 }
 
 function validateRequest(name: string, quantity: string, limits: Quantities, path: string): FieldError[] {
-  const limit = limits[name];
+  const limit = ownField(limits, name);
   if (limit === undefined) {
     if (isOvercommitAllowed(name)) return [];
     return [required(`${path}.limits`, 'Limit must be set for non overcommitable resources')];

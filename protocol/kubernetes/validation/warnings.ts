@@ -1,6 +1,7 @@
 /** Warnings that several kinds give to those who write them. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { ownField } from '../../copy-object.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { canonicalQuantity, parseQuantity } from '../quantity.ts';
 import { formatIpAddress, maskAddress, parseIpAddress } from './ip-address.ts';
@@ -35,7 +36,7 @@ export function fractionWarnings(
   names: readonly string[] = ['memory', 'ephemeral-storage'],
 ): string[] {
   return names.flatMap((name) => {
-    const amount = amounts?.[name];
+    const amount = ownField(amounts, name);
     if (amount === undefined || parseQuantity(amount).nano % 10n ** 9n === 0n) return [];
     return [`${path}[${name}]: fractional byte value "${canonicalQuantity(amount)}" is invalid, must be an integer`];
   });

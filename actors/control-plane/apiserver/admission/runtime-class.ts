@@ -1,7 +1,7 @@
 /** The defaults of a pod's RuntimeClass: the overhead of its runtime, and the nodes that support it (RuntimeClass). */
 
 import type * as node from 'kubernetes-types/node/v1.js';
-import { copyWith } from '../../../../protocol/copy-object.ts';
+import { copyWith, ownField } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { KubernetesObject, Pod, Status, Toleration } from '../../../../protocol/objects.ts';
@@ -43,8 +43,8 @@ function withSpec(pod: Pod, change: Partial<Pod['spec']>): Pod {
 function applyScheduling(pod: Pod, { nodeSelector = {}, tolerations = [] }: node.Scheduling): Pod | string {
   const podSelector = pod.spec.nodeSelector ?? {};
   for (const [key, value] of Object.entries(nodeSelector)) {
-    if (podSelector[key] === undefined || podSelector[key] === value) continue;
-    return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${podSelector[key]}`;
+    if (ownField(podSelector, key) === undefined || ownField(podSelector, key) === value) continue;
+    return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${ownField(podSelector, key)}`;
   }
   const own = pod.spec.tolerations ?? [];
   const added = tolerations.filter((one: Toleration) => !own.some((other) => deepEqual(one, other)));

@@ -3,6 +3,7 @@
  * write is restricted further by `admission/node-restriction.ts`.
  */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import {
   type Attributes,
   isResourceRequest,
@@ -42,7 +43,7 @@ export function authorizeNode(state: CacheState, attributes: Attributes): Author
 function nodeRefusal(state: CacheState, node: string, attributes: Attributes): string | undefined {
   if (isResourceRequest(attributes)) {
     const { group, resource } = attributes;
-    const rule = rules[group === '' ? resource : `${resource}.${group}`];
+    const rule = ownField(rules, group === '' ? resource : `${resource}.${group}`);
     if (rule !== undefined) return rule({ ...attributes, state, node });
   }
   return generalRules.some((rule) => ruleAllows(rule, attributes)) ? allowed : '';

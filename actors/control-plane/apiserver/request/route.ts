@@ -1,5 +1,6 @@
 /** The second stage of a request: finds its verb and its resource, as kube-apiserver reads them from method and URL. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import {
   type CustomKind,
   type CustomKinds,
@@ -124,7 +125,7 @@ const mutatingVerbs: ReadonlySet<Verb> = new Set<Verb>([
 ]);
 
 function verbOf({ type, body }: ResourceRequest, subresource: string): Verb | undefined {
-  const verb = verbs[type]?.[subresource];
+  const verb = ownField(verbs[type], subresource);
   return verb === 'patch' && (body as ObjectPatch['body']).patchType === 'apply' ? 'apply' : verb;
 }
 

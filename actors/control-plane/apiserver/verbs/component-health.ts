@@ -36,7 +36,7 @@ export function checkComponentHealth(self: Self<ApiServerState>, component: stri
 }
 
 function hasHealthEndpoint(component: string): component is ComponentName {
-  return component in healthEndpoints;
+  return Object.hasOwn(healthEndpoints, component);
 }
 
 /** Returns the address of the component with this server's number: they run on one machine. */

@@ -1,5 +1,6 @@
 /** The CSI drivers that Troupe plays: how long their clouds take, and how much of them a node can have. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { CSIDriver } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 
 /** A time in ms, or the shortest and the longest one. */
@@ -78,7 +79,7 @@ const known: Readonly<Record<string, Partial<DriverSettings>>> = {
 /** Returns the settings of a driver, or what is wrong with its annotation; undefined for a driver that others run. */
 export function settingsOf({ metadata }: CSIDriver): DriverSettings | string | undefined {
   const text = metadata.annotations?.[diskAnnotation];
-  const defaults = known[metadata.name];
+  const defaults = ownField(known, metadata.name);
   if (text === undefined) return defaults === undefined ? undefined : { ...usual, ...defaults };
   const own = parse(text);
   return typeof own === 'string' ? `annotation ${diskAnnotation} ${own}` : { ...usual, ...defaults, ...own };

@@ -1,5 +1,6 @@
 /** The part of a driver that makes the volumes of claims, and deletes released ones (the CSI external-provisioner). */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { classNameOf, volumeAnnotations as named } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { csiResources } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { isDeleting, objectKey } from '../../../../protocol/kubernetes/meta.ts';
@@ -120,7 +121,7 @@ function zoneFor(
   const isAllowed = ({ metadata: { labels = {} } }: Node) =>
     allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions = [] }) =>
-      matchLabelExpressions.every(({ key, values }) => values.includes(labels[key] ?? '')),
+      matchLabelExpressions.every(({ key, values }) => values.includes(ownField(labels, key) ?? '')),
     );
   const possible =
     selected === undefined ? nodes.filter(isAllowed) : nodes.filter((one) => one.metadata.name === selected);

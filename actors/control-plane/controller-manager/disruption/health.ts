@@ -1,5 +1,6 @@
 /** The healthy pods of a PodDisruptionBudget, and the number that it requires. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import type { BudgetStatus } from '../../../../protocol/kubernetes/kinds/policy/pod-disruption-budget.ts';
 import type { Pod, PodDisruptionBudget } from '../../../../protocol/objects.ts';
@@ -65,7 +66,7 @@ export function disruptedOf({ status }: PodDisruptionBudget, pods: readonly Pod[
   const overdue: Pod[] = [];
   let againMs: number | undefined;
   for (const pod of pods) {
-    const allowedAt = status?.disruptedPods?.[pod.metadata.name];
+    const allowedAt = ownField(status?.disruptedPods, pod.metadata.name);
     if (allowedAt === undefined || pod.metadata.deletionTimestamp !== undefined) continue;
     const leftMs = fromRfc3339(allowedAt) + deletionTimeoutMs - nowMs;
     if (leftMs <= 0) overdue.push(pod);
@@ -79,6 +80,7 @@ export function disruptedOf({ status }: PodDisruptionBudget, pods: readonly Pod[
 
 /** Counts the healthy pods that are not about to go. */
 export function countHealthy(pods: readonly Pod[], { awaited }: DisruptedPods): number {
-  const isLeaving = ({ metadata }: Pod) => metadata.deletionTimestamp !== undefined || metadata.name in awaited;
+  const isLeaving = ({ metadata }: Pod) =>
+    metadata.deletionTimestamp !== undefined || Object.hasOwn(awaited, metadata.name);
   return pods.filter((pod) => !isLeaving(pod) && isReady(pod)).length;
 }

@@ -1,5 +1,6 @@
 /** The total number of replicas of the controllers of some pods. Percentages in a budget refer to it. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { controllerOf, keyOf } from '../../../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, OwnerReference, Pod } from '../../../../protocol/objects.ts';
@@ -30,7 +31,7 @@ export function unknownOwners(controllers: Controllers, pods: readonly Pod[]) {
   const owners = new Map<string, { reference: OwnerReference; kind: ResourceKind }>();
   for (const pod of pods) {
     const reference = controllerOf(pod);
-    if (reference === undefined || reference.kind in controllers.followed) continue;
+    if (reference === undefined || Object.hasOwn(controllers.followed, reference.kind)) continue;
     const kind = findReferencedKind(controllers.custom, reference);
     if (kind?.subresources.includes('scale')) owners.set(reference.uid, { reference, kind });
   }
@@ -61,7 +62,7 @@ function findScaledOwner(
   namespace: string | undefined,
   reference: OwnerReference,
 ): ScalableOwner | undefined {
-  const found = controllers.followed[reference.kind]?.objects.get(keyOf(namespace, reference.name));
+  const found = ownField(controllers.followed, reference.kind)?.objects.get(keyOf(namespace, reference.name));
   if (found === undefined || found.metadata.uid !== reference.uid) return undefined;
   const parent = controllerOf(found);
   return parent?.kind === 'Deployment' ? findScaledOwner(controllers, namespace, parent) : found;
@@ -70,7 +71,7 @@ function findScaledOwner(
 function describeUnknownScale({ followed, custom }: Controllers, pod: Pod, reference: OwnerReference): string {
   const kind = findReferencedKind(custom, reference);
   if (kind === undefined) return `no matches for kind "${reference.kind}" in version "${reference.apiVersion}"`;
-  return reference.kind in followed || kind.subresources.includes('scale')
+  return Object.hasOwn(followed, reference.kind) || kind.subresources.includes('scale')
     ? `found no controllers for pod "${pod.metadata.name}"`
     : `${groupResource(kind)} does not implement the scale subresource`;
 }

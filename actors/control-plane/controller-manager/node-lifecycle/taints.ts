@@ -1,5 +1,6 @@
 /** The taints that follow from a node's conditions, and how they are changed. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { Node, NodeCondition, Taint } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { patchCall } from '../controller/patches.ts';
@@ -32,7 +33,9 @@ export interface TaintChange {
 
 /** Returns the change of the taints that keep new pods off a node, one for each condition that requires it. */
 export function noScheduleChange(node: Node): TaintChange {
-  const keys = (node.status?.conditions ?? []).flatMap(({ type, status }) => keysByCondition[type]?.[status] ?? []);
+  const keys = (node.status?.conditions ?? []).flatMap(
+    ({ type, status }) => ownField(ownField(keysByCondition, type), status) ?? [],
+  );
   if (node.spec?.unschedulable === true) keys.push(unschedulableKey);
   const present = (node.spec?.taints ?? []).filter(
     ({ key, effect }) => effect === 'NoSchedule' && managedKeys.has(key),

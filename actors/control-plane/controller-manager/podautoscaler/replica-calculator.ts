@@ -1,5 +1,6 @@
 /** The calculation of the number of replicas from the pods' resource usage and the target (`replica_calculator.go`). */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { isSidecar, sumPodResources } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { milliValue, parseQuantity, type Quantity } from '../../../../protocol/kubernetes/quantity.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
@@ -56,7 +57,7 @@ function samplesOf(metrics: readonly PodMetrics[], { resource, container }: Metr
   const samples = new Map<string, Sample>();
   for (const { metadata, timestamp, [windowField]: measuredFor, containers } of metrics) {
     const selected = container === undefined ? containers : containers.filter(({ name }) => name === container);
-    const amounts = selected.map(({ usage }) => usage[resource]);
+    const amounts = selected.map(({ usage }) => ownField(usage, resource));
     if (amounts.length === 0 || amounts.some((amount) => amount === undefined)) continue;
     const milli = amounts.reduce((sum, amount) => sum + milliValue(parseQuantity(amount ?? '0')), 0);
     samples.set(metadata.name, { milli, atMs: fromRfc3339(timestamp), windowMs: spanMs(measuredFor) });
@@ -121,7 +122,7 @@ function requestsOf(pods: readonly Pod[], measured: MetricSelection): Map<string
 function requestOf(pod: Pod, { resource, container }: MetricSelection): number {
   const { metadata, spec } = pod;
   if (container === undefined && hasOwnRequests(pod)) {
-    const request: Quantity | undefined = sumPodResources(spec, 'requests')[resource];
+    const request: Quantity | undefined = ownField(sumPodResources(spec, 'requests'), resource);
     if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${metadata.name}`);
     return milliValue(request);
   }
@@ -131,7 +132,7 @@ function requestOf(pod: Pod, { resource, container }: MetricSelection): number {
     throw new Error(`container ${container} not found in Pod ${metadata.name}`);
   }
   return selected.reduce((sum, { name, resources }) => {
-    const request = resources?.requests?.[resource];
+    const request = ownField(resources?.requests, resource);
     if (request !== undefined) return sum + milliValue(parseQuantity(request));
     throw new Error(`missing request for ${resource} in container ${name} of Pod ${metadata.name}`);
   }, 0);

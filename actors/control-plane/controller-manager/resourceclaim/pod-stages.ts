@@ -1,5 +1,6 @@
 /** The sync of a pod: it gets a claim for each template that it names. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { claimReferredTo } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
 import { isControlledBy, keyOf } from '../../../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
@@ -22,7 +23,7 @@ export function beginPod(self: ClaimSelf, pod: Pod, made: MadeClaims = {}) {
   const names = { ...made };
   for (const reference of pod.spec.resourceClaims ?? []) {
     const { name, resourceClaimTemplateName } = reference;
-    if (resourceClaimTemplateName === undefined || names[name] !== undefined) continue;
+    if (resourceClaimTemplateName === undefined || ownField(names, name) !== undefined) continue;
     const referred = claimReferredTo(pod, reference);
     if (referred !== undefined && referred.name === undefined) continue;
     const claim = known.claims.objects.get(keyOf(namespace, referred?.name ?? ''));

@@ -1,5 +1,6 @@
 /** The capacity of devices, which several claims can share. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import {
   compareQuantities,
   formatQuantity,
@@ -39,9 +40,9 @@ export function hasCapacity(
 ): boolean {
   const { capacity = {} } = device;
   const wanted = requests?.requests ?? {};
-  if (Object.keys(wanted).some((name) => capacity[name] === undefined)) return false;
+  if (Object.keys(wanted).some((name) => ownField(capacity, name) === undefined)) return false;
   return Object.entries(capacity).every(([name, entry]) => {
-    const amount = amountFor(wanted[name], entry);
+    const amount = amountFor(ownField(wanted, name), entry);
     if (violatesPolicy(amount, entry.requestPolicy)) return false;
     const sum = used.reduce((total, amounts) => total + (amounts?.get(name) ?? 0n), amount.nano);
     return sum <= parseQuantity(entry.value).nano;
@@ -52,7 +53,7 @@ export function hasCapacity(
 export function capacityUsedBy({ device: { capacity = {} } }: SliceDevice, requests: Requests): Record<string, string> {
   const amounts = Object.entries(capacity).map(([name, entry]) => [
     name,
-    formatQuantity(amountFor(requests?.requests?.[name], entry)),
+    formatQuantity(amountFor(ownField(requests?.requests, name), entry)),
   ]);
   return Object.fromEntries(amounts);
 }

@@ -1,5 +1,6 @@
 /** The constraints of a claim: attributes in which all of its devices must agree, or differ. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { SliceDevice } from './slice-devices.ts';
 
@@ -72,6 +73,8 @@ function distinct(attribute: string): Constraint {
 /** Returns the type and the value of an attribute. A name in the driver's own domain may lack the domain. */
 function attributeOf({ slice, device: { attributes = {} } }: SliceDevice, name: string): string | undefined {
   const domain = `${slice.spec.driver}/`;
-  const attribute = attributes[name] ?? (name.startsWith(domain) ? attributes[name.slice(domain.length)] : undefined);
+  const attribute =
+    ownField(attributes, name) ??
+    (name.startsWith(domain) ? ownField(attributes, name.slice(domain.length)) : undefined);
   return attribute === undefined ? undefined : JSON.stringify(attribute);
 }

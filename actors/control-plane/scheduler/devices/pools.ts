@@ -1,5 +1,6 @@
 /** The pools of devices that a node can reach. A driver publishes each pool as one or more ResourceSlices. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { byIndex, type Indexers, type Store } from '../../../client-go/store.ts';
 import { matchesRequired, nodeAffinityOfTerms } from '../node-terms.ts';
@@ -115,7 +116,7 @@ function areCountersKnown(slices: readonly ResourceSlice[], ...users: readonly (
     devices.every(({ device: { consumesCounters = [] } }) =>
       consumesCounters.every(({ counterSet, counters }) => {
         const known = byName.get(counterSet);
-        return known !== undefined && Object.keys(counters).every((name) => known[name] !== undefined);
+        return known !== undefined && Object.keys(counters).every((name) => ownField(known, name) !== undefined);
       }),
     ),
   );

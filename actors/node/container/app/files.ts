@@ -1,5 +1,6 @@
 /** A container's files: mounted files, files in the pod's volumes, and files that the container has written. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { ContainerInput, VolumeContents } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { writeHostsFile } from '../../../client/resolver/hosts-file.ts';
@@ -51,7 +52,7 @@ export function fileReader(
     const mounted = change === undefined ? config.files?.[path] : change.content;
     if (mounted !== undefined) return mounted;
     const volumePath = volumePathOf(config, path);
-    if (volumePath !== undefined) return volumes[volumePath.volume]?.[volumePath.path];
+    if (volumePath !== undefined) return ownField(ownField(volumes, volumePath.volume), volumePath.path);
     if (surrounded === undefined) return undefined;
     const system = path.startsWith('/etc/') ? systemFiles(surrounded)[path] : undefined;
     return system ?? programOf(config, surrounded.workload).files?.[path];

@@ -1,6 +1,7 @@
 /** The files that a program writes: where they lie, how they grow, and what the program does when the disk is full. */
 
 import type { ProgramWrite } from '../../../../protocol/container-program.ts';
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { DiskFilled, FilesGrew, MemoryGrew, WrittenFiles } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../client/cloud/volume-files.ts';
@@ -54,7 +55,7 @@ function placeOf(config: ContainerConfig, path: string): string | undefined {
   if (path === 'log') return 'log';
   const volume = volumePathOf(config, path)?.volume;
   if (volume === undefined) return 'layer';
-  if (config.storage?.memoryVolumes?.[volume] !== undefined) return undefined;
+  if (ownField(config.storage?.memoryVolumes, volume) !== undefined) return undefined;
   const folder = folderPath(volume);
   if (folder === undefined) return `volume/${volume}`;
   return folder.startsWith('/') ? `folder${folder}` : undefined;
@@ -75,7 +76,7 @@ export function addMemoryVolumes(self: AppContainerSelf): void {
   state.due = state.due.filter(({ kind }) => kind !== 'volume-full');
   for (const { to, bytes = 0, bytesPerSecond = 0, maxBytes = Number.POSITIVE_INFINITY } of state.plan?.workload
     .writes ?? []) {
-    const size = Math.min(sizes[volumePathOf(config, to)?.volume ?? ''] ?? 0, maxBytes);
+    const size = Math.min(ownField(sizes, volumePathOf(config, to)?.volume ?? '') ?? 0, maxBytes);
     if (size === 0) continue;
     const { growth } = state;
     const rate = bytes < size ? bytesPerSecond : 0;

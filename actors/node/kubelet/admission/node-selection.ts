@@ -1,5 +1,6 @@
 /** The match between a pod and a node: node selector, required node affinity, and tolerated taints. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { Node, Pod, Taint, Toleration } from '../../../../protocol/objects.ts';
 
 type Affinity = NonNullable<NonNullable<Pod['spec']['affinity']>['nodeAffinity']>;
@@ -30,7 +31,7 @@ function meetsRequirement(
   { key, operator, values = [] }: Requirement,
   labels: Readonly<Record<string, string>>,
 ): boolean {
-  const value = labels[key];
+  const value = ownField(labels, key);
   switch (operator) {
     case 'In':
       return value !== undefined && values.includes(value);

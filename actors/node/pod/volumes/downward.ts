@@ -1,5 +1,6 @@
 /** The downward API: fields of a pod and resources of its containers, as text. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { byteCount, cpuMilli } from '../../../../protocol/kubernetes/quantity.ts';
 import type { WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
 import type { Container, Pod } from '../../../../protocol/objects.ts';
@@ -8,7 +9,7 @@ import type { Container, Pod } from '../../../../protocol/objects.ts';
 export function podField(pod: Pod, path: string, context: WorkerContext, podIP: string): string | undefined {
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
-  if (keyed !== null) return metadata[keyed[1] as 'labels' | 'annotations']?.[keyed[2] ?? ''] ?? '';
+  if (keyed !== null) return ownField(metadata[keyed[1] as 'labels' | 'annotations'], keyed[2] ?? '') ?? '';
   switch (path) {
     case 'metadata.name':
       return metadata.name;

@@ -1,5 +1,6 @@
 /** The contents of a pod's volumes, and their mounts in a container. */
 
+import { ownField, setField } from '../../../../protocol/copy-object.ts';
 import { sharedFilesOf } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { ImageMount } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent, WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
@@ -97,12 +98,12 @@ function addFileSource(
     return addEntries(files, { resource: part.configMap ? 'configmaps' : 'secrets', name }, named, pod, sources);
   }
   // The token only names its service account, since nobody here verifies signatures.
-  if (part.serviceAccountToken) files[part.serviceAccountToken.path] = tokenOf(pod);
+  if (part.serviceAccountToken) setField(files, part.serviceAccountToken.path, tokenOf(pod));
   for (const { path, fieldRef, resourceFieldRef } of part.downwardAPI?.items ?? []) {
     const value = fieldRef
       ? podField(pod, fieldRef.fieldPath, context, '')
       : resourceValue(pod, resourceFieldRef, context.allocatable);
-    files[path] = value ?? '';
+    setField(files, path, value ?? '');
   }
   return undefined;
 }
@@ -130,12 +131,12 @@ function addEntries(
   if (object === undefined || typeof object === 'string') return object;
   const entries = entriesOf(ref, object);
   if (items === undefined || items.length === 0) {
-    Object.assign(files, entries);
+    for (const [key, value] of Object.entries(entries)) setField(files, key, value);
     return undefined;
   }
   for (const { key, path } of items) {
-    const value = entries[key];
-    if (value !== undefined) files[path] = value;
+    const value = ownField(entries, key);
+    if (value !== undefined) setField(files, path, value);
     else if (!optional)
       return `${ref.resource === 'configmaps' ? 'configmap' : 'secret'} references non-existent config key: ${key} (${pod.metadata.namespace}/${ref.name})`;
   }
@@ -156,11 +157,12 @@ export interface ContainerMounts {
 export function mountsOf(container: Container, volumes: Readonly<Record<string, VolumeContent>>): ContainerMounts {
   const mounts: ContainerMounts = { files: {}, volumes: {}, images: {} };
   for (const { name, mountPath, subPath } of container.volumeMounts ?? []) {
-    const content = volumes[name];
+    const content = ownField(volumes, name);
     if (content === undefined) continue;
     if ('image' in content) mounts.images[mountPath] = { image: content.image, ...(subPath && { subPath }) };
     else if ('writable' in content) mounts.volumes[mountPath] = content.writable;
-    else if (subPath && content.files[subPath] !== undefined) mounts.files[mountPath] = content.files[subPath];
+    else if (subPath && Object.hasOwn(content.files, subPath))
+      mounts.files[mountPath] = content.files[subPath] as string;
     else {
       for (const [path, text] of Object.entries(content.files))
         mounts.files[`${mountPath.replace(/\/$/, '')}/${path}`] = text;

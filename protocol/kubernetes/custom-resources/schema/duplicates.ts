@@ -1,6 +1,6 @@
 /** The detection of duplicates in lists that are sets or maps (apiextensions' `listtype`). */
 
-import { setField } from '../../../copy-object.ts';
+import { ownField, setField } from '../../../copy-object.ts';
 import type { JsonObject } from '../../../json-object.ts';
 import { duplicate, type FieldError, invalid } from '../../field-errors.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
@@ -41,7 +41,9 @@ function ownErrors(items: readonly unknown[], schema: StructuralSchema, path: st
     ];
   }
   const names = schema['x-kubernetes-list-map-keys'] ?? [];
-  const keyTexts = items.map((item) => names.map((name) => textOf((item as JsonObject | null)?.[name])).join());
+  const keyTexts = items.map((item) =>
+    names.map((name) => textOf(ownField((item ?? undefined) as JsonObject | undefined, name))).join(),
+  );
   return repeatedIndexes(keyTexts).map((i) =>
     duplicate(`${path}[${i}]`, shownJson(keyOf(items[i] as JsonObject | null, names))),
   );

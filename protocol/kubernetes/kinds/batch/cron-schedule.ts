@@ -1,5 +1,6 @@
 /** Cron schedules, with the syntax and the next times of robfig/cron's standard parser. */
 
+import { ownField } from '../../../copy-object.ts';
 import { parseDuration } from '../../../flags.ts';
 import { civilFromDays, dayNames, monthNames, weekdayOf } from '../../../time.ts';
 import { quoted } from '../../field-errors.ts';
@@ -45,7 +46,7 @@ const descriptors: Readonly<Record<string, string>> = {
 /** Parses a schedule. @throws RangeError with the parser's message */
 export function parseSchedule(text: string): CronSchedule {
   if (text.startsWith('@')) {
-    const descriptor = descriptors[text];
+    const descriptor = ownField(descriptors, text);
     return descriptor === undefined ? readInterval(text) : parseSchedule(descriptor);
   }
   const parts = text.split(/\p{White_Space}+/u).filter((part) => part !== '');

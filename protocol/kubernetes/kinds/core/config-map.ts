@@ -32,7 +32,8 @@ function validateConfigMap({ data = {}, binaryData = {} }: ConfigMap): FieldErro
   let size = 0;
   for (const key of keysOf(data)) {
     for (const message of configMapKey(key)) errors.push(invalid(`data[${key}]`, key, message));
-    if (key in binaryData) errors.push(invalid(`data[${key}]`, key, 'duplicate of key present in binaryData'));
+    if (Object.hasOwn(binaryData, key))
+      errors.push(invalid(`data[${key}]`, key, 'duplicate of key present in binaryData'));
     size += byteLength(data[key] ?? '');
   }
   for (const key of keysOf(binaryData)) {

@@ -1,6 +1,7 @@
 /** LimitRanges, which limit what each object of a namespace uses. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { ownField } from '../../../copy-object.ts';
 import type { StoredObject } from '../../../objects.ts';
 import { duplicate, type FieldError, forbidden, invalid, required } from '../../field-errors.ts';
 import { dns1123Subdomain, qualifiedName } from '../../names.ts';
@@ -105,16 +106,16 @@ function validateOrder(limit: core.LimitRangeItem, path: string): FieldError[] {
   const names = new Set(bounds.flatMap((bound) => Object.keys(compared[bound] ?? {})));
   return [...names].flatMap((name) => {
     const errors = boundOrders.flatMap(([low, high, lowName, highName, blamed, shown]) => {
-      const [least, most] = [compared[low]?.[name], compared[high]?.[name]];
+      const [least, most] = [ownField(compared[low], name), ownField(compared[high], name)];
       if (least === undefined || most === undefined || isAtMost(least, most)) return [];
       const detail = `${lowName} ${canonicalQuantity(least)} is greater than ${highName} ${canonicalQuantity(most)}`;
       return [invalid(`${path}.${blamed}[${name}]`, compared[shown]?.[name], detail)];
     });
-    const ratioErrors = validateRatio(max?.[name], min?.[name], maxLimitRequestRatio?.[name]);
+    const ratioErrors = validateRatio(ownField(max, name), ownField(min, name), ownField(maxLimitRequestRatio, name));
     return [
       ...errors,
       ...ratioErrors.map((detail) =>
-        invalid(`${path}.maxLimitRequestRatio[${name}]`, maxLimitRequestRatio?.[name], detail),
+        invalid(`${path}.maxLimitRequestRatio[${name}]`, ownField(maxLimitRequestRatio, name), detail),
       ),
       ...validateDefaults(name, compared, path),
     ];
@@ -140,7 +141,7 @@ const milliValueMax = Math.floor((2 ** 63 - 1) / 1000);
 
 /** Of what cannot be shared, such as GPUs and huge pages, a container gets as much as it requests. */
 function validateDefaults(name: string, limit: Bounds, path: string): FieldError[] {
-  const [byDefault, request] = [limit.default?.[name], limit.defaultRequest?.[name]];
+  const [byDefault, request] = [ownField(limit.default, name), ownField(limit.defaultRequest, name)];
   if (byDefault === undefined || request === undefined || isOvercommitAllowed(name)) return [];
   if (compareQuantities(parseQuantity(byDefault), parseQuantity(request)) === 0) return [];
   const values = `default value ${canonicalQuantity(byDefault)} must equal to defaultRequest value ${canonicalQuantity(request)}`;

@@ -1,5 +1,6 @@
 /** Secrets. */
 
+import { ownField } from '../../../copy-object.ts';
 import { keysOf } from '../../../large-maps.ts';
 import type { Secret } from '../../../objects.ts';
 import { base64Length, encodeBase64 } from '../../base64.ts';
@@ -60,7 +61,7 @@ function validateSecret({ metadata, data = {}, type = '' }: Secret): FieldError[
   if (type === 'kubernetes.io/service-account-token' && !metadata.annotations?.[accountKey]) {
     errors.push(required(`metadata.annotations[${accountKey}]`));
   }
-  const missing = (requiredKeys[type] ?? []).filter((key) => !(key in data));
+  const missing = (ownField(requiredKeys, type) ?? []).filter((key) => !(key in data));
   const isEnough = type === 'kubernetes.io/basic-auth' && missing.length < 2;
   return isEnough ? errors : [...errors, ...missing.map((key) => required(`data[${key}]`))];
 }

@@ -1,5 +1,6 @@
 /** The selectors of devices: expressions in CEL that read one device. */
 
+import { ownField } from '../../../copy-object.ts';
 import { memoizeByObject } from '../../../memoize.ts';
 import { type CelField, type CelType, dyn, parseType } from '../../cel/cel-type.ts';
 import { bindMacro, type CheckedExpression, checkExpression } from '../../cel/checker.ts';
@@ -76,7 +77,7 @@ export function deviceValue(driver: string, device: resourcev1.Device): Value {
   return new CelMap(
     names.length,
     () => names,
-    (name) => values[name as string],
+    (name) => ownField(values, name as string),
     true,
   );
 }

@@ -1,6 +1,7 @@
 /** The volumes of CSI drivers: which driver a volume belongs to, and the names under which others know it. */
 
 import type * as storage from 'kubernetes-types/storage/v1.js';
+import { ownField } from '../../../copy-object.ts';
 import type { KubernetesObject, PersistentVolume, StorageClass, StoredObject } from '../../../objects.ts';
 import { localPathProvisioner } from '../core/volume-binding.ts';
 
@@ -78,7 +79,7 @@ const migratedDrivers: Readonly<Record<string, string>> = {
 
 /** Returns the driver that makes volumes for a provisioner, which is nearly always of the same name. */
 export function driverOfProvisioner(provisioner: string): string {
-  return migratedDrivers[provisioner] ?? provisioner;
+  return ownField(migratedDrivers, provisioner) ?? provisioner;
 }
 
 /** The provisioners that are no drivers. */

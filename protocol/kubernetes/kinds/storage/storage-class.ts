@@ -1,5 +1,6 @@
 /** StorageClasses, which say how volumes are provisioned. */
 
+import { setField } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { StorageClass } from '../../../objects.ts';
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from '../../field-errors.ts';
@@ -97,8 +98,8 @@ function validateTopologies(terms: NonNullable<StorageClass['allowedTopologies']
           errors.push(duplicate(`${expressionPath}.values[${valueIndex}]`, value));
       });
       errors.push(...nameErrors(qualifiedName, key, `${expressionPath}.key`));
-      if (key in values) errors.push(duplicate(`${expressionPath}.key`, key));
-      values[key] = [...termValues].sort();
+      if (Object.hasOwn(values, key)) errors.push(duplicate(`${expressionPath}.key`, key));
+      setField(values, key, [...termValues].sort());
     });
     // Kubernetes takes a term without expressions for a repeated one.
     if (matchLabelExpressions.length === 0 || earlierTerms.some((one) => deepEqual(one, values)))

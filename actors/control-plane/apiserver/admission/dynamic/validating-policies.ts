@@ -1,5 +1,6 @@
 /** The plugin ValidatingAdmissionPolicy: rules in CEL, without a webhook (apiserver's `plugin/policy/validating`). */
 
+import { ownField } from '../../../../../protocol/copy-object.ts';
 import { groupResource } from '../../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../../protocol/kubernetes/status.ts';
 import type { Status } from '../../../../../protocol/objects.ts';
@@ -77,7 +78,7 @@ function refusalOf(
   return {
     ...refusal,
     reason,
-    code: codes[reason] ?? 422,
+    code: ownField(codes, reason) ?? 422,
     details: { ...refusal.details, causes: [{ message: text }] },
   };
 }

@@ -2,6 +2,7 @@
  * The environment of a container: its own variables, those of ConfigMaps, Secrets and files, and those of the Services.
  */
 
+import { ownField, setField } from '../../../../../protocol/copy-object.ts';
 import type { VolumeContents } from '../../../../../protocol/messages/container.ts';
 import type { WorkerContext } from '../../../../../protocol/messages/pod-worker.ts';
 import type { Container, EnvVar, Pod } from '../../../../../protocol/objects.ts';
@@ -46,7 +47,7 @@ function addEnvFrom(variables: Record<string, string>, { container, sources }: E
     if (typeof object === 'string') return object;
     // Keys that are not valid variable names are left out.
     for (const [key, value] of Object.entries(entriesOf(ref, object))) {
-      if (variableName.test(prefix + key)) variables[prefix + key] = value;
+      if (variableName.test(prefix + key)) setField(variables, prefix + key, value);
     }
   }
   return undefined;
@@ -57,14 +58,16 @@ function addEnv(variables: Record<string, string>, facts: EnvironmentFacts): str
     if (variable.valueFrom === undefined || variable.valueFrom === null) {
       const { value = '' } = variable;
       // References see the variables defined before them, and the Services' variables.
-      variables[variable.name] = value.includes('$')
-        ? expandVariables(value, { ...facts.services, ...variables })
-        : value;
+      setField(
+        variables,
+        variable.name,
+        value.includes('$') ? expandVariables(value, { ...facts.services, ...variables }) : value,
+      );
       continue;
     }
     const read = readValue(variable.valueFrom, facts);
     if ('error' in read) return read.error;
-    if (read.value !== undefined) variables[variable.name] = read.value;
+    if (read.value !== undefined) setField(variables, variable.name, read.value);
   }
   return undefined;
 }
@@ -92,7 +95,7 @@ function readFileKey(
   facts: EnvironmentFacts,
 ): ReadResult {
   const { volumeName, path, key, optional } = ref;
-  const value = readVariable(facts.files[volumeName]?.[path], key);
+  const value = readVariable(ownField(ownField(facts.files, volumeName), path), key);
   // Only the key can be optional, and not the file.
   if (value === undefined) return { error: "couldn't parse env file" };
   if (value !== '') return { value };
@@ -108,7 +111,7 @@ function readKey(from: NonNullable<EnvVar['valueFrom']>, { pod, sources }: Envir
   const object = findSource(sources, ref, selector.optional);
   if (object === undefined) return { value: undefined };
   if (typeof object === 'string') return { error: object };
-  const value = entriesOf(ref, object)[selector.key];
+  const value = ownField(entriesOf(ref, object), selector.key);
   if (value !== undefined || selector.optional) return { value };
   const kind = from.configMapKeyRef ? 'ConfigMap' : 'Secret';
   return { error: `couldn't find key ${selector.key} in ${kind} ${pod.metadata.namespace}/${ref.name}` };

@@ -1,5 +1,6 @@
 /** The validation of what a pod's status says of its containers: their users, and the devices that they have. */
 
+import { ownField } from '../../../../copy-object.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../objects.ts';
 import { duplicate, type FieldError, forbidden, invalid, notSupported } from '../../../field-errors.ts';
 import { validateId } from './security-validation.ts';
@@ -59,7 +60,7 @@ function validateDevices(
 /** Validates that a container asks for a resource, or for a claim: `claim:NAME/REQUEST`. */
 function validateResource({ resources = {} }: Container, name: string, path: string): FieldError[] {
   if (!name.startsWith('claim:')) {
-    const isAsked = resources.requests?.[name] !== undefined;
+    const isAsked = ownField(resources.requests, name) !== undefined;
     return isAsked ? [] : [invalid(path, name, "must match one of the container's resource requests")];
   }
   const claims = (resources.claims ?? []).map(

@@ -3,6 +3,7 @@
  * constraint. The API server adds the values to the selector.
  */
 
+import { ownField } from '../../../../copy-object.ts';
 import type { LabelSelector, Pod, PodSpec } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid } from '../../../field-errors.ts';
 import { qualifiedName } from '../../../names.ts';
@@ -37,7 +38,9 @@ export function withSelectedLabels(pod: Pod): Pod {
 function withSelectedValues<T extends SelectingByKeys>(one: T, labels: Readonly<Record<string, string>>): T {
   const { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector } = one;
   const requirements = (keys: readonly string[], operator: string) =>
-    keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));
+    keys.flatMap((key) =>
+      ownField(labels, key) === undefined ? [] : [{ key, operator, values: [ownField(labels, key)] }],
+    );
   const added = [...requirements(matchLabelKeys, 'In'), ...requirements(mismatchLabelKeys, 'NotIn')];
   if (labelSelector === undefined || added.length === 0) return one;
   const matchExpressions = [...(labelSelector.matchExpressions ?? []), ...added];

@@ -1,6 +1,7 @@
 /** The validation of the devices that a pod claims, and of its containers' references to these claims. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { ownField } from '../../../../copy-object.ts';
 import type { Pod } from '../../../../objects.ts';
 import { duplicate, type FieldError, invalid, notFound, required } from '../../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../../names.ts';
@@ -74,7 +75,7 @@ export function validateExtendedClaim({ spec, status }: Pod, path: string): Fiel
     if (container === undefined) {
       const detail = 'must match the name of an entry in spec.initContainers.name or spec.containers.name';
       errors.push(invalid(`${here}.containerName`, containerName, detail));
-    } else if (container.resources?.requests?.[resourceName] === undefined) {
+    } else if (ownField(container.resources?.requests, resourceName) === undefined) {
       const places = 'spec.initContainers.resources.requests or spec.containers.resources.requests';
       const detail = `must match the extended resource name of an entry in ${places}`;
       errors.push(invalid(`${here}.resourceName`, resourceName, detail));

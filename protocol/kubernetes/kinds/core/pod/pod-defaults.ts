@@ -102,5 +102,5 @@ function defaultPodContainer(container: core.Container, spec: PodSpec): core.Con
 
 /** Adds the missing entries of another map. Returns the map itself if nothing is missing. */
 export function fillMap(map: Record<string, string>, other: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.keys(other).every((key) => key in map) ? map : { ...other, ...map };
+  return Object.keys(other).every((key) => Object.hasOwn(map, key)) ? map : { ...other, ...map };
 }

@@ -1,6 +1,7 @@
 /** The resources of a whole pod (`spec.resources`), which its containers share. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { ownField } from '../../../../copy-object.ts';
 import type { PodSpec } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported } from '../../../field-errors.ts';
 import { addQuantities, compareQuantities, formatQuantity, parseQuantity, type Quantity } from '../../../quantity.ts';
@@ -34,7 +35,7 @@ export function validatePodResources(spec: PodSpec, path: string): FieldError[] 
     claims === undefined ? [] : [forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')];
   errors.push(...validateResources(resources, path, spec.resourceClaims, validatePodResourceName));
   for (const [name, sum] of sumRequests(spec)) {
-    const request = requests[name];
+    const request = ownField(requests, name);
     if (request === undefined || compareQuantities(parseQuantity(request), sum) >= 0) continue;
     const detail = `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`;
     errors.push(invalid(`${path}.requests[${name}]`, request, detail));
@@ -52,7 +53,7 @@ function validatePodResourceName(name: string, path: string): FieldError[] {
 
 function validateLimits(container: core.Container, podLimits: Readonly<Record<string, string>>, path: string) {
   return Object.entries(container.resources?.limits ?? {}).flatMap(([name, limit]) => {
-    const most = podLimits[name];
+    const most = ownField(podLimits, name);
     if (most === undefined || compareQuantities(parseQuantity(limit), parseQuantity(most)) <= 0) return [];
     return [invalid(`${path}[${name}].limits`, limit, `must be less than or equal to pod limits of ${most}`)];
   });

@@ -1,7 +1,7 @@
 /** The subresource pods/resize, which changes the CPU and memory of a pod's containers. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
-import { copyWith } from '../../../../copy-object.ts';
+import { copyWith, ownField } from '../../../../copy-object.ts';
 import { deepEqual } from '../../../../deep-equal.ts';
 import type { Pod } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid } from '../../../field-errors.ts';
@@ -70,10 +70,10 @@ function validateChange(
   }
   return (['requests', 'limits'] as const).flatMap((field) => {
     const [now, before] = [container.resources?.[field] ?? {}, old.resources?.[field] ?? {}];
-    const removed = Object.keys(before).some((name) => now[name] === undefined);
+    const removed = Object.keys(before).some((name) => ownField(now, name) === undefined);
     const errors = removed ? [forbidden(`${path}.${field}`, `resource ${field} cannot be removed`)] : [];
     const others = Object.keys({ ...now, ...before }).filter((name) => name !== 'cpu' && name !== 'memory');
-    if (others.every((name) => now[name] === before[name])) return errors;
+    if (others.every((name) => ownField(now, name) === before[name])) return errors;
     return [...errors, forbidden('spec', 'only cpu and memory resources are mutable')];
   });
 }

@@ -1,5 +1,6 @@
 /** The resource requests and limits of a pod, computed from its containers, for scheduler, kubelet and quota. */
 
+import { ownField, setField } from '../../../../copy-object.ts';
 import { memoizeByObject } from '../../../../memoize.ts';
 import type { Container, Pod, PodSpec } from '../../../../objects.ts';
 import {
@@ -61,7 +62,7 @@ export function sumPodResources(spec: PodSpec, which: 'requests' | 'limits', mis
   Object.assign(sum, parseList(spec.resources?.[which] ?? {}));
   if (spec.overhead === undefined) return sum;
   const overhead = Object.entries(parseList(spec.overhead));
-  const isRaised = (name: string) => which === 'requests' || (sum[name] ?? zero).nano > 0n;
+  const isRaised = (name: string) => which === 'requests' || (ownField(sum, name) ?? zero).nano > 0n;
   addTo(sum, Object.fromEntries(overhead.filter(([name]) => isRaised(name))));
   return sum;
 }
@@ -111,18 +112,18 @@ function numberOf(name: string, quantity: Quantity): number {
 
 function parseList(quantities: QuantityTexts): Record<string, Quantity> {
   const list: Record<string, Quantity> = {};
-  for (const name in quantities) list[name] = parseQuantity(quantities[name] ?? '0');
+  for (const name in quantities) setField(list, name, parseQuantity(quantities[name] ?? '0'));
   return list;
 }
 
 function addTo(sum: Record<string, Quantity>, more: ResourceList): void {
-  for (const name in more) sum[name] = addQuantities(sum[name] ?? zero, more[name] ?? zero);
+  for (const name in more) setField(sum, name, addQuantities(ownField(sum, name) ?? zero, more[name] ?? zero));
 }
 
 function raiseTo(list: Record<string, Quantity>, least: ResourceList): void {
   for (const name in least) {
-    const [old, amount] = [list[name], least[name] ?? zero];
-    if (old === undefined || compareQuantities(old, amount) < 0) list[name] = amount;
+    const [old, amount] = [ownField(list, name), least[name] ?? zero];
+    if (old === undefined || compareQuantities(old, amount) < 0) setField(list, name, amount);
   }
 }
 

@@ -17,7 +17,9 @@ export function copyOf<T extends object>(object: T): T {
 /** Reads a field whose name a user has chosen. `fields[name]` would also find `constructor`, which every object inherits. */
 export function ownField<Value>(fields: Readonly<Record<string, Value>> | undefined, name: string): Value | undefined {
   const value = fields?.[name];
-  return value === undefined || Object.hasOwn(fields as object, name) ? value : undefined;
+  // All that is inherited is a function, except for `__proto__`. Asking that first is faster.
+  const mayBeInherited = typeof value === 'function' || (value !== undefined && name === '__proto__');
+  return mayBeInherited && !Object.hasOwn(fields as object, name) ? undefined : value;
 }
 
 /** Sets a field with any name, even `__proto__`. */

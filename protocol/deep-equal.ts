@@ -24,7 +24,8 @@ function equalMaps(a: Readonly<Record<string, unknown>>, b: Readonly<Record<stri
   let missing = 0;
   for (const field in a) {
     if (a[field] === undefined) continue;
-    if (!deepEqual(a[field], ownField(b, field))) return false;
+    // An inherited function equals no JSON value, but the prototype looks like an empty map.
+    if (!deepEqual(a[field], field === '__proto__' ? ownField(b, field) : b[field])) return false;
     missing++;
   }
   for (const field in b) if (b[field] !== undefined) missing--;

@@ -2,6 +2,7 @@
 
 import type { TrafficState } from '../../actors/client/traffic/state.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { ownField } from '../../protocol/copy-object.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TargetsFind } from '../../protocol/messages/balancers.ts';
@@ -227,7 +228,7 @@ export class RequestCounter {
   #count({ service, client, fromMs, node }: PendingRequest, isAnswered: boolean, atMs: number): void {
     if (!isAnswered && this.#isStarting(client)) return;
     const second = this.#secondOf(service);
-    const ofNode = second.nodes[node] ?? [0, 0];
+    const ofNode = ownField(second.nodes, node) ?? [0, 0];
     second.nodes[node] = ofNode;
     if (isAnswered) {
       second.answered++;

@@ -4,6 +4,7 @@
  */
 
 import { type Disk, damageOf } from '../../../protocol/actor.ts';
+import { ownField, setField } from '../../../protocol/copy-object.ts';
 import type { VolumeContents, VolumeWrite } from '../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 
@@ -21,6 +22,9 @@ export interface VolumeFiles {
 
 /** A write on disk, after the contents. */
 type LoggedWrite = VolumeWrite['body'];
+
+/** The files in which the cloud and a node's runtime keep their volumes. A data folder stores these two. */
+export const [cloudVolumesFile, nodeFoldersFile] = ['volumes', 'folders'];
 
 /** The fewest writes after which the contents are written again. */
 const rewriteAfterMin = 100;
@@ -65,7 +69,7 @@ export function foldersOf({ volumes }: ContainerConfig): { folders: string[] } |
 /** Reads volumes from disk: their contents, and the writes since then. */
 export function readVolumes(disk: Disk, file: string): MutableVolumes {
   const [contents = {}, ...writes] = disk.read(file);
-  const volumes = copyVolumes(contents as VolumeContents);
+  const volumes = copyVolumes(damageOf(contents) === undefined ? (contents as VolumeContents) : {});
   for (const write of writes) if (damageOf(write) === undefined) changeFile(volumes, write as LoggedWrite);
   return volumes;
 }
@@ -95,7 +99,8 @@ export function applyWrite(files: VolumeFiles, disk: Disk, file: string, { from,
 }
 
 function changeFile(volumes: MutableVolumes, { volume, path, content }: LoggedWrite): void {
-  volumes[volume] ??= {};
-  if (content === undefined) delete volumes[volume][path];
-  else volumes[volume][path] = content;
+  const files = ownField(volumes, volume) ?? {};
+  volumes[volume] = files;
+  if (content === undefined) delete files[path];
+  else setField(files, path, content);
 }

@@ -1,5 +1,6 @@
 /** A container's files: mounted files, files in the pod's volumes, and files that the container has written. */
 
+import { ownField } from '../../../../protocol/copy-object.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { writeHostsFile } from '../../../client/resolver/hosts-file.ts';
@@ -51,10 +52,7 @@ export function readContainerFile(
   const mounted = change === undefined ? config.files?.[path] : change.content;
   if (mounted !== undefined) return mounted;
   const volumePath = volumePathOf(config, path);
-  if (volumePath !== undefined) {
-    const volume = volumes[volumePath.volume] ?? {};
-    return Object.hasOwn(volume, volumePath.path) ? volume[volumePath.path] : undefined;
-  }
+  if (volumePath !== undefined) return ownField(ownField(volumes, volumePath.volume), volumePath.path);
   const system = path.startsWith('/etc/') ? systemFiles(input)[path] : undefined;
   return system ?? programOf(config, workload).files?.[path];
 }

@@ -13,7 +13,20 @@ const words = fc.constantFrom(
 const leaves = [
   words,
   words.map((word) => Buffer.from(`©${word}`, 'latin1')),
-  fc.constantFrom(undefined, null, true, 0xa9, 0xa9a9, 0xa9a9a9a9, -200, -70_000, 0.1, 2n ** 40n, 2n ** 70n, new Date(0)),
+  fc.constantFrom(
+    undefined,
+    null,
+    true,
+    0xa9,
+    0xa9a9,
+    0xa9a9a9a9,
+    -200,
+    -70_000,
+    0.1,
+    2n ** 40n,
+    2n ** 70n,
+    new Date(0),
+  ),
 ];
 const values = fc.anything({ key: words, values: leaves, withMap: true, withSet: true, maxDepth: 3 });
 
@@ -22,7 +35,10 @@ function entriesOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;
   if (Buffer.isBuffer(value)) return ['Buffer', value.toString('latin1')];
   const isList = Array.isArray(value) || value instanceof Map || value instanceof Set;
-  return [Object.getPrototypeOf(value).constructor.name, ...[...(isList ? value : Object.entries(value))].map(entriesOf)];
+  return [
+    Object.getPrototypeOf(value).constructor.name,
+    ...[...(isList ? value : Object.entries(value))].map(entriesOf),
+  ];
 }
 
 test('each value comes back with all its keys, whatever was encoded before', () => {
@@ -39,7 +55,12 @@ test('each value comes back with all its keys, whatever was encoded before', () 
 });
 
 test('the bytes of ordinary data are those that earlier releases wrote', () => {
-  const ordinary = fc.anything({ key: fc.stringMatching(/^[a-e]{1,2}$/), withMap: true, withSet: true, withBigInt: true });
+  const ordinary = fc.anything({
+    key: fc.stringMatching(/^[a-e]{1,2}$/),
+    withMap: true,
+    withSet: true,
+    withBigInt: true,
+  });
   const [now, earlier] = [new MessagePack(), new Packr({ moreTypes: true })];
   fc.assert(fc.property(ordinary, (value) => now.pack(value).equals(earlier.pack(value))));
 });

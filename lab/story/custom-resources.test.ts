@@ -58,5 +58,7 @@ test.each([
 test('a kind without a definition is left out', () => {
   const { first, leftOut } = parse(`manifests:\n  - ${box('{}')}`).manifests;
   expect(first).toEqual([]);
-  expect(leftOut.map(({ mistake }) => mistake.fix)).toEqual(['add the CustomResourceDefinition of the kind, before it']);
+  expect(leftOut.map(({ mistake }) => mistake.fix)).toEqual([
+    'add the CustomResourceDefinition of the kind, before it',
+  ]);
 });

@@ -375,6 +375,10 @@ describe('a valid story', () => {
     );
     const script = loadStory([join(folder, 'alone.yaml')]);
     expect(script.manifests.first.map(({ object }) => object.metadata.name)).toEqual(['a']);
-    expect(script.story.expect).toEqual([{ ready: 'all' }, { answers: 'all', within: '30s' }, { stable: '10m', within: '30m' }]);
+    expect(script.story.expect).toEqual([
+      { ready: 'all' },
+      { answers: 'all', within: '30s' },
+      { stable: '10m', within: '30m' },
+    ]);
   });
 });

@@ -12,6 +12,7 @@ import { answerOfProxy, isRepeatedByProxy } from '../../../../actors/client/traf
 import type { TrafficRequest, TrafficSelf } from '../../../../actors/client/traffic/state.ts';
 import { isAddress } from '../../../../actors/client/traffic/target.ts';
 import { type IngressState, isSynced } from '../../../../actors/node/container/app/ingress/ingress-state.ts';
+import { routesOfHost } from '../../../../actors/node/container/app/ingress/route-index.ts';
 import { findRoute, type RoutedRequest } from '../../../../actors/node/container/app/ingress/routes.ts';
 import type { LookupNote } from '../../../../actors/node/container/app/name-lookups.ts';
 import {
@@ -219,6 +220,7 @@ export class FailureCauses implements Recorder {
 /** Says why a proxy has answered a request itself. */
 function describeLack(ingress: IngressState, request: RoutedRequest): string {
   if (ingress.isStuck || !isSynced(ingress)) return 'had not loaded its routes';
-  const route = ingress.table && findRoute(ingress.table, request, ingress.known.mergesHosts);
+  const table = { get: (host: string) => routesOfHost(ingress, host) };
+  const route = ingress.index && findRoute(table, request, ingress.known.mergesHosts);
   return `had no ${route === undefined || route.backends.length === 0 ? 'backend' : `endpoints for ${servicesOf(route)}`}`;
 }

@@ -12,7 +12,7 @@ import {
   only,
   titleOf,
 } from '../../../../../protocol/model-scope.ts';
-import { gatewayResources, ownGateways } from './gateway-routes.ts';
+import { type GatewayClass, gatewayResources } from './gateway-routes.ts';
 import {
   classAnnotation,
   type Ingress,
@@ -71,8 +71,10 @@ function proxyOf(candidate: InventoryContainer): Proxy[] {
 function gatewayKinds(cluster: ClusterInventory, controllers: readonly KnownController[]): Record<string, KindScope> {
   const names = controllers.flatMap(({ gatewayController }) => gatewayController ?? []);
   if (names.length === 0) return {};
-  const served = controllers.flatMap((known) => ownGateways(known, (resource) => cluster.objectsOf(resource)));
-  const gatewayClassName = classes(...new Set(served.map(({ spec }) => spec?.gatewayClassName ?? '')));
+  const served = cluster
+    .objectsOf<GatewayClass>(gatewayResources.classes)
+    .filter(({ spec }) => names.includes(spec?.controllerName ?? ''));
+  const gatewayClassName = classes(...served.map(({ metadata }) => metadata.name));
   const listeners = {
     ...allOf('name hostname port'),
     protocol: only('HTTP', 'HTTPS'),

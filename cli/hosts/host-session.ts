@@ -97,7 +97,12 @@ export class HostSession extends LiveSession<HostOptions> {
     await this.#serveControl(state, membership, host);
     const access = this.#accessTo(host, gateway);
     this.#observe(monitor, membership, host, gateway, access.link);
-    await this.serve(running, access, gateway, this.#ending());
+    await this.serve(
+      running,
+      { ...access, dataVersion: disks.size > 0 ? folder?.version : undefined },
+      gateway,
+      this.#ending(),
+    );
     print('ending: what is written is made durable, and the other hosts are told');
   }
 

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { type ControlHandler, type LiveStatus, serveControl } from '../../deploy/live/control.ts';
 import { type InitialRunState, RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
+import { version } from '../../deploy/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
+import { warnOfInvalidObjects } from './invalid-objects.ts';
 import type { MetricsAddress } from './metrics-address.ts';
 import { ProcessMonitor } from './serve-metrics.ts';
 import {
@@ -34,6 +36,8 @@ interface ClusterAccess {
   readonly names: readonly string[];
   /** The objects that a new cluster begins with. */
   readonly firstManifests?: readonly Manifest[];
+  /** The version of Troupe that created the data folder with its objects, if it has one. */
+  readonly dataVersion?: string | undefined;
 }
 
 /** Where users reach the API server. */
@@ -149,13 +153,26 @@ export abstract class LiveSession<Options extends SessionOptions> {
     this.output.advise('');
   }
 
+  /** Warns of stored objects that this version would refuse. A failure of the check does not stop the cluster. */
+  async #checkStoredObjects({ link, apiserver, dataVersion }: ClusterAccess): Promise<void> {
+    if (dataVersion === undefined || dataVersion === version()) return;
+    const warn = (line: string) => this.output.warn(line);
+    await warnOfInvalidObjects({ link, apiserver, isOver: () => this.#isEnding || this.signal.aborted }, warn).catch(
+      (error: Error) => warn(`the stored objects could not be checked: ${error.message}`),
+    );
+  }
+
   /** Waits for the nodes, applies the manifests, and prints how to use the cluster. */
   async #bringUp(cluster: ClusterAccess, api: ApiAccess | undefined, ending: string): Promise<void> {
     const { waitsForNodes, manifests } = this.options;
     const onReady = (ready: number) => {
       this.#readyNodes = ready;
     };
-    if (waitsForNodes && cluster.names.length > 0) await waitForNodes(cluster, this.output, this.signal, onReady);
+    const waits = waitsForNodes && cluster.names.length > 0;
+    if (waits) await waitForNodes(cluster, this.output, this.signal, onReady);
+    const checked = this.#checkStoredObjects(cluster);
+    // Otherwise the API servers may not answer yet: they may need hosts that start later.
+    if (waits) await Promise.race([checked, whenAborted(this.signal)]);
     if (this.signal.aborted) return;
     await applyAll(cluster, [...(cluster.firstManifests ?? []), ...manifests], this.output);
     this.#isReady = true;

@@ -12,6 +12,8 @@ export interface ClusterToStart extends RequestedCluster {
   readonly seed: number | string;
   /** The number of earlier starts. */
   readonly starts: number;
+  /** The version of Troupe that made the first of them. */
+  readonly dataVersion: string | undefined;
   /** Differences between the options and the saved data, each with the side that wins. */
   readonly differences: readonly string[];
 }
@@ -48,7 +50,8 @@ export function decideClusterToStart(
   const starts = saved?.starts ?? 0;
   folder?.storeDescription({ version: saved?.version ?? version, seed, cluster: asked, starts: starts + 1 });
   // Every start has a seed of its own. With the same seed, two starts would give two objects the same uid.
-  return { requested: asked, spec, seed: starts === 0 ? seed : `${seed}/${starts + 1}`, starts, differences };
+  const seedOfStart = starts === 0 ? seed : `${seed}/${starts + 1}`;
+  return { requested: asked, spec, seed: seedOfStart, starts, dataVersion: saved?.version, differences };
 }
 
 function describeEtcd({ spec: { name, controlPlane } }: RequestedCluster): string {

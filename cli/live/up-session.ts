@@ -135,7 +135,12 @@ export class UpSession extends LiveSession<UpOptions> {
     const names = live.cluster.spec.nodes.map(({ name }) => name);
     const firstManifests = cluster.starts === 0 ? dnsManifestsOf(cluster.requested) : [];
     const to = { link: front.client, apiserver: live.cluster.apiserver, names, firstManifests };
-    await this.serve(running, to, { server, servers, kubeconfig }, this.#ending());
+    await this.serve(
+      running,
+      { ...to, dataVersion: cluster.dataVersion },
+      { server, servers, kubeconfig },
+      this.#ending(),
+    );
     this.output.print('ending: requests are let out, and what is written is made durable');
   }
 

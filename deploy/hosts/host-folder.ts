@@ -22,6 +22,8 @@ const documentFile = 'placement.json';
 
 /** A host's folder, locked by this process. */
 export class HostFolder {
+  /** The version of Troupe that created it. */
+  readonly version: string;
   readonly #folder: DataFolder<HostName>;
 
   /**
@@ -44,8 +46,9 @@ export class HostFolder {
         `name another folder, or --cluster and --name as it has them`,
       );
     }
+    this.version = existing?.version ?? version;
     this.#folder.storeDescription({
-      version: existing?.version ?? version,
+      version: this.version,
       seed: '',
       cluster: { cluster, host },
       starts: (existing?.starts ?? 0) + 1,

@@ -19,6 +19,7 @@ import type { Strategy } from '../../../../protocol/kubernetes/kinds/strategy.ts
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import { groupKind } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
+import { newErrors } from '../../../../protocol/kubernetes/validation/ratcheting.ts';
 import type { KubernetesObject, ObjectMeta, Status } from '../../../../protocol/objects.ts';
 import { isComponent } from '../../../../protocol/subjects.ts';
 import { addWarnings, type InFlightRequest } from './in-flight-request.ts';
@@ -68,7 +69,9 @@ export function prepareUpdate(
   const merged = keepSystemFields(object, existing, request.subresource === 'status');
   const prepared = complete(prepare(merged, existing));
   if (isRefusal(prepared)) return prepared;
-  const errors = errorsAsServed(request.form, validate(prepared, existing));
+  // Custom resources have a ratcheting of their own, which leaves some rules out.
+  const found = request.custom === undefined ? newErrors(prepared, existing, validate) : validate(prepared, existing);
+  const errors = errorsAsServed(request.form, found);
   errors.push(...formErrors(request, prepared, existing));
   if (errors.length > 0) return failure.invalid(groupKind(request.kind), existing.metadata.name, errors);
   if (strategy.warnings !== undefined && request.subresource !== 'status' && readsWarnings(request))

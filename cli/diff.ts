@@ -7,10 +7,12 @@ import { defineCommand } from './shared/cli-command.ts';
 import { printNote } from './shared/terminal.ts';
 import { parseDurationOption } from './trace/units.ts';
 
+const exitCodes = { SAME: 0, DIFFERENT: 1, INCOMPLETE: 2 } as const;
+
 /** The command. */
 export const command = defineCommand({
   description:
-    'Compares two traces by cause: where the runs diverge, and what differs. Exit code, as of diff: 0 same, 1 different, 2 error.',
+    'Compares two traces by cause: where the runs diverge, and what differs. Exit code, as of diff: 0 same, 1 different, 2 error, or the same only up to where records are missing.',
   examples: `EXAMPLES
 
   troupe run experiments/guestbook.yaml --record a.troupe
@@ -36,7 +38,7 @@ export const command = defineCommand({
     }
     const toMs = args.to === undefined ? undefined : parseDurationOption('to', args.to);
     try {
-      return printComparison([a, b], { names: ['a', 'b'], toMs, isJson: args.json === true }) ? 0 : 1;
+      return exitCodes[printComparison([a, b], { names: ['a', 'b'], toMs, isJson: args.json === true })];
     } catch (error) {
       // Not exit code 1: a script that asks whether two runs differ would take it for "yes".
       if (!(error instanceof TraceError)) throw error;

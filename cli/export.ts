@@ -7,13 +7,12 @@ import { exportPage } from '../page/exported/trace-export.ts';
 import { formats as dataFormats, exportTrace } from '../replay/export/export.ts';
 import type { ExportSelection } from '../replay/export/export-selection.ts';
 import { ExportError, type ExportFormat } from '../replay/export/format.ts';
-import { explainError } from './live/expected-errors.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { printFileText, printNote } from './shared/terminal.ts';
 import { missingLines } from './trace/damage.ts';
+import { originOf, type PlayedTrace, playOtherRun } from './trace/played-trace.ts';
 import { parseCauseId, parseRecordQuery, type SelectionArgs, selectionArgs } from './trace/selection.ts';
-import { traceSource } from './trace/source.ts';
 
 /** All formats with what is said of each. */
 const formats: Readonly<Record<FormatName, Pick<ExportFormat, 'about' | 'endings'>>> = {
@@ -68,13 +67,17 @@ EXAMPLES
     const format = resolveFormat(args.as, output);
     if (output === path)
       throw new UsageError(`${path} cannot be read and written at once`, 'name another file with -o');
-    const reader = openTrace(path);
+    const reader = new TraceReader(path);
+    let played: PlayedTrace | undefined;
     try {
-      const { beginMs } = traceSource(reader);
       const printProblem = (line: string) => printNote(`${path}: ${line}`);
       const selection = exportSelection(reader, args, rawArgs);
-      const request = { selection, startMs: beginMs, warn: printProblem };
-      const text = format === 'html' ? exportPage(reader, request) : exportTrace(reader, { ...request, format });
+      const request = { selection, startMs: reader.beginMs, warn: printProblem };
+      if (format === 'html') played = playOtherRun(reader);
+      const text =
+        format === 'html'
+          ? exportPage(played?.reader ?? reader, { ...request, origin: originOf(reader, played) })
+          : exportTrace(reader, { ...request, format });
       if (output === undefined) writeInChunks(text, printFileText);
       else writeFile(output, text);
       const missing = missingLines(path, reader);
@@ -85,24 +88,16 @@ EXAMPLES
       throw new InputError([{ file: path, what: error.message, fix: error.fix }]);
     } finally {
       reader.close();
+      played?.remove();
     }
   },
 });
 
-function openTrace(path: string): TraceReader {
-  try {
-    return new TraceReader(path);
-  } catch (error) {
-    throw explainError(error);
-  }
-}
-
 function exportSelection(reader: TraceReader, args: SelectionArgs, rawArgs: readonly string[]): ExportSelection {
-  const base = traceSource(reader);
   return {
-    ...parseRecordQuery(args, rawArgs, base),
-    cause: args.cause === undefined ? undefined : parseCauseId('cause', args.cause, base),
-    why: args.why === undefined ? undefined : parseCauseId('why', args.why, base),
+    ...parseRecordQuery(args, rawArgs, reader),
+    cause: args.cause === undefined ? undefined : parseCauseId('cause', args.cause, reader),
+    why: args.why === undefined ? undefined : parseCauseId('why', args.why, reader),
   };
 }
 

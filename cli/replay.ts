@@ -1,9 +1,7 @@
 /** `troupe replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
-import { currentCode, describeCode } from '../deploy/code-version.ts';
 import type { TraceHeader } from '../deploy/trace/header.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
-import { version } from '../deploy/version.ts';
 import type { ActorOutput } from '../engine/core/actor-output.ts';
 import { InputError } from '../lab/story/input-error.ts';
 import { shellQuote } from '../lab/text/shell-quote.ts';
@@ -11,15 +9,15 @@ import { matchesSubject } from '../protocol/subjects.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import type { ActorReplayer, OutputDifference } from '../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../replay/actor/replay.ts';
-import { isOwnTrace, recorderOf } from '../replay/rerun/other-troupe.ts';
+import { describeRerun, describeVersions } from '../replay/rerun/other-troupe.ts';
+import { headerOf } from '../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords } from '../replay/walk/addresses.ts';
-import { explainError } from './live/expected-errors.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { formatColumns } from './shared/columns.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
 import { printLine } from './shared/terminal.ts';
-import { missingLines } from './trace/damage.ts';
+import { missingLinesUntil } from './trace/damage.ts';
 import { printField } from './trace/field-lines.ts';
 import { formatRecordLine } from './trace/record-line.ts';
 import { parseDurationOption } from './trace/units.ts';
@@ -27,7 +25,7 @@ import { parseDurationOption } from './trace/units.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Gives actors exactly the inputs of a recorded run (messages, timers, random numbers, disks), and compares what they do. Exit code: 0 same, 1 different, or bad input, 2 bad usage.',
+    'Gives actors exactly the inputs of a recorded run (messages, timers, random numbers, disks), and compares what they do. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe replay run.troupe                                   every actor of the trace, each by itself
@@ -52,7 +50,7 @@ Traces of several hosts, made by troupe record, are replayed as well.
     const [path] = args._;
     if (path === undefined)
       throw new UsageError('troupe replay needs a trace', 'name a file that --record has written');
-    const reader = openTrace(path);
+    const reader = new TraceReader(path);
     try {
       return replayActors(reader, checkedHeader(reader), args);
     } finally {
@@ -75,7 +73,10 @@ class DifferenceFound extends Error {
 function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs): number {
   const beginMs = header.epochMs;
   const isWanted = actorSelector(header, args.actor);
-  if (![...reader.index.actors.keys()].some(isWanted)) throw noActorError(reader, args.actor);
+  if (args.actor !== undefined && ![...reader.index.actors.keys()].some(isWanted))
+    throw noActorError(reader, args.actor);
+  const untilMs = args.until === undefined ? Number.POSITIVE_INFINITY : parseDurationOption('until', args.until);
+  const missing = missingLinesUntil(reader, untilMs);
   const differences: OutputDifference[] = [];
   const traceReplay = new TraceReplay(header, isWanted, {
     onDifference: (difference) => {
@@ -83,26 +84,32 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
       if (args.continue !== true) throw new DifferenceFound(difference.address);
     },
   });
-  printIntroduction(reader.path, header);
+  printLine(`troupe replay  ${reader.path}  ${describeVersions(header)}`);
   try {
-    const toMs =
-      args.until === undefined ? Number.POSITIVE_INFINITY : beginMs + parseDurationOption('until', args.until);
-    for (const record of reader.records({ toMs })) traceReplay.handleRecord(record);
-    traceReplay.finish();
+    for (const record of reader.records({ toMs: beginMs + untilMs })) traceReplay.handleRecord(record);
+    // A trace that was cut off may end in the middle of a step.
+    if (reader.isComplete || missing.length === 0) traceReplay.finish();
   } catch (error) {
     if (!(error instanceof DifferenceFound)) throw error;
   }
   const players = [...traceReplay.replayers.values()];
   for (const difference of differences) for (const line of printDifference(difference, beginMs)) printLine(line);
-  for (const line of missingLines(reader.path, reader)) printLine(line);
   for (const line of formatColumns([['KIND', 'ACTORS', 'TOOK', 'DID AS RECORDED'], ...replayRows(players)]))
     printLine(line);
-  if (differences.length === 0) printLine('SAME');
-  else
-    printLine(
-      args.continue === true ? `DIFFERENT in ${differences.length} things` : 'DIFFERENT   --continue tells all of it',
-    );
-  return differences.length === 0 ? 0 : 1;
+  for (const line of missing) printLine(line);
+  const { skippedInputs } = traceReplay;
+  if (skippedInputs > 0)
+    printLine(`${skippedInputs} inputs were not replayed: the state of their actors is unknown at that point`);
+  const verdict = verdictOf(differences.length, players, missing.length === 0, args);
+  printLine(verdict);
+  return verdict === 'SAME' ? 0 : 1;
+}
+
+function verdictOf(differences: number, players: readonly ActorReplayer[], isWhole: boolean, args: ReplayArgs): string {
+  if (differences > 0)
+    return args.continue === true ? `DIFFERENT in ${differences} things` : 'DIFFERENT   --continue tells all of it';
+  if (players.every(({ inputs }) => inputs === 0)) return 'INCOMPLETE   nothing could be replayed';
+  return isWhole ? 'SAME' : 'INCOMPLETE   no difference in the records that are there';
 }
 
 /** Returns a filter for addresses: a subject with `*` or `>`, or words of an address such as `node-1.kubelet`. */
@@ -110,11 +117,6 @@ function actorSelector({ cluster }: TraceHeader, actor = '>'): (address: string)
   if (!/[*>]/.test(actor)) return (address) => hasWords(address, actor);
   const patterns = subjectPatterns(cluster?.name, actor);
   return (address) => patterns.some((pattern) => matchesSubject(pattern, address));
-}
-
-function printIntroduction(path: string, header: TraceHeader): void {
-  const here = isOwnTrace(header) ? '' : `; this is ${describeCode(currentCode(version()))}`;
-  printLine(`troupe replay  ${path}  recorded by Troupe ${recorderOf(header)}${here}`);
 }
 
 /** Returns a row for each kind of actor: the number of actors, of inputs, and of inputs with the recorded outputs. */
@@ -128,31 +130,17 @@ function replayRows(players: readonly ActorReplayer[]): string[][] {
   return sorted.map(([kind, { actors, inputs, same }]) => [kind, ...[actors, inputs, same].map(String)]);
 }
 
-function openTrace(path: string): TraceReader {
-  try {
-    return new TraceReader(path);
-  } catch (error) {
-    throw explainError(error);
-  }
+function checkedHeader(reader: TraceReader): TraceHeader {
+  const header = headerOf(reader);
+  if (header.level !== 'inputs') return header;
+  const { path } = reader;
+  throw inputError(path, 'has no messages, only what came from outside', describeRerun(path, header, 'messages'));
 }
 
-function checkedHeader({ path, header, index }: TraceReader): TraceHeader {
-  if (header === undefined) {
-    throw inputError(
-      path,
-      'has a damaged header: nobody knows with which seed its run began',
-      'restore it from a copy',
-    );
-  }
-  if (index.kinds.has('message.delivered')) return header;
-  const fix = `play it again first: troupe rerun ${shellQuote(path)} --record more.troupe --level messages`;
-  throw inputError(path, 'has no messages, only what came from outside', fix);
-}
-
-function noActorError({ path, index }: TraceReader, actor: string | undefined): InputError {
-  const close = actor === undefined ? undefined : closestAddress([...index.actors.keys()], actor);
-  const fix = close === undefined ? 'troupe trace info tells who does' : `did you mean "${close}"?`;
-  return inputError(path, `has nobody at "${actor ?? '>'}"`, fix);
+function noActorError({ path, index }: TraceReader, actor: string): InputError {
+  const close = closestAddress([...index.actors.keys()], actor);
+  const list = `troupe walk ${shellQuote(path)} 'until 10s' actors lists those of a moment`;
+  return inputError(path, `has nobody at "${actor}"`, close === undefined ? list : `did you mean "${close}"?`);
 }
 
 function inputError(file: string, what: string, fix: string): InputError {

@@ -1,9 +1,9 @@
 /** `troupe rerun`: plays a recorded run again, and checks that it is the same. */
 
-import { currentCode, describeCode } from '../deploy/code-version.ts';
+import { FileError } from '../deploy/file-error.ts';
 import { type CauseId, causeChainOf } from '../deploy/trace/causality.ts';
 import { messageOf } from '../deploy/trace/record-filter.ts';
-import { RunRecorder } from '../deploy/trace/run-recorder.ts';
+import { type RecordingOptions, RunRecorder } from '../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import { version } from '../deploy/version.ts';
 import { ReplayDivergedError } from '../engine/input-replay.ts';
@@ -12,22 +12,23 @@ import type { TraceRecord } from '../protocol/trace/records.ts';
 import { rerunAndCompare } from '../replay/rerun/compared-rerun.ts';
 import { describeChanges } from '../replay/rerun/describe-changes.ts';
 import { checkDeterminism, NondeterminismError, type RunEvent } from '../replay/rerun/determinism-check.ts';
-import { explainRerunError, isOwnTrace, recorderOf } from '../replay/rerun/other-troupe.ts';
+import { describeVersions, isOwnTrace, recorderOf } from '../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../replay/rerun/recorded-run.ts';
 import type { Rerun } from '../replay/rerun/rerun.ts';
 import { type RecordDifference, RerunDivergedError } from '../replay/rerun/rerun-comparison.ts';
-import { explainError } from './live/expected-errors.ts';
+import { recordOtherRun } from '../replay/whatif/other-run.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { printLine } from './shared/terminal.ts';
+import { missingLinesUntil } from './trace/damage.ts';
 import { printField } from './trace/field-lines.ts';
 import { formatRecordLine } from './trace/record-line.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a recorded run again in virtual time, and compares its fingerprint and every message. Exit code: 0 same, 1 different, or bad input, 2 bad usage.',
+    'Runs a recorded run again in virtual time, and compares its fingerprint and every message. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe run experiments/guestbook.yaml --record run.troupe     records a run
@@ -53,19 +54,18 @@ export const command = defineCommand({
     if (recording?.path === path) {
       throw new UsageError(`${path} cannot be read and written at once`, 'write --record to another file');
     }
-    const run = openRun(path);
+    const run = readRecordedRun(path);
     printIntroduction(run);
-    const record = recording && new RunRecorder(recording, run.header);
     try {
-      return args.check === true ? rerunTwice(run) : rerunOnce(run, record);
+      return args.check === true ? rerunTwice(run) : rerunOnce(run, recording);
     } catch (error) {
       const lines = describeDivergence(error, run);
-      if (lines === undefined) throw explainError(explainRerunError(error, run));
+      if (lines === undefined) throw error;
       for (const line of lines) printLine(line);
+      if (recording !== undefined && !isOwnTrace(run.header))
+        printLine(`wrote ${recording.path}: ${recordOtherRun(run, recording)}`);
       printLine('ANOTHER RUN');
       return 1;
-    } finally {
-      record?.close();
     }
   },
 });
@@ -76,30 +76,42 @@ function printIntroduction({ path, header, isComplete }: RecordedRun): void {
   printLine(`troupe rerun  ${path}  level ${level}  seed ${seed}  ${cluster.nodes.length} nodes  began ${began}`);
   const changes = describeChanges(header);
   if (changes !== undefined) printLine(`what if  ${changes}`);
-  if (!isOwnTrace(header)) {
-    const here = describeCode(currentCode(version()));
-    printLine(`recorded by Troupe ${recorderOf(header)}; this is ${here}, which may play another run`);
-  }
-  if (!isComplete) printLine('the record was cut off or is damaged: it is played up to there');
+  if (!isOwnTrace(header)) printLine(`${describeVersions(header)}, which may play another run`);
+  if (isComplete) return;
+  const reader = new TraceReader(path);
+  for (const line of missingLinesUntil(reader)) printLine(line);
+  reader.close();
 }
 
-function rerunOnce(run: RecordedRun, record: RunRecorder | undefined): number {
-  const watching = record && { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record) };
-  const { rerun, records, failure } = rerunAndCompare(run, watching);
-  printExtent(rerun);
-  if (records > 0) printLine(`${records.toLocaleString('en-US')} records came again as they are in the file`);
-  else if (rerun.checkpoints === 0) printLine('nothing was there to be compared with');
-  if (failure !== undefined) printLine(`it ends as the recorded run did: ${failure.message.split('\n')[0]}`);
-  printLine(`SAME   fingerprint ${rerun.fingerprint}`);
-  return 0;
+function rerunOnce(run: RecordedRun, recording: RecordingOptions | undefined): number {
+  const record = recording && new RunRecorder(recording, { ...run.header, version: version() });
+  try {
+    const watching = record && { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record) };
+    const { rerun, records, failure } = rerunAndCompare(run, watching);
+    printExtent(rerun);
+    if (records > 0) printLine(`${records.toLocaleString('en-US')} records came again as they are in the file`);
+    if (failure !== undefined) printLine(`it ends as the recorded run did: ${failure.message.split('\n')[0]}`);
+    if (records > 0 || rerun.checkpoints > 0) return printVerdict(run, rerun);
+    printLine('INCOMPLETE   the file has nothing to compare with');
+    return 1;
+  } finally {
+    record?.close();
+  }
 }
 
 function rerunTwice(run: RecordedRun): number {
   const { rerun, happenings } = checkDeterminism(run);
   printExtent(rerun);
   printLine(`two runs did the same: ${happenings.toLocaleString('en-US')} draws, messages, timers and writes`);
-  printLine(`SAME   fingerprint ${rerun.fingerprint}`);
-  return 0;
+  return printVerdict(run, rerun);
+}
+
+/** Prints the verdict on a run in which nothing differed. Returns the exit code. */
+function printVerdict({ isComplete }: RecordedRun, { fingerprint }: Rerun): number {
+  printLine(
+    isComplete ? `SAME   fingerprint ${fingerprint}` : 'INCOMPLETE   no difference up to where the trace breaks off',
+  );
+  return isComplete ? 0 : 1;
 }
 
 function printExtent({ inputs, checkpoints, elapsedMs }: Rerun): void {
@@ -113,18 +125,12 @@ function describeDivergence(error: unknown, { path, header }: RecordedRun): stri
     return [...printRecordDifference(error.difference, epochMs), ...printCauses(path, error.difference, epochMs)];
   }
   if (error instanceof NondeterminismError) return printNondeterminism(error, epochMs);
+  // Another version may have recorded a set-up that this one cannot even start.
+  if (!isOwnTrace(header) && error instanceof Error && !(error instanceof FileError) && !('syscall' in error))
+    return [error.message, `Troupe ${recorderOf(header)} plays it as it was`];
   if (!(error instanceof ReplayDivergedError)) return undefined;
-  if (!isOwnTrace(header)) return [error.message, `Troupe ${recorderOf(header)} plays it as it was`];
   if (level !== 'inputs') return [error.message];
   return [error.message, 'a record of level messages tells the first message that is another one: --level messages'];
-}
-
-function openRun(path: string): RecordedRun {
-  try {
-    return readRecordedRun(path);
-  } catch (error) {
-    throw explainError(error);
-  }
 }
 
 /**

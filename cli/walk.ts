@@ -1,21 +1,21 @@
 /** `troupe walk`: steps forward and back through a recorded run, and shows the state of actors and objects. */
 
-import { rmSync } from 'node:fs';
-import type { TraceHeader } from '../deploy/trace/header.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
-import { InputError } from '../lab/story/input-error.ts';
+import { describeVersions, isOwnTrace } from '../replay/rerun/other-troupe.ts';
+import { headerOf } from '../replay/rerun/recorded-run.ts';
 import { TraceCursor } from '../replay/walk/trace-cursor.ts';
-import { explainError } from './live/expected-errors.ts';
 import { pageArgs, parsePageAccess } from './live/page-access.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
+import { printNote } from './shared/terminal.ts';
+import { missingLinesUntil } from './trace/damage.ts';
+import { type PlayedTrace, playOtherRun, playSameRun } from './trace/played-trace.ts';
 import { runWalkScript, startRepl } from './walk/repl.ts';
-import { rerunWithMessages } from './walk/rerun-with-messages.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Moves through a recorded run, forward and back, and shows actors and objects at any moment. Exit code: 0 done, 1 a command failed, or bad input, 2 bad usage.',
+    'Moves through a recorded run, forward and back, and shows actors and objects at any moment. Exit code: 0 done, 1 a command failed, parts of the trace are missing, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe walk run.troupe                                        asks what to do; help tells what there is
@@ -44,44 +44,28 @@ export const command = defineCommand({
     const access = parsePageAccess(args);
     if (access !== undefined) {
       const { showTrace } = await import('./walk/show-trace.ts');
-      return await showTrace(path, { ...access, recording: { path, file: path } });
+      return await showTrace(path, access);
     }
-    const { reader, header, temporary } = openTrace(path);
+    const reader = new TraceReader(path);
+    let played: PlayedTrace | undefined;
     try {
-      const cursor = new TraceCursor(reader, header);
+      const header = headerOf(reader);
+      const missing = missingLinesUntil(reader);
+      for (const line of missing) printNote(line);
+      // A walk needs messages.
+      if (header.level === 'inputs') played = playOtherRun(reader) ?? playSameRun(path);
+      else if (!isOwnTrace(header)) printNote(`${path} was ${describeVersions(header)}. ${otherVersionNote}`);
+      const cursor = new TraceCursor(played?.reader ?? reader, header);
       const first = args.until === undefined ? [] : [`until ${args.until}`];
-      if (!(await runWalkScript(cursor, first))) return 1;
-      if (commands.length > 0) return (await runWalkScript(cursor, commands)) ? 0 : 1;
-      return await startRepl(cursor);
+      if (!(await runWalkScript(cursor, [...first, ...commands]))) return 1;
+      const code = commands.length > 0 ? 0 : await startRepl(cursor);
+      return missing.length > 0 ? 1 : code;
     } finally {
       reader.close();
-      if (temporary !== undefined) rmSync(temporary, { force: true });
+      played?.remove();
     }
   },
 });
 
-interface OpenedTrace {
-  readonly reader: TraceReader;
-  readonly header: TraceHeader;
-  /** A temporary trace, which is deleted at the end. */
-  readonly temporary: string | undefined;
-}
-
-/** Opens a trace. If it has only inputs, the run is played again first, as a walk needs messages. @throws InputError */
-function openTrace(path: string): OpenedTrace {
-  try {
-    const reader = new TraceReader(path);
-    const { header, index } = reader;
-    if (header === undefined) {
-      reader.close();
-      const what = 'has a damaged header: nobody knows with which seed its run began';
-      throw new InputError([{ file: path, what, fix: 'restore it from a copy' }]);
-    }
-    if (index.kinds.has('message.delivered')) return { reader, header, temporary: undefined };
-    reader.close();
-    const temporary = rerunWithMessages(path);
-    return { reader: new TraceReader(temporary), header, temporary };
-  } catch (error) {
-    throw explainError(error);
-  }
-}
+const otherVersionNote =
+  'The messages are as recorded; the states of actors and the objects are what this version makes of them.';

@@ -1,9 +1,6 @@
 /** `troupe whatif`: plays a recorded run with one change at a given time, and prints what differs. */
 
-import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type RecordingOptions, RunRecorder } from '../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import { version } from '../deploy/version.ts';
@@ -12,24 +9,25 @@ import { InputError } from '../lab/story/input-error.ts';
 import { StoryError } from '../lab/story/play/story-error.ts';
 import { shellQuote } from '../lab/text/shell-quote.ts';
 import { formatElapsed } from '../lab/text/text-output.ts';
-import { explainRerunError } from '../replay/rerun/other-troupe.ts';
+import { checkChangeable, explainRerunError } from '../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../replay/rerun/recorded-run.ts';
 import type { RunChange } from '../replay/whatif/change.ts';
 import { type ChangedPeriod, runWithChange } from '../replay/whatif/what-if.ts';
-import { printComparison } from './diff/print-comparison.ts';
+import { beforeLossMs, printComparison } from './diff/print-comparison.ts';
 import { explainError } from './live/expected-errors.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
 import { printLine, printNote } from './shared/terminal.ts';
+import { missingLinesUntil } from './trace/damage.ts';
+import { type PlayedTrace, playSameRun, temporaryTracePath } from './trace/played-trace.ts';
 import { parseDurationOption } from './trace/units.ts';
-import { rerunWithMessages } from './walk/rerun-with-messages.ts';
 import { parseWhatIfChange } from './whatif/parse-change.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a recorded run up to a moment, makes one change, continues, and shows the difference. Recorded inputs from outside come again at the same times. Exit code: 0 done, 1 it cannot continue, or bad input, 2 bad usage.',
+    'Runs a recorded run up to a moment, makes one change, continues, and shows the difference. Recorded inputs from outside come again at the same times. Exit code: 0 done, 1 it cannot continue, parts of the trace are missing, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe run experiments/guestbook.yaml --record run.troupe
@@ -77,35 +75,29 @@ export const command = defineCommand({
       throw new UsageError('troupe whatif needs one trace', 'name a file that --record has written');
     }
     const recording = recordingFor(args, path);
-    const temporary: string[] = [];
+    const changedRun = recording ?? { path: temporaryTracePath(), level: 'messages' };
+    let played: PlayedTrace | undefined;
     let run: RecordedRun | undefined;
     try {
       run = readRecordedRun(path);
+      checkChangeable(run);
       const { header } = run;
       const withMessages = () => {
-        if (header.level !== 'inputs') return path;
-        if (temporary.length === 0) temporary.push(rerunWithMessages(path));
-        return temporary[0] as string;
+        if (header.level === 'inputs') played ??= playSameRun(path);
+        return played?.reader.path ?? path;
       };
       const { change, atMs } = parseWhatIfChange(args, run, withMessages);
-      const span = comparedPeriod(withMessages(), run, atMs, args.for);
-      const changedRun = recording ?? {
-        path: join(tmpdir(), `troupe-whatif-${randomUUID()}.troupe`),
-        level: 'messages',
-      };
-      if (recording === undefined) temporary.push(changedRun.path);
+      const { missing, ...span } = comparedPeriod(withMessages(), run, atMs, args.for);
       const isJson = args.json === true;
       runChanged(run, change, span, changedRun, isJson);
-      printComparison([withMessages(), changedRun.path], {
-        names: ['recorded', 'what if'],
-        toMs: span.untilMs,
-        isJson,
-      });
-      return 0;
+      const names = ['recorded', 'what if'] as const;
+      printComparison([withMessages(), changedRun.path], { names, toMs: span.untilMs, isJson, missing });
+      return missing.length > 0 ? 1 : 0;
     } catch (error) {
       throw explainWhatIfError(error, run);
     } finally {
-      for (const file of temporary) rmSync(file, { force: true });
+      played?.remove();
+      if (recording === undefined) rmSync(changedRun.path, { force: true });
     }
   },
 });
@@ -145,24 +137,31 @@ function runChanged(
   printLine(`at ${formatElapsed(span.atMs)}  ${descriptions.length === 0 ? change.option : descriptions.join('; ')}`);
 }
 
-/** Returns the period to compare: up to the end of the recorded run, or shorter with `--for`. @throws InputError */
+/**
+ * Returns the period to compare: up to the end of the recorded run, or shorter with `--for`. Where records are missing
+ * before that, it ends there, and `missing` names them.
+ *
+ * @throws InputError
+ */
 function comparedPeriod(
-  recorded: string,
-  { header, path }: RecordedRun,
+  withMessages: string,
+  { path }: RecordedRun,
   atMs: number,
   duration: string | undefined,
-): ChangedPeriod {
-  const reader = new TraceReader(recorded);
-  reader.close();
-  const lastedMs = (reader.span?.toMs ?? header.epochMs) - header.epochMs;
-  if (atMs >= lastedMs) {
-    const fix = `say an earlier moment than ${(lastedMs / 1000).toFixed(1)}s`;
-    throw new InputError([{ file: path, what: `has ended by ${formatElapsed(atMs)}`, fix }]);
+): ChangedPeriod & { readonly missing: readonly string[] } {
+  const wantedMs = duration === undefined ? Number.POSITIVE_INFINITY : atMs + parseDurationOption('for', duration);
+  const [given, played] = [new TraceReader(path), new TraceReader(withMessages)];
+  try {
+    const missing = missingLinesUntil(given, wantedMs);
+    const lastedMs = Math.min((played.span?.toMs ?? played.beginMs) - played.beginMs, given.wholeForMs - beforeLossMs);
+    if (atMs < lastedMs) return { atMs, untilMs: Math.min(lastedMs, wantedMs), missing };
+    const what = `${missing.length > 0 ? 'is cut off or damaged before' : 'has ended by'} ${formatElapsed(atMs)}`;
+    const fix = lastedMs > 0 ? `say an earlier moment than ${(lastedMs / 1000).toFixed(1)}s` : 'record the run again';
+    throw new InputError([{ file: path, what, fix }]);
+  } finally {
+    given.close();
+    played.close();
   }
-  return {
-    atMs,
-    untilMs: duration === undefined ? lastedMs : Math.min(lastedMs, atMs + parseDurationOption('for', duration)),
-  };
 }
 
 function explainWhatIfError(error: unknown, run: RecordedRun | undefined): unknown {

@@ -186,8 +186,8 @@ test('a recording can be run again in another process, even after its writer was
   expect(replayed.stdout).toMatch(/^kube-apiserver +1 .*\n(.*\n)*SAME\n$/m);
   writeFileSync(record, readFileSync(record).subarray(0, -200));
   const cut = troupe('rerun', record);
-  expect(cut.stdout).toContain('the record was cut off or is damaged: it is played up to there\n');
-  expect(cut.status).toBe(0);
+  expect(cut.stdout).toMatch(/has no end: it was cut off.*\nINCOMPLETE {3}no difference up to /s);
+  expect(cut.status).toBe(1);
 });
 
 test.skipIf(!hasChromium)('a fault of the page, its command and time itself work on a live cluster', async () => {

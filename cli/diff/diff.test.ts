@@ -57,6 +57,6 @@ describe('troupe diff', () => {
     expect(await runTroupe(['diff', inputs, a])).toBe(2);
     expect(output.out).toBe('');
     expect(output.err).toContain('nowhere: is not there\n    fix: ');
-    expect(output.err).toContain(`fix: play it again with them: troupe rerun ${inputs} --record more.troupe`);
+    expect(output.err).toContain(`fix: troupe rerun ${inputs} --record more.troupe`);
   });
 });

@@ -8,8 +8,8 @@ import type { MessageSent, TraceLevel, TraceRecord } from '../../protocol/trace/
 export interface ListingEntry {
   readonly record: TraceRecord;
   /**
-   * The latency of a message in ms, by the common clock. It is undefined if the sending is not in the trace, or with
-   * `isAll`.
+   * The latency of a message in ms, by the common clock. It is undefined if the sending is not in the trace, if the
+   * clocks of two hosts put it after the arrival, or with `isAll`.
    */
   readonly tookMs?: number;
 }
@@ -60,7 +60,8 @@ export class EntryReader {
     const sent = this.#inFlight.get(id);
     if (sent === undefined) return { record };
     this.#inFlight.delete(id);
-    return { record, tookMs: record.clockMs - sent.clockMs };
+    // The clocks of two hosts are only estimated, and that of a busy host lags.
+    return record.clockMs < sent.clockMs ? { record } : { record, tookMs: record.clockMs - sent.clockMs };
   }
 
   #isListed(record: TraceRecord): boolean {

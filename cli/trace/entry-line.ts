@@ -47,14 +47,9 @@ export function formatEntryEvent({ record }: ListingEntry): Line {
 
 /** Formats a latency: `+312µs`, `+50.3ms`, `+3.000s`; empty within a process, where messages take no time. */
 function formatLatency(ms: number): string {
-  if (Math.abs(ms) < 0.0005) return '';
-  const [value, unit] =
-    Math.abs(ms) < 1
-      ? [(ms * 1000).toFixed(0), 'µs']
-      : ms < 1000
-        ? [ms.toFixed(1), 'ms']
-        : [(ms / 1000).toFixed(3), 's'];
-  return `${ms < 0 ? '' : '+'}${value}${unit}`;
+  if (ms < 0.0005) return '';
+  if (ms < 1) return `+${(ms * 1000).toFixed(0)}µs`;
+  return ms < 1000 ? `+${ms.toFixed(1)}ms` : `+${(ms / 1000).toFixed(3)}s`;
 }
 
 function styled(ink: TextStyle, text: string): StyledText {

@@ -21,7 +21,7 @@ import { recordData } from './record-line.ts';
 import { type Search, SearchView } from './search.ts';
 import { parseCauseId, parseRecordQuery, type SelectionArgs } from './selection.ts';
 import { shortValue } from './short-value.ts';
-import { followedSource, type RecordSource, traceSource } from './source.ts';
+import { followedSource, type RecordSource } from './source.ts';
 import { CauseTree } from './views/cause-tree.ts';
 import { SequenceDiagram } from './views/sequence.ts';
 import type { ListingView } from './views/view.ts';
@@ -72,7 +72,7 @@ export async function listTrace(path: string, request: ListingRequest): Promise<
   if (listing.args.follow !== true) {
     const reader = new TraceReader(path);
     try {
-      return await printListing(path, traceSource(reader), listing, reader);
+      return await printListing(path, reader, listing, reader);
     } finally {
       reader.close();
     }

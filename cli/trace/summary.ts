@@ -12,7 +12,7 @@ import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
-import { missingLines } from './damage.ts';
+import { formatSeconds, missingLines } from './damage.ts';
 
 /** The most rows of a table. */
 const rowsMax = 20;
@@ -32,7 +32,7 @@ interface TraceFindings {
 /** Prints the summary of a trace. Returns the exit code: 1 if a part of the trace is missing. */
 export function printTraceSummary(reader: TraceReader, isJson: boolean): number {
   const found = readFindings(reader);
-  const missing = missingLines(reader.path, { damage: found.damage, isComplete: reader.isComplete });
+  const missing = missingLines(reader.path, reader);
   if (isJson) printJson(asJson(summaryJson(reader, found)));
   else for (const line of [...summaryLines(reader, found), ...missing]) printLine(line);
   return missing.length > 0 ? 1 : 0;
@@ -42,15 +42,12 @@ export function printTraceSummary(reader: TraceReader, isJson: boolean): number 
 function readFindings(reader: TraceReader): TraceFindings {
   const [faults, restarts] = [new FaultSpans(), new RestartCounter()];
   const inputs = new Map<string, number>();
-  const [hosts, gaps]: [HostStarted[], RecordsLost[]] = [[], []];
-  for (const record of reader.records({ kinds: [...faultKinds, ...lifecycleKinds, 'host.begun', 'records.lost'] })) {
+  const hosts: HostStarted[] = [];
+  for (const record of reader.records({ kinds: [...faultKinds, ...lifecycleKinds, 'host.begun'] })) {
     faults.handleRecord(record);
     restarts.handleRecord(record);
     if (record.what === 'host.begun') hosts.push(record);
-    else if (record.what === 'records.lost') {
-      // Lost records of a damaged block are already reported as its damage.
-      if (record.block === undefined) gaps.push(record);
-    } else if (record.what === 'input.entered') {
+    else if (record.what === 'input.entered') {
       const name = inputName((record.input as RecordedInput).deed);
       inputs.set(name, (inputs.get(name) ?? 0) + 1);
     }
@@ -60,7 +57,7 @@ function readFindings(reader: TraceReader): TraceFindings {
     restarts: restarts.all,
     inputs: new Map([...inputs].sort(([, many], [, more]) => more - many)),
     hosts,
-    gaps,
+    gaps: reader.gaps,
     damage: reader.verify(),
   };
 }
@@ -80,7 +77,7 @@ function summaryJson({ header, index, span, isComplete }: TraceReader, found: Tr
     ...headerFields,
     cluster: cluster?.name,
     ...(story !== undefined && { story: { file: story.file, set: story.set } }),
-    isWhole: isComplete,
+    isWhole: isComplete && found.gaps.length === 0 && found.damage.length === 0,
     ...span,
     records: Object.fromEntries(index.kinds),
     messages: Object.fromEntries(index.types),
@@ -96,10 +93,9 @@ function summaryJson({ header, index, span, isComplete }: TraceReader, found: Tr
 const shownInputs: Readonly<Record<string, string>> = { puppet: 'external actor', tellFault: 'fault report' };
 
 function summaryLines(reader: TraceReader, found: TraceFindings): string[] {
-  const { header, index, span } = reader;
-  const { faults, restarts, inputs, hosts, gaps } = found;
-  const beginMs = header?.epochMs ?? span?.fromMs ?? 0;
-  const atSecond = (ms: number) => `${((ms - beginMs) / 1000).toFixed(3)}s`;
+  const { index, beginMs } = reader;
+  const { faults, restarts, inputs, hosts } = found;
+  const atSecond = (ms: number) => formatSeconds(ms - beginMs);
   const faultRow = ({ what, fromMs, toMs }: FaultSpan) => [
     atSecond(fromMs),
     toMs === undefined ? 'no end' : toMs === fromMs ? '' : atSecond(toMs),
@@ -116,21 +112,18 @@ function summaryLines(reader: TraceReader, found: TraceFindings): string[] {
     formatSection(['MESSAGES', 'COUNT'], [...index.types].map(countRow)),
     formatSection(['RECORDS', 'COUNT'], [...index.kinds].map(countRow)),
   ];
-  const lost = gaps.map(({ host, count, why }) => {
-    return `missing: ${count < 0 ? 'an unknown number of' : count} records of host ${host}: ${why}`;
-  });
-  return [...headLines(reader), ...tables.flat(), ...lost];
+  return [...headLines(reader), ...tables.flat()];
 }
 
 function headLines({ path, header, index, span }: TraceReader): string[] {
   const rows: [string, string][] = [['file', path]];
   if (header !== undefined) {
-    const { level, source, seed, cluster, story } = header;
+    const { level, source, seed, cluster, story, part } = header;
     if (story !== undefined) rows.push(['story', [story.file, ...story.set.map((one) => optionOf(one))].join('  ')]);
     const changes = describeChanges(header);
     if (changes !== undefined) rows.push(['what if', changes]);
     rows.push(
-      ['what', source === 'hosts' ? 'what several hosts recorded, merged' : 'one run'],
+      ['what', source === 'hosts' ? 'what several hosts recorded, merged' : `one run${part ? ' of one host' : ''}`],
       ['level', level],
       ['Troupe', recorderOf(header)],
       ['seed', String(seed)],

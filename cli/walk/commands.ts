@@ -7,6 +7,7 @@ import { goalWords, walkUntil } from '../../replay/walk/goal.ts';
 import { livingAt } from '../../replay/walk/living-actors.ts';
 import { receiverOf } from '../../replay/walk/record-index.ts';
 import type { TraceCursor } from '../../replay/walk/trace-cursor.ts';
+import { lossesBefore } from '../../replay/walk/unknown-state.ts';
 import { WalkError } from '../../replay/walk/walk-error.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';
@@ -174,7 +175,9 @@ function listLivingActors(cursor: TraceCursor, [subject]: readonly string[]): st
     const since = sinceMs === undefined ? 'before' : formatRecordTime({ clockMs: sinceMs }, cursor.beginMs).trimStart();
     return [address, kind, incarnation === undefined ? '-' : String(incarnation), since];
   });
-  return formatColumns([['ADDRESS', 'KIND', 'LIFE', 'SINCE'], ...rows]);
+  const lines = formatColumns([['ADDRESS', 'KIND', 'LIFE', 'SINCE'], ...rows]);
+  if (lossesBefore(cursor).length === 0) return lines;
+  return [...lines, 'Records are missing before this moment: actors may have started or ended unseen.'];
 }
 
 function resolveActor({ records }: TraceCursor, name: string): string {

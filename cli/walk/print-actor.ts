@@ -7,6 +7,7 @@ import { describeState } from '../../engine/statechart/state-name.ts';
 import { mailboxOf } from '../../replay/walk/mailbox.ts';
 import type { ReplayedActor } from '../../replay/walk/replayed-actor.ts';
 import type { TraceCursor } from '../../replay/walk/trace-cursor.ts';
+import { explainUnknownState } from '../../replay/walk/unknown-state.ts';
 import { WalkError } from '../../replay/walk/walk-error.ts';
 import { describeRecord, formatRecordTime } from '../trace/record-line.ts';
 import { printReceived } from './print-step.ts';
@@ -20,7 +21,10 @@ const activitiesMax = 20;
 export function printActor(cursor: TraceCursor, address: string, path = ''): string[] {
   const actor = cursor.actor(address);
   const isolated = actor.at(cursor.position);
-  if (isolated === undefined) throw new WalkError(`${address} does not live at this time`, 'actors tells who does');
+  if (isolated === undefined) {
+    const absent = new WalkError(`${address} does not live at this time`, 'actors tells who does');
+    throw explainUnknownState(cursor, address) ?? absent;
+  }
   if (path !== '') return dataLines(dataAt(isolated, path), 4);
   const { definition, machine } = isolated;
   const lines = [
@@ -33,7 +37,9 @@ export function printActor(cursor: TraceCursor, address: string, path = ''): str
     ...withHeading('data', dataLines(isolated.state, 1)),
   ];
   if (actor.difference !== undefined) {
-    lines.push('This code does not do all that was recorded: what it is here is a guess. troupe replay tells more.');
+    lines.push(
+      'This version does not do all that was recorded, so this state is a guess. troupe replay shows what differs.',
+    );
   }
   return lines;
 }

@@ -1,6 +1,7 @@
 /** Reads and runs the commands of a walk: with a prompt on a terminal, and without one from a pipe. */
 
 import { createInterface } from 'node:readline/promises';
+import { isOwnTrace, recorderOf } from '../../replay/rerun/other-troupe.ts';
 import type { TraceCursor } from '../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../replay/walk/walk-error.ts';
 import { printNote } from '../shared/terminal.ts';
@@ -46,10 +47,17 @@ async function runLine(cursor: TraceCursor, line: string): Promise<boolean> {
     await paper.flush();
     return true;
   } catch (error) {
-    if (!(error instanceof WalkError)) throw error;
-    printNote(`${error.message}\n    fix: ${error.fix}`);
+    const { message, fix } = explainWalkError(error, cursor);
+    printNote(`${message}\n    fix: ${fix}`);
     return false;
   }
+}
+
+/** Returns an expected error. The data of another version may have any shape. @throws any other error */
+function explainWalkError(error: unknown, { header }: TraceCursor): WalkError {
+  if (error instanceof WalkError) return error;
+  if (!(error instanceof TypeError) || isOwnTrace(header)) throw error;
+  return new WalkError(`this version cannot show that: ${error.message}`, `use Troupe ${recorderOf(header)}`);
 }
 
 /** Returns the completions of a line: command names for the first word, then addresses of actors. */

@@ -1,6 +1,5 @@
 /** Finds the blocks of a trace from its beginning to its end, and skips damaged ones. */
 
-import type { RecordsLost } from '../../protocol/trace/records.ts';
 import { decodeContent, decodeHead, type FoundBlock, headBytes, nextMagic } from './format/frame.ts';
 import { decodeTrailer, preambleBytes, trailerBytes } from './format/preamble.ts';
 import type { RandomAccessFile } from './random-access-file.ts';
@@ -125,10 +124,4 @@ export class BlockScan {
 export function damageOf({ number, kind, records }: Pick<FoundBlock, 'number' | 'kind' | 'records'>): BlockDamage {
   const what = kind === 'records' ? 'its checksum does not hold' : `the checksum of the ${kind} does not hold`;
   return { block: number, what, records };
-}
-
-/** Returns the record that stands in for those of a damaged block. */
-export function lostRecordsOf({ block, what, records }: BlockDamage, atMs: number): RecordsLost {
-  const why = `block ${block} is damaged: ${what}`;
-  return { what: 'records.lost', atMs, clockMs: atMs, host: '', count: records, why, block };
 }

@@ -12,6 +12,12 @@ export interface FaultSpan {
   readonly toMs: number | undefined;
 }
 
+/** The beginning or the end of a fault, in words. */
+export interface FaultMoment {
+  readonly what: string;
+  readonly atMs: number;
+}
+
 /** The kinds of records that show faults. */
 export const faultKinds = ['input.entered', 'fault.told'] as const satisfies readonly TraceRecord['what'][];
 
@@ -22,6 +28,8 @@ interface Span {
   readonly what: string;
   readonly fromMs: number;
   toMs: number | undefined;
+  /** The words for its end, if the record has some. */
+  ending?: string;
 }
 
 /** The commands of the engine whose faults last until another command ends them. */
@@ -43,6 +51,14 @@ export class FaultSpans {
   /** Returns the faults in the order in which they began. */
   get spans(): readonly FaultSpan[] {
     return [...this.#spans].map(({ what, fromMs, toMs }) => ({ what, fromMs, toMs }));
+  }
+
+  /** Returns the beginning of each fault, and its end if that is reported: once, however many hosts recorded them. */
+  get moments(): readonly FaultMoment[] {
+    return [...this.#spans].flatMap(({ what, fromMs, toMs, ending }) => [
+      { what, atMs: fromMs },
+      ...(ending === undefined || toMs === undefined ? [] : [{ what: ending, atMs: toMs }]),
+    ]);
   }
 
   handleRecord(record: TraceRecord): void {
@@ -69,7 +85,7 @@ export class FaultSpans {
     }
     const open = this.#open.get(id);
     if (is === 'end') {
-      if (open !== undefined) open.toMs = atMs;
+      if (open !== undefined) Object.assign(open, { toMs: atMs, ending: `${open.what}: healed` });
     } else if (open === undefined || open.toMs !== undefined) this.#begin(id, { what, fromMs: atMs, toMs: undefined });
   }
 
@@ -82,7 +98,7 @@ export class FaultSpans {
     const machine = command.do === 'powerOff' || command.do === 'powerOn' ? `power of ${command.args[0]}` : undefined;
     const open = machine === undefined ? undefined : this.#open.get(machine);
     if (open !== undefined && open.toMs === undefined) {
-      if (command.do === 'powerOn') open.toMs = atMs;
+      if (command.do === 'powerOn') Object.assign(open, { toMs: atMs, ending: what });
       return;
     }
     const isPause = command.do === 'pause';

@@ -9,6 +9,7 @@ import { TraceError } from './trace-error.ts';
 /** A file that is read at any position. */
 export class RandomAccessFile {
   readonly #file: number;
+  #isClosed = false;
 
   /** Opens a file. @throws Error of the system */
   constructor(path: string) {
@@ -31,8 +32,10 @@ export class RandomAccessFile {
     return bytes.subarray(0, done);
   }
 
+  /** Closes the file, unless it is closed already. */
   close(): void {
-    closeSync(this.#file);
+    if (!this.#isClosed) closeSync(this.#file);
+    this.#isClosed = true;
   }
 }
 

@@ -1,6 +1,7 @@
 /** A part of a trace, and what those who read traces need of one, in a file or in memory. */
 
-import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
+import type { BlockDamage } from './block-scan.ts';
 import type { BlockPlace, TraceIndex } from './format/trace-index.ts';
 import type { TraceHeader } from './header.ts';
 
@@ -24,6 +25,8 @@ export interface TraceRecords {
   readonly index: TraceIndex;
   /** The earliest and the latest time of the records, by the common clock; undefined where there are none. */
   readonly span: { readonly fromMs: number; readonly toMs: number } | undefined;
+  /** The damaged blocks that were found until now; a trace in memory has none. */
+  readonly damage?: readonly BlockDamage[];
   /** Returns records in their order. */
   records(range?: TraceRange): Generator<TraceRecord>;
   /** Returns all records of some blocks of the index. */
@@ -35,4 +38,10 @@ export function matcherOf(range: TraceRange): (record: TraceRecord) => boolean {
   const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, kinds } = range;
   const wantedKinds = kinds && new Set(kinds);
   return ({ clockMs, what }) => clockMs >= fromMs && clockMs <= toMs && wantedKinds?.has(what) !== false;
+}
+
+/** Returns the record that stands in for those of a damaged block. */
+export function lostRecordsOf({ block, what, records }: BlockDamage, atMs: number): RecordsLost {
+  const why = `block ${block} is damaged: ${what}`;
+  return { what: 'records.lost', atMs, clockMs: atMs, host: '', count: records, why, block };
 }

@@ -1,7 +1,7 @@
 /** Reads a trace: all of it, a range of time, or only the blocks that concern certain actors. */
 
-import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { type BlockDamage, BlockScan, damageOf, lostRecordsOf } from './block-scan.ts';
+import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
+import { type BlockDamage, BlockScan, damageOf } from './block-scan.ts';
 import { readRecords, readTables } from './format/block-reader.ts';
 import { decodeContent, decodeHead, headBytes, isSound } from './format/frame.ts';
 import { decodeHeader } from './format/header-block.ts';
@@ -10,7 +10,7 @@ import { decodeTrailer, preambleBytes, trailerBytes } from './format/preamble.ts
 import { type BlockPlace, bitsOf, IndexBuilder, type TraceIndex } from './format/trace-index.ts';
 import type { TraceHeader } from './header.ts';
 import { openTrace, type RandomAccessFile } from './random-access-file.ts';
-import { matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
+import { lostRecordsOf, matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
 
 /** An open trace. It is read block by block, so that only one block is in memory. */
 export class TraceReader implements TraceRecords {
@@ -25,6 +25,7 @@ export class TraceReader implements TraceRecords {
   /** The damage with lost records whose blocks are not in the index. */
   readonly #unplaced: readonly BlockDamage[];
   readonly #file: RandomAccessFile;
+  #gaps: readonly RecordsLost[] | undefined;
 
   /** Opens a trace, and finds its blocks. @throws TraceError where it is not a trace, or has another format */
   constructor(path: string) {
@@ -46,6 +47,30 @@ export class TraceReader implements TraceRecords {
   /** Returns the damage that was found until now, in the order of blocks. `verify` checks all of them. */
   get damage(): readonly BlockDamage[] {
     return [...this.#damage.values()].sort((a, b) => a.block - b.block);
+  }
+
+  /** Returns the places at which the recording itself says that records of a host never reached the file. */
+  get gaps(): readonly RecordsLost[] {
+    const bits = bitsOf(['records.lost']);
+    this.#gaps ??= this.index.blocks
+      .filter(({ kinds }) => (kinds & bits) !== 0)
+      .flatMap((block) => [...this.#recordsOf(block)].filter((record) => record.what === 'records.lost'));
+    return this.#gaps;
+  }
+
+  /** Returns when the run began, in ms since the Unix epoch. Times count from there. */
+  get beginMs(): number {
+    return this.header?.epochMs ?? this.span?.fromMs ?? 0;
+  }
+
+  /** Returns the ms since the beginning before which no record is missing; Infinity for a whole trace. Checks every block. */
+  get wholeForMs(): number {
+    const { beginMs } = this;
+    const damaged = this.verify().find(({ records }) => records !== 0)?.block ?? Number.POSITIVE_INFINITY;
+    const hasEnd = this.isComplete && damaged === Number.POSITIVE_INFINITY;
+    const lastMs = this.index.blocks.findLast(({ number }) => number < damaged)?.toMs ?? beginMs;
+    const endMs = hasEnd ? Number.POSITIVE_INFINITY : lastMs;
+    return this.gaps.reduce((least, { clockMs }) => Math.min(least, clockMs), endMs) - beginMs;
   }
 
   /** Returns the earliest and the latest time of the records, by the common clock; undefined where there are none. */

@@ -23,7 +23,7 @@ function pathsOf(state: StateValue): string[] {
 }
 
 /** The part of a chart's definition that names its states. */
-interface StateConfig {
+export interface StateConfig {
   readonly states?: Readonly<Record<string, StateConfig>>;
 }
 

@@ -1,6 +1,6 @@
 /** Reads the results of a finished lab, whatever story and version of Troupe they are from. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { InputError } from '../story/input-error.ts';
 import type { LabFileHeader } from '../trial/results-file.ts';
 import type { Trial } from '../trial/run-trial.ts';
@@ -15,7 +15,7 @@ export interface FinishedLab {
 
 /** Reads a file that `troupe lab run --out` has written. @throws InputError */
 export function readLab(file: string): FinishedLab {
-  if (!existsSync(file)) refuse(file, 'there is no such file');
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) refuse(file, 'there is no such file');
   const text = readFileSync(file, 'utf8');
   // An incomplete last line was being written when the lab was killed.
   const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');

@@ -13,7 +13,7 @@ import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import { runOnce } from '../../lab/trial/run-once.ts';
-import { explainRerunError, isOwnTrace } from '../../replay/rerun/other-troupe.ts';
+import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
 import { ActorArchive } from '../recorded/actor-archive.ts';
@@ -91,11 +91,13 @@ function playAgain(
 ): { archive: ActorArchive; uses: RecordedUses } | undefined {
   const { source, cluster, version, epochMs } = header;
   if (source === 'hosts' || cluster === undefined) return undefined;
+  const run = readRecordedRun(reader.path);
+  if (header.level !== 'inputs' && !playsSameRun(run)) return undefined;
   const archive = new ActorArchive(header, cluster, version);
   const uses = new RecordedUses(epochMs, cluster);
   try {
     const recorder = combineRecorders([archive.recorder, uses.recorder]) ?? archive.recorder;
-    const rerun = new Rerun(readRecordedRun(reader.path), { recorder });
+    const rerun = new Rerun(run, { recorder });
     uses.read(rerun.engine);
     if (Number.isFinite(toMs)) rerun.playTo(toMs - epochMs);
     else rerun.play();

@@ -8,6 +8,7 @@ import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { ActivityLog, type LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { activitiesOf } from '../../replay/actor/older-actors.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
 import { receiverOf } from '../../replay/walk/record-index.ts';
 
@@ -42,8 +43,7 @@ export class ReplayedActivities {
     const actor = receiverOf(record);
     const log = this.#logs.get(actor);
     if (log === undefined) return;
-    const { definition, state } = this.#replay.replayers.get(actor)?.actor ?? {};
-    for (const activity of log.update(definition?.activities?.(state) ?? [], record.clockMs))
+    for (const activity of log.update(activitiesOf(this.#replay.replayers.get(actor)?.actor), record.clockMs))
       this.#changes.push({ actor, activity });
   }
 

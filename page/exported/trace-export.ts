@@ -8,6 +8,7 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { drawnRecords } from '../../replay/export/drawn-records.ts';
 import { describeMissing, type ExportRequest } from '../../replay/export/export.ts';
 import { selectByCause } from '../../replay/export/export-selection.ts';
+import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription } from '../snapshot/page-messages.ts';
 import { type CompleteTrace, completeTrace } from './complete-trace.ts';
 import { embedJson } from './data-elements.ts';
@@ -19,6 +20,8 @@ import { WatchedTrace } from './watched-trace.ts';
 
 /** Describes the export of a page. */
 export interface PageExportRequest extends Omit<ExportRequest, 'format'> {
+  /** By default the trace itself, with nothing to say about it. */
+  readonly origin?: TraceOrigin;
   /** The folder of the built page; that of this program by default. */
   readonly folder?: string;
   /** The number of characters that messages and transitions may take. */
@@ -44,15 +47,17 @@ export function* exportPage(reader: TraceReader, request: PageExportRequest): Ge
 
 function* writePage(
   { reader, story, uses }: CompleteTrace,
-  { header, path }: TraceReader,
-  { selection, startMs, warn, folder, detailsMax = usualDetailsMax }: PageExportRequest,
+  given: TraceReader,
+  { selection, startMs, warn, folder, origin = given, detailsMax = usualDetailsMax }: PageExportRequest,
 ): Generator<string> {
+  const { header } = given;
+  const { path } = origin;
   const missing = describeMissing(reader, true);
   if (missing !== undefined) warn(missing);
   const causalSelection = selectByCause(reader, selection);
   const fromMs = Math.max(selection.fromMs ?? startMs, causalSelection.fromMs, startMs);
   const toMs = Math.min(selection.toMs ?? Number.POSITIVE_INFINITY, causalSelection.toMs, reader.span?.toMs ?? fromMs);
-  const name = story?.name ?? basename(path);
+  const name = nameWith(story?.name ?? basename(path), origin);
   const { before, after } = htmlFile({ app: 'app', title: name, folder });
   yield before;
 
@@ -72,7 +77,7 @@ function* writePage(
 
   const limit = lastMs === undefined ? undefined : describeLimit(Math.max(lastMs, fromMs) - startMs);
   if (limit !== undefined) warn(limit);
-  const lacks = limit ?? missing;
+  const lacks = [origin.notes, limit ?? missing].filter((note) => note !== undefined).join(' ');
   const run: RunDescription = {
     name,
     seed: header?.seed ?? 'unknown',
@@ -80,7 +85,7 @@ function* writePage(
     epochMs: startMs,
     source: 'trace',
     command: `troupe walk ${shellQuote(path)} --page`,
-    ...(lacks !== undefined && { lacks }),
+    ...(lacks !== '' && { lacks }),
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods));
   yield* embedRun(0, run, history);
@@ -91,8 +96,9 @@ function* writePage(
 function watchedReader(
   reader: TraceReader,
   watchers: readonly Pick<WatchedTrace, 'handle'>[],
-): Pick<TraceReader, 'records' | 'span'> {
+): Pick<TraceReader, 'records' | 'span' | 'header'> {
   return {
+    header: reader.header,
     span: reader.span,
     *records(range) {
       for (const record of reader.records(range)) {

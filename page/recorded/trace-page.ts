@@ -6,7 +6,8 @@ import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
-import { explainRerunError, isOwnTrace } from '../../replay/rerun/other-troupe.ts';
+import { shellQuote } from '../../lab/text/shell-quote.ts';
+import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
@@ -38,6 +39,19 @@ export function storyOfTrace({ story, seed, changes = [] }: TraceHeader): Prepar
   }
 }
 
+/** The file that the user named, and what keeps its page from showing the recorded run whole. */
+export interface TraceOrigin {
+  readonly path: string;
+  /** A few words that follow the name of the run, and the explanation. */
+  readonly caveat?: string;
+  readonly notes?: string;
+}
+
+/** Returns the name of a run with the caveat of its trace. */
+export function nameWith(name: string, { caveat }: TraceOrigin): string {
+  return caveat === undefined ? name : `${name} (${caveat})`;
+}
+
 /** Serves the page of one trace. */
 export class TracePage {
   readonly #reader: TraceReader;
@@ -64,11 +78,14 @@ export class TracePage {
     reader: TraceReader,
     header: TraceHeader,
     listener: PageListener,
+    origin: TraceOrigin = reader,
   ): Promise<{ page: TracePage; url: string }> {
     const { epochMs, seed, version, story } = header;
     const page = new TracePage(reader, header);
-    const command = `troupe walk ${reader.path} --page`;
-    const run = { name: story?.file ?? reader.path, seed, version, epochMs, source: 'trace', command } as const;
+    const { path, notes } = origin;
+    const command = `troupe walk ${shellQuote(path)} --page`;
+    const name = nameWith(story?.file ?? path, origin);
+    const run = { name, seed, version, epochMs, source: 'trace', command, ...(notes && { lacks: notes }) } as const;
     const select = ({ address, atMs }: { address: string; atMs: number }) => page.#describe(address, atMs);
     const { thread, url } = await PageThread.start({ run, ...listener }, { select });
     page.#thread = thread;
@@ -100,11 +117,13 @@ export class TracePage {
   #playAgain(): boolean {
     const { source, cluster, version } = this.#header;
     if (source === 'hosts' || cluster === undefined) return false;
+    const run = readRecordedRun(this.#reader.path);
+    if (this.#header.level !== 'inputs' && !playsSameRun(run)) return false;
     this.#beginWatching();
     const archive = new ActorArchive(this.#header, cluster, version);
     const recorder = combineRecorders([this.#watcher, this.#sentences, archive.recorder]) ?? this.#watcher;
     try {
-      const rerun = new Rerun(readRecordedRun(this.#reader.path), { recorder });
+      const rerun = new Rerun(run, { recorder });
       this.#watcher.readUse = nodeUseReader(rerun.engine, cluster.name);
       rerun.play();
       this.#sentences.flush();

@@ -5,7 +5,7 @@ import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { version } from '../../deploy/version.ts';
-import { playAgain } from '../../replay/rerun/other-troupe.ts';
+import { checkChangeable, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import type { RecordingTask } from '../snapshot/recording-requests.ts';
 import type { FullRecording, NewRecording, Recordings } from './recorded-runs.ts';
@@ -24,8 +24,9 @@ export class FileRecordings implements Recordings {
   openTrace(): TraceRecords {
     if (this.#first !== undefined) return this.#first.trace;
     const reader = new TraceReader(this.#task.trace);
-    // What several hosts have recorded cannot be played again.
-    if (reader.header?.source === 'hosts') return reader;
+    const { source, level } = reader.header ?? {};
+    // What several hosts have recorded cannot be played again, and another version's run may not be repeated.
+    if (source === 'hosts' || (level === 'messages' && !playsSameRun(readRecordedRun(reader.path)))) return reader;
     reader.close();
     return this.openRun().trace;
   }
@@ -47,12 +48,14 @@ export class FileRecordings implements Recordings {
     const trace = new TraceReader(path);
     // `troupe whatif` takes the end from the file itself, unless that has only inputs.
     const ended = level === 'messages' ? new TraceReader(run.path) : trace;
-    this.#first = { run, trace, lastedMs: (ended.span?.toMs ?? epochMs) - epochMs };
+    this.#first = { run, trace, lastedMs: Math.min((ended.span?.toMs ?? epochMs) - epochMs, ended.wholeForMs) };
     if (ended !== trace) ended.close();
     return this.#first;
   }
 
+  /** @throws TraceError where the run cannot be changed */
   begin(): NewRecording {
+    if (this.#count === 0) checkChangeable(readRecordedRun(this.#task.trace));
     const path = join(this.#task.folder, `changed-${++this.#count}.troupe`);
     return {
       record: (header) => new RunRecorder({ path, level: 'full' }, { ...header, version: version() }),

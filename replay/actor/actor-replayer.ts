@@ -12,16 +12,20 @@ import type { Seed } from '../../engine/hash/random.ts';
 import { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import type { Chart } from '../../engine/statechart/chart.ts';
 import type {
+  ActorSaved,
   ActorSpawned,
   DiskFound,
+  LineLogged,
   MessageDelivered,
   RecordedMessage,
   TimerFired,
 } from '../../protocol/trace/records.ts';
+import { withNewerFlags, withoutRemovedStates } from './older-actors.ts';
 import { alignOutputs, isSame, type OutputPair, type OutputRecord } from './outputs.ts';
+import type { PauseEnds } from './pause-ends.ts';
 
 /** A record of something that an actor handled. */
-export type InputRecord = ActorSpawned | MessageDelivered | TimerFired;
+export type InputRecord = ActorSpawned | ActorSaved | MessageDelivered | TimerFired;
 
 /** Something that an actor did differently in the replay. */
 export interface OutputDifference extends OutputPair {
@@ -90,10 +94,10 @@ export class ActorReplayer {
   }
 
   /** Starts an incarnation as the record says, but not where the content of its disk is unknown. */
-  spawn(record: ActorSpawned, chart: Chart): void {
+  spawn(record: ActorSpawned, chartOf: (kind: string) => Chart): void {
     this.compareOutputs();
     this.kind = record.kind;
-    const { address, parent, incarnation, input, machine, atMs } = record;
+    const { address, kind, parent, incarnation, input, machine, atMs } = record;
     if (!this.#isDiskKnown) {
       if (incarnation > 1) return;
       this.setDisk({});
@@ -104,25 +108,42 @@ export class ActorReplayer {
     // On another host, the numbers of an incarnation may start lower than those of the one before.
     this.#renumbered.clear();
     this.#highestOwnNumber = 0;
-    this.actor = new IsolatedActor(
-      chart,
-      { address, parent, incarnation, input, numbers: this.#numbers, ...environment },
-      atMs,
-    );
+    this.#create(record, () => {
+      const options = { address, parent, incarnation, input: withNewerFlags(kind, input), numbers: this.#numbers };
+      return new IsolatedActor(chartOf(kind), { ...options, ...environment }, atMs);
+    });
     this.#handle(record, (solo) => solo.start());
   }
 
   /** Continues from the saved state at this place in the record. */
-  resume(state: SavedActor, atMs: number, chart: Chart): void {
-    this.kind = state.kind;
+  resume(record: ActorSaved, chartOf: (kind: string) => Chart): void {
+    const saved = structuredClone(record.state as SavedActor);
     const { address, disk } = this;
-    const { parent, incarnation, input, numbers, machine, clocks } = state;
+    const { kind, parent, incarnation, numbers, machine, clocks } = saved;
+    const [input, memory] = [saved.input, saved.memory].map((holder) => withNewerFlags(kind, holder));
+    this.kind = kind;
     const { seed, epochMs } = this.run;
     const options = { address, parent, incarnation, input, numbers, seed, epochMs, machine, clocks, disk };
-    this.actor = new IsolatedActor(chart, options, atMs, structuredClone(state));
+    const removed: string[] = [];
+    this.#create(record, () => {
+      const chart = chartOf(kind);
+      const state = withoutRemovedStates(saved.state, chart.definition.machine, removed);
+      return new IsolatedActor(chart, options, record.atMs, { ...saved, memory, state });
+    });
     this.#isDiskKnown = true;
     this.#renumbered.clear();
     this.#highestOwnNumber = numbers;
+    if (removed.length > 0) this.#reportMismatch(record, `this version has no state "${removed[0]}"`);
+  }
+
+  /** Creates the actor. If this version cannot use what another one recorded, that is a difference like any other. */
+  #create(record: InputRecord, create: () => IsolatedActor): void {
+    this.actor = undefined;
+    try {
+      this.actor = create();
+    } catch (error) {
+      this.#reportMismatch(record, `this version cannot start it from the record: ${(error as Error).message}`);
+    }
   }
 
   deliver(record: MessageDelivered): void {
@@ -133,14 +154,17 @@ export class ActorReplayer {
     });
   }
 
-  fire(record: TimerFired): void {
+  /** Fires a timer. It may be late only at the end of a pause. */
+  fire(record: TimerFired, pauseEnds: Pick<PauseEnds, 'has'>): void {
     this.compareOutputs();
     this.#handle(record, (solo) => {
       const dueMs = solo.timers.get(record.timer)?.dueMs ?? record.atMs;
       // Times are whole µs; as ms since 1970 they are rounded.
       const laterUs = Math.round((dueMs - record.atMs) * 1000);
-      if (laterUs !== 0)
-        this.#reportMismatch(record, `the timer "${record.timer}" is due ${laterUs / 1000} ms later now`);
+      if (laterUs > 0 || (laterUs < 0 && !pauseEnds.has(record))) {
+        const when = `${Math.abs(laterUs) / 1000} ms ${laterUs > 0 ? 'later' : 'earlier'}`;
+        this.#reportMismatch(record, `the timer "${record.timer}" is due ${when} now`);
+      }
       if (!solo.fire(record.timer)) this.#reportMismatch(record, `it has set no timer "${record.timer}"`);
     });
   }
@@ -156,6 +180,12 @@ export class ActorReplayer {
       }
     }
     this.#recorded.push(record);
+  }
+
+  /** Takes back a recorded line that its host has logged in its name, unless the actor has logged it itself. */
+  withdrawLine(line: LineLogged): void {
+    if (this.actor?.outputs.some((output) => isSame(line, output))) return;
+    this.#recorded = this.#recorded.filter((record) => record !== line);
   }
 
   /**
@@ -204,7 +234,8 @@ export class ActorReplayer {
 
   #handle(record: InputRecord, handle: (solo: IsolatedActor) => void): void {
     const { actor } = this;
-    if (actor === undefined) return;
+    // An actor that has failed in its first step has no state to go on from.
+    if (actor === undefined || (actor.done && actor.chartState === undefined)) return;
     this.#currentInput = record;
     this.inputs++;
     actor.nowMs = record.atMs;

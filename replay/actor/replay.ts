@@ -10,20 +10,22 @@ import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { streamEnd } from '../../engine/bus/stream-control.ts';
 import { CONTROL } from '../../engine/core/envelope.ts';
 import type { ClockState } from '../../engine/core/machines.ts';
-import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { externalActorKind } from '../../engine/external-actor.ts';
 import { seedOf } from '../../engine/hash/random.ts';
 import type { Chart } from '../../engine/statechart/chart.ts';
 import { compiledChart } from '../../engine/statechart/compiled-chart.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
-import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
+import type { ActorSaved, LineLogged, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
 import { ActorReplayer, type OutputDifference, type ReplayContext } from './actor-replayer.ts';
 import type { OutputRecord } from './outputs.ts';
+import { PauseEnds } from './pause-ends.ts';
 
 /** The options of a replay. */
 export interface ReplayOptions {
   /** The actor definitions; those of this Troupe by default. */
   readonly definitions?: readonly ActorDefinition[];
+  /** When pauses end, for a caller that does not pass all records. */
+  readonly pauseEnds?: Pick<PauseEnds, 'has'>;
   /** Called with everything that an actor does differently. */
   readonly onDifference: (difference: OutputDifference) => void;
 }
@@ -31,12 +33,21 @@ export interface ReplayOptions {
 /** Replays the actors at some addresses, record by record. */
 export class TraceReplay {
   readonly replayers = new Map<string, ActorReplayer>();
+  /** How many inputs of wanted actors were left out, because the trace does not have the actor's state then. */
+  skippedInputs = 0;
   readonly #header: TraceHeader;
   readonly #isWanted: (address: string) => boolean;
   readonly #options: ReplayOptions;
   readonly #charts = new Map<string, Chart>();
   /** The runs of the trace, by host. */
   readonly #runs = new Map<string, ReplayContext>();
+  readonly #externalActors = new Set<string>();
+  readonly #pauseEnds = new PauseEnds();
+  /** By host, since the last step began: the last message that was dropped, and the last error that was logged. */
+  readonly #lastDropped = new Map<string, MessageDropped>();
+  readonly #lastError = new Map<string, LineLogged>();
+  /** Whether records were missing. A disk may have been written since the beginning then. */
+  #hasGap = false;
 
   constructor(header: TraceHeader, isWanted: (address: string) => boolean, options: ReplayOptions) {
     this.#header = header;
@@ -51,9 +62,14 @@ export class TraceReplay {
   handleRecord(record: TraceRecord): void {
     switch (record.what) {
       case 'message.delivered':
-        this.replayers.get(record.receiver)?.deliver(record);
+        this.#beginStep(record, record.receiver)?.deliver(record);
+        return;
+      case 'message.dropped':
+        this.#lastDropped.set(record.host, record);
+        this.#withdrawLastError(record);
         return;
       case 'message.sent': {
+        if (this.#isFakeAnswer(record)) return;
         const { from, role, type, body } = record.message;
         // A stream without a reason for its end may have ended with its actor; then its host has sent this message.
         if (role !== CONTROL || (type === streamEnd && body !== 'closed'))
@@ -61,11 +77,14 @@ export class TraceReplay {
         return;
       }
       case 'timer.fired':
-        this.replayers.get(record.address)?.fire(record);
+        this.#beginStep(record, record.address)?.fire(record, this.#options.pauseEnds ?? this.#pauseEnds);
+        return;
+      case 'line.logged':
+        if (record.level === 'error') this.#lastError.set(record.host, record);
+        this.replayers.get(record.address)?.recordOutput(record);
         return;
       case 'actor.stepped':
       case 'disk.written':
-      case 'line.logged':
         this.replayers.get(record.address)?.recordOutput(record);
         return;
       default:
@@ -74,16 +93,16 @@ export class TraceReplay {
   }
 
   /** Continues an actor from a state that the trace has saved, whatever its present state is. */
-  resume({ address, host, atMs, state }: ActorSaved): void {
-    const saved = state as SavedActor;
-    const player = this.#replayerAt(address, host);
-    player.forgetState();
-    player.resume(saved, atMs, this.#chartOf(saved.kind));
+  resume(record: ActorSaved): void {
+    const player = this.#replayerAt(record.address, record.host);
+    player?.forgetState();
+    player?.resume(record, this.#chartOf);
   }
 
   /** Forgets all actors, to start again before the first record. */
   forget(): void {
     this.replayers.clear();
+    this.#hasGap = false;
   }
 
   /** Compares the outputs of the last inputs with the record. */
@@ -91,13 +110,38 @@ export class TraceReplay {
     for (const player of this.replayers.values()) player.compareOutputs();
   }
 
+  /** Returns the replayer of the actor that takes a step. */
+  #beginStep({ host }: TraceRecord, address: string): ActorReplayer | undefined {
+    if (this.#lastDropped.size > 0) this.#lastDropped.delete(host);
+    if (this.#lastError.size > 0) this.#lastError.delete(host);
+    const player = this.replayers.get(address);
+    if (player?.actor === undefined && !this.#externalActors.has(address) && this.#isWanted(address))
+      this.skippedInputs++;
+    return player;
+  }
+
+  /** Returns whether the host has answered in the name of a receiver that never saw the request, as a fault does. */
+  #isFakeAnswer({ host, message: { from, causeFrom, causeSeq } }: MessageSent): boolean {
+    const dropped = this.#lastDropped.get(host);
+    return dropped?.receiver === from && dropped.message.from === causeFrom && dropped.message.seq === causeSeq;
+  }
+
+  /** A host logs an error in an actor's name just before it refuses a connection or ends a process. */
+  #withdrawLastError({ host, atMs }: TraceRecord): void {
+    const line = this.#lastError.get(host);
+    if (line?.atMs === atMs) this.replayers.get(line.address)?.withdrawLine(line);
+  }
+
   #handleRareRecord(record: TraceRecord): void {
     switch (record.what) {
+      case 'input.entered':
+        this.#pauseEnds.handleRecord(record);
+        return;
       case 'actor.spawned':
         this.replayers.get(record.parent)?.recordOutput(record);
-        if (this.#isWanted(record.address) && record.kind !== externalActorKind) {
-          this.#replayerAt(record.address, record.host).spawn(record, this.#chartOf(record.kind));
-        }
+        if (record.kind === externalActorKind) this.#externalActors.add(record.address);
+        else if (this.#isWanted(record.address))
+          this.#replayerAt(record.address, record.host)?.spawn(record, this.#chartOf);
         return;
       case 'actor.ended':
         this.#end(record);
@@ -115,13 +159,15 @@ export class TraceReplay {
           this.resume(record);
         return;
       case 'records.lost':
+        this.#hasGap = true;
         // Their inputs in the gap are unknown. They continue where the trace has their saved state again.
         for (const player of this.replayers.values()) {
           if (record.block !== undefined || player.run.host === record.host) player.forgetState();
         }
         return;
       case 'host.begun': {
-        const { seed, epochMs, level } = record.about;
+        const { seed, epochMs, level, actors } = record.about;
+        for (const [address, kind] of actors) if (kind === externalActorKind) this.#externalActors.add(address);
         // The actors that lived on this host before have ended without a record.
         for (const player of this.replayers.values()) if (player.run.host === record.host) player.forgetState();
         this.#runs.set(record.host, { host: record.host, seed: seedOf(seed), epochMs, isFull: level === 'full' });
@@ -132,6 +178,7 @@ export class TraceReplay {
 
   #end(record: Extract<TraceRecord, { what: 'actor.ended' }>): void {
     const { address, parent, reason } = record;
+    if (reason === 'crashed') this.#withdrawLastError(record);
     const parentReplayer = this.replayers.get(parent);
     if (reason === 'stopped' && parentReplayer?.hasStopped(address)) parentReplayer.recordOutput(record);
     else parentReplayer?.actor?.removeChild(address);
@@ -141,9 +188,10 @@ export class TraceReplay {
     player.end();
   }
 
-  #replayerAt(address: string, host: string): ActorReplayer {
+  /** Returns the replayer of an address; undefined where the record with its host's seed is missing. */
+  #replayerAt(address: string, host: string): ActorReplayer | undefined {
     const run = this.#runs.get(host);
-    if (run === undefined) throw new Error(`the trace does not say with which seed ${host} ran`);
+    if (run === undefined) return undefined;
     const existing = this.replayers.get(address);
     if (existing !== undefined) {
       existing.run = run;
@@ -152,20 +200,20 @@ export class TraceReplay {
     const { numbersFrom = 0, disks } = this.#header;
     const player = new ActorReplayer(address, run, numbersFrom, this.#options.onDifference);
     const files = disks.get(address);
-    if (files !== undefined) player.setDisk(Object.fromEntries(files));
+    if (files !== undefined && !this.#hasGap) player.setDisk(Object.fromEntries(files));
     this.replayers.set(address, player);
     return player;
   }
 
-  #chartOf(kind: string): Chart {
+  readonly #chartOf = (kind: string): Chart => {
     const existing = this.#charts.get(kind);
     if (existing !== undefined) return existing;
     const definition = (this.#options.definitions ?? actorDefinitions).find((one) => one.kind === kind);
-    if (definition === undefined) throw new Error(`no actor of kind "${kind}" is defined`);
+    if (definition === undefined) throw new Error(`it has no actors of the kind "${kind}"`);
     const chart = compiledChart(definition);
     this.#charts.set(kind, chart);
     return chart;
-  }
+  };
 }
 
 /** The type of the records of outputs, for the users of a replay. */

@@ -24,7 +24,7 @@ const comparedRecords: ReadonlySet<TraceRecord['what']> = new Set([
 /** Reads one run. */
 export class RunReader {
   readonly actors = new ActorTally();
-  readonly timeline = new RunTimeline();
+  readonly timeline: RunTimeline;
   readonly objects = new ObjectHistory((now, before, atMs) => this.timeline.handleChange(now, before, atMs));
   readonly beginMs: number;
   /** The next record; undefined at the end. */
@@ -38,7 +38,8 @@ export class RunReader {
 
   /** Reads up to `toMs` after the beginning. */
   constructor(reader: TraceReader, toMs = Number.POSITIVE_INFINITY) {
-    this.beginMs = reader.header?.epochMs ?? reader.span?.fromMs ?? 0;
+    this.beginMs = reader.beginMs;
+    this.timeline = new RunTimeline(this.beginMs);
     this.#records = reader.records({ toMs: this.beginMs + toMs });
     this.#events = new CausalEventReader(new GeneratedNames(), this.beginMs);
     this.#advance();

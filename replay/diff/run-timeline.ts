@@ -1,5 +1,6 @@
 /** The timeline of a recorded run, as for a story: Events, addresses of Services, exits, elections, faults. */
 
+import { FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import { EventLog } from '../../lab/story/play/event-log.ts';
 import { exitsIn } from '../../lab/story/timeline/container-exits.ts';
 import { timelineEventOf } from '../../lab/story/timeline/events.ts';
@@ -20,18 +21,31 @@ export interface TimelineEntry {
 
 /** Collects what happened in a run. */
 export class RunTimeline {
-  readonly entries: TimelineEntry[] = [];
+  readonly #entries: TimelineEntry[] = [];
+  readonly #faults = new FaultSpans();
+  /** When the run began, in ms since the Unix epoch. */
+  readonly #beginMs: number;
   readonly #addresses = new ServiceAddresses();
   readonly #events = new EventLog((event, atMs) => this.#addEvent(timelineEventOf(event, atMs)));
+
+  constructor(beginMs: number) {
+    this.#beginMs = beginMs;
+  }
+
+  /** Returns what happened until now. The faults come last. */
+  get entries(): TimelineEntry[] {
+    const faults = this.#faults.moments.map(({ what, atMs }): TimelineEntry => {
+      return { atMs: atMs - this.#beginMs, who: 'outside', weight: 'fault', text: what };
+    });
+    return [...this.#entries, ...faults];
+  }
 
   /** Handles the next record; `atMs` counts from the run's beginning. */
   handleRecord(record: TraceRecord, atMs: number): void {
     if (record.what === 'message.sent') this.#events.handleMessage(record.message, atMs);
     else if (record.what === 'line.logged') {
       this.#addEvent(electionEventOf(record.address, record.message, record.fields, atMs));
-    } else if (record.what === 'fault.told') {
-      this.entries.push({ atMs, who: 'outside', weight: 'fault', text: record.fault });
-    }
+    } else this.#faults.handleRecord(record);
   }
 
   /** Handles a changed object. */
@@ -46,6 +60,6 @@ export class RunTimeline {
     const { atMs, who, weight, before, subject, each = '', after = '', node } = event;
     const on = node === undefined ? '' : ` on ${node}`;
     const text = [before, `${subject}${each}${after}${on}`].filter((part) => part !== '').join(' ');
-    this.entries.push({ atMs, who, weight, text });
+    this.#entries.push({ atMs, who, weight, text });
   }
 }

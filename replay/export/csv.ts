@@ -10,6 +10,7 @@ import {
   STREAM_OPEN,
   SYSTEM,
 } from '../../engine/core/envelope.ts';
+import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { formatCsvText } from '../../lab/text/csv.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import { toRfc3339Micro } from '../../protocol/time.ts';
@@ -42,6 +43,9 @@ type Cells = Partial<Record<(typeof columns)[number], string | number>>;
 /** Every line starts as a copy of this object: V8 reads objects of the same shape several times as fast. */
 const emptyCells = Object.fromEntries(columns.map((name) => [name, ''])) as Required<Cells>;
 
+/** Excel holds 32,767 characters in a cell, and a formula gets one more in front. */
+const cellLengthMax = 32_766;
+
 /** Writes comma-separated values. */
 export const csv: ExportFormat = {
   about: 'a line for each record, for spreadsheets and data frames (RFC 4180)',
@@ -49,12 +53,22 @@ export const csv: ExportFormat = {
   isDrawn: false,
   *write(records, context) {
     yield formatLine(columns);
+    let omitted = 0;
     for (const record of records) {
       const cells = Object.assign({ ...emptyCells }, timeCells(record, context), recordCells(record));
       cells.host = record.host;
       cells.record = record.what;
+      const { length } = String(cells.detail);
+      if (length > cellLengthMax) {
+        cells.detail = asJson({ omittedCharacters: length });
+        omitted++;
+      }
       yield formatLine(Object.values(cells));
     }
+    if (omitted > 0)
+      context.warn(
+        `the content of ${omitted} records is too long for a spreadsheet, and is omitted; --as jsonl has it`,
+      );
   },
 };
 
@@ -84,6 +98,11 @@ function recordCells(record: TraceRecord): Cells {
       return { address: record.address, type: record.timer, id: messageId({ from: record.address, seq: record.seq }) };
     case 'actor.stepped':
       return { address: record.address, type: record.event, detail: asJson(record.state) };
+    case 'actor.saved': {
+      // All its data would be most of the file.
+      const { kind, state } = record.state as SavedActor;
+      return { address: record.address, detail: asJson({ state: { kind, state } }) };
+    }
     case 'line.logged':
       return { address: record.address, type: record.level, detail: formatLog(record) };
     case 'fault.told':
@@ -105,7 +124,7 @@ function formatLog({ message, fields }: Extract<TraceRecord, { what: 'line.logge
   return fields === undefined ? message : `${message} ${asJson(fields)}`;
 }
 
-/** Puts all fields that have no column into the last column, as JSON. */
+/** Puts all fields that have no column into `detail`, as JSON. */
 function otherCells(record: TraceRecord): Cells {
   const { atMs, clockMs, host, what, ...rest } = record;
   if (!('address' in rest)) return { detail: asJson(rest) };

@@ -5,12 +5,13 @@ import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { CONTROL, REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { CausalClock } from './causal-clock.ts';
 import type { CausalSelection, ExportSelection } from './export-selection.ts';
 import { RecentMap } from './recent-map.ts';
 
 /** Reads these records. The selected types and objects filter only messages. */
 export function* drawnRecords(
-  reader: Pick<TraceReader, 'records' | 'span'>,
+  reader: Pick<TraceReader, 'records' | 'span' | 'header'>,
   selection: ExportSelection,
   causalSelection: CausalSelection,
 ): Generator<TraceRecord> {
@@ -20,7 +21,9 @@ export function* drawnRecords(
   const isInConversation = conversationFilter(selection);
   const earlier = new EarlierState();
   let isBefore = fromMs > (reader.span?.fromMs ?? 0);
-  for (const record of reader.records(toMs === undefined ? {} : { toMs })) {
+  const clock = reader.header?.source === 'hosts' ? new CausalClock() : undefined;
+  for (const recorded of reader.records(toMs === undefined ? {} : { toMs })) {
+    const record = clock?.correct(recorded) ?? recorded;
     const isSelected = isCausallySelected(record);
     // Faults and missing records belong to no actor: they concern every selection.
     if (isAboutActor(record) && !subjectFilter.accepts(record)) continue;

@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
+import { describeRerun, isOwnTrace } from '../rerun/other-troupe.ts';
 import { csv } from './csv.ts';
 import { drawnRecords } from './drawn-records.ts';
 import { type ExportSelection, selectByCause, selectedRecords } from './export-selection.ts';
@@ -53,6 +53,7 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     fromMs: Math.max(fromMs, startMs),
     toMs: Math.min(toMs, span?.toMs ?? startMs),
     subjects: selection.subjects ?? [],
+    warn,
   };
   const records = format.isDrawn ? drawnRecords : selectedRecords;
   return format.write(records(reader, selection, causalSelection), context);
@@ -62,9 +63,8 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
 export function describeMissing({ header, path }: TraceReader, isDrawn: boolean): string | undefined {
   if (header === undefined || header.level === 'full' || (header.level === 'messages' && !isDrawn)) return undefined;
   const recorded = header.level === 'inputs' ? 'only what came from outside' : 'messages, but no states';
-  const more =
-    header.source === 'run'
-      ? `troupe rerun ${shellQuote(path)} --record more.troupe --level full writes all of the same run`
-      : 'record with --level full to have them';
+  // Another version is likely to play another run, whose states would not fit the recorded messages.
+  const canRerun = header.source === 'run' && (header.level === 'inputs' || isOwnTrace(header));
+  const more = canRerun ? describeRerun(path, header, 'full') : 'record with --level full to have them';
   return `it was recorded at level ${header.level}: there are ${recorded}; ${more}`;
 }

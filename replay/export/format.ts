@@ -16,6 +16,8 @@ export interface ExportContext {
   readonly toMs: number;
   /** The selected addresses, as subject patterns; empty for all. */
   readonly subjects: readonly string[];
+  /** Tells the user what the export leaves out. */
+  readonly warn: (line: string) => void;
 }
 
 /** Writes traces in one format. */

@@ -25,7 +25,12 @@ export interface RerunResult {
 export function rerunAndCompare(run: RecordedRun, options: RerunOptions = {}): RerunResult {
   if (run.header.level === 'inputs') {
     const rerun = new Rerun(run, options);
-    return { rerun, records: 0, failure: failureOf(() => rerun.play()) };
+    const failure = failureOf(() => rerun.play());
+    if (failure !== undefined && rerun.inputs + rerun.checkpoints < run.entries.length) {
+      const message = `the recorded run went on, but here ${failure.message.split('\n')[0]}`;
+      throw new ReplayDivergedError(message, run.header.epochMs);
+    }
+    return { rerun, records: 0, failure };
   }
   const comparison = new RerunComparison(run);
   try {

@@ -6,6 +6,7 @@ import { TraceError } from '../../deploy/trace/trace-error.ts';
 import { version } from '../../deploy/version.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { shellQuote } from '../../lab/text/shell-quote.ts';
+import type { TraceLevel } from '../../protocol/trace/records.ts';
 import { type RerunResult, rerunAndCompare } from './compared-rerun.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import type { RerunOptions } from './rerun.ts';
@@ -22,6 +23,24 @@ export function recorderOf({ version, code }: Pick<TraceHeader, 'version' | 'cod
   return describeCode({ version, fingerprint: code });
 }
 
+/** Names the Troupe that recorded a trace, and this one if it is another. */
+export function describeVersions(header: TraceHeader): string {
+  const here = isOwnTrace(header) ? '' : `; this is ${describeCode(currentCode(version()))}`;
+  return `recorded by Troupe ${recorderOf(header)}${here}`;
+}
+
+/** Returns whether a run is the part of one host, and has messages from other hosts among its inputs. */
+export function isOneOfHosts({ entries }: Pick<RecordedRun, 'entries'>): boolean {
+  return entries.some((entry) => 'deed' in entry && 'do' in entry.deed && entry.deed.do === 'arrive');
+}
+
+/** Says how to get a trace of a higher level from the trace of a run. */
+export function describeRerun(path: string, header: TraceHeader, level: TraceLevel): string {
+  const command = `troupe rerun ${shellQuote(path)} --record more.troupe --level ${level}`;
+  if (isOwnTrace(header)) return `${command} writes more of the same run`;
+  return `only Troupe ${recorderOf(header)} is sure to play the same run; ${command} writes the run that this version makes of its inputs`;
+}
+
 /**
  * Returns an error for people where a run cannot be played again, and any other error unchanged. Whatever happens to a
  * run of another Troupe, this is the reason.
@@ -29,11 +48,8 @@ export function recorderOf({ version, code }: Pick<TraceHeader, 'version' | 'cod
 export function explainRerunError(error: unknown, { path, header }: { path: string; header: TraceHeader }): unknown {
   if (error instanceof TraceError) return error;
   if (!isOwnTrace(header)) {
-    const here = describeCode(currentCode(version()));
-    const what = `was recorded by Troupe ${recorderOf(header)}; this is ${here}, which plays another run`;
-    const commands = header.level === 'inputs' ? 'trace info, cat and grep' : 'walk, diff, replay, export and trace';
-    const fix = `use the Troupe that recorded it; what is in the file can be read here too: troupe ${commands}`;
-    return new TraceError(path, what, fix);
+    const what = `was ${describeVersions(header)}, which plays another run`;
+    return new TraceError(path, what, describeRerun(path, header, 'messages'));
   }
   if (!(error instanceof ReplayDivergedError || error instanceof RerunDivergedError)) return error;
   return new TraceError(path, 'does not give the same run again', `see where: troupe rerun ${shellQuote(path)}`);
@@ -45,5 +61,30 @@ export function playAgain(run: RecordedRun, options: RerunOptions): RerunResult 
     return rerunAndCompare(run, options);
   } catch (error) {
     throw explainRerunError(error, run);
+  }
+}
+
+/** Checks that a change of a run would be the only cause of what differs then. @throws TraceError */
+export function checkChangeable(run: RecordedRun): void {
+  if (isOneOfHosts(run)) {
+    const what =
+      'is the trace of one of several hosts: the others would not react to a change, but repeat what they sent';
+    throw new TraceError(
+      run.path,
+      what,
+      'write the cluster and its faults as a story, and record that: docs/stories.md',
+    );
+  }
+  if (!isOwnTrace(run.header)) playAgain(run, {});
+}
+
+/** Returns whether this version plays a run as it was recorded. For a run of another version, it tries. */
+export function playsSameRun(run: RecordedRun): boolean {
+  if (isOwnTrace(run.header)) return true;
+  try {
+    const { rerun, records } = rerunAndCompare(run);
+    return records > 0 || rerun.checkpoints > 0;
+  } catch {
+    return false;
   }
 }

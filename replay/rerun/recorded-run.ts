@@ -1,11 +1,12 @@
 /** A recorded run as read from its file: its set-up, its inputs and its checkpoints. */
 
 import type { BlockPlace } from '../../deploy/trace/format/trace-index.ts';
-import type { RunHeader } from '../../deploy/trace/header.ts';
+import type { RunHeader, TraceHeader } from '../../deploy/trace/header.ts';
 import { TraceError } from '../../deploy/trace/trace-error.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
+import { shellQuote } from '../../lab/text/shell-quote.ts';
 
 /** A recorded run as read from its file. */
 export interface RecordedRun {
@@ -26,7 +27,7 @@ export interface RecordedRun {
 export function readRecordedRun(path: string): RecordedRun {
   const reader = new TraceReader(path);
   try {
-    const header = headerOf(reader);
+    const header = runHeaderOf(reader);
     const entries: (RecordedInput | RunCheckpoint)[] = [];
     let lostFrom = Number.POSITIVE_INFINITY;
     for (const { block } of reader.verify()) lostFrom = Math.min(lostFrom, block);
@@ -42,13 +43,18 @@ export function readRecordedRun(path: string): RecordedRun {
   }
 }
 
-function headerOf({ path, header }: TraceReader): RunHeader {
-  if (header === undefined) {
-    throw new TraceError(path, 'has a damaged header: nobody knows how its run began', 'restore it from a copy');
-  }
+/** Returns the header of a trace. @throws TraceError where it is damaged */
+export function headerOf({ path, header }: TraceReader): TraceHeader {
+  if (header !== undefined) return header;
+  throw new TraceError(path, 'has a damaged header: nobody knows how its run began', 'restore it from a copy');
+}
+
+function runHeaderOf(reader: TraceReader): RunHeader {
+  const { path } = reader;
+  const header = headerOf(reader);
   const { source, cluster } = header;
   if (source === 'hosts' || cluster === undefined) {
-    const fix = 'look at it with troupe trace cat, or at one of its actors with troupe replay';
+    const fix = `troupe walk ${shellQuote(path)} shows its actors and objects; troupe replay ${shellQuote(path)} plays its actors one by one`;
     throw new TraceError(path, 'is what several hosts recorded; no single run can be had from it', fix);
   }
   return { ...header, cluster };

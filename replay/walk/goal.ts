@@ -7,6 +7,7 @@ import type { ActorDefinition } from '../../protocol/actor.ts';
 import { messageId } from '../../protocol/message.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { activitiesOf } from '../actor/older-actors.ts';
 import { findActor } from './addresses.ts';
 import { receiverOf } from './record-index.ts';
 import type { TraceCursor } from './trace-cursor.ts';
@@ -82,8 +83,8 @@ function namesIn({ machine, stages = {} }: ActorDefinition): string[] {
 
 /** Returns what is in a state or at a stage: the actor itself, its syncs, its requests. */
 function allIn(solo: IsolatedActor, state: string): ReadonlySet<unknown> {
-  const { definition, chart } = solo;
-  const there = definition.activities?.(solo.state).filter(({ stage }) => stage === state) ?? [];
+  const { chart } = solo;
+  const there = activitiesOf(solo).filter(({ stage }) => stage === state);
   return new Set([...(isIn(chart.value(solo), state) ? [solo.address] : []), ...there.map(({ source }) => source)]);
 }
 

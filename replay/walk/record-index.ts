@@ -1,8 +1,9 @@
 /** The records of a trace by position: read one directly, or read on from any position. */
 
 import type { BlockPlace } from '../../deploy/trace/format/trace-index.ts';
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
+import { lostRecordsOf, type TraceRecords } from '../../deploy/trace/trace-range.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { PauseEnds } from '../actor/pause-ends.ts';
 
 /** How many decoded blocks are cached: enough to walk back and forth without using more memory. */
 const cachedBlocksMax = 8;
@@ -24,15 +25,35 @@ export class RecordIndex {
   /** The position of each block's first record. */
   readonly #firstPositions: readonly number[];
   readonly #cachedBlocks = new Map<number, readonly TraceRecord[]>();
+  /** The records that stand for damaged blocks, by the block that they begin: the damaged one, or the next in the index. */
+  readonly #losses = new Map<number, TraceRecord>();
+  #pauseEnds: PauseEnds | undefined;
 
+  /** Indexes a trace, with the damage that its reader has found until now. */
   constructor(reader: TraceRecords) {
     this.reader = reader;
+    const { blocks } = reader.index;
+    for (const damage of reader.damage ?? []) {
+      const block = blocks.findIndex(({ number }) => number >= damage.block);
+      const atMs = blocks[block - 1]?.toMs ?? blocks[block]?.fromMs;
+      if (damage.records !== 0 && atMs !== undefined) this.#losses.set(block, lostRecordsOf(damage, atMs));
+    }
     let count = 0;
-    this.#firstPositions = reader.index.blocks.map(({ records }) => {
-      count += records;
-      return count - records;
+    this.#firstPositions = blocks.map(({ records }, block) => {
+      const first = count;
+      count += records + (this.#losses.has(block) ? 1 : 0);
+      return first;
     });
     this.count = count;
+  }
+
+  /** Returns when pauses end in the whole trace. */
+  get pauseEnds(): PauseEnds {
+    if (this.#pauseEnds === undefined) {
+      this.#pauseEnds = new PauseEnds();
+      for (const record of this.reader.records({ kinds: ['input.entered'] })) this.#pauseEnds.handleRecord(record);
+    }
+    return this.#pauseEnds;
   }
 
   /** Returns the record at a position; undefined where there is none, or its block is damaged. */
@@ -122,19 +143,22 @@ export class RecordIndex {
 
   #isChosen(block: number, isChosen: BlockChoice): boolean {
     const blockPlace = this.reader.index.blocks[block];
-    return blockPlace !== undefined && isChosen(blockPlace, block);
+    return blockPlace !== undefined && (this.#losses.has(block) || isChosen(blockPlace, block));
   }
 
   /** Reads a block without caching it: to keep many records costs more than to read them again. */
   #readOnce(block: number): Iterable<TraceRecord> {
-    return this.#cachedBlocks.get(block) ?? this.reader.recordsIn(this.reader.index.blocks.slice(block, block + 1));
+    const cached = this.#cachedBlocks.get(block);
+    if (cached !== undefined) return cached;
+    const records = this.reader.recordsIn(this.reader.index.blocks.slice(block, block + 1));
+    const loss = this.#losses.get(block);
+    return loss === undefined ? records : [loss, ...records];
   }
 
   /** Returns all records of a block, and caches them for walking back and forth. */
   #recordsOf(block: number): readonly TraceRecord[] {
-    const blockPlace = this.reader.index.blocks[block];
-    if (blockPlace === undefined) return [];
-    const records = this.#cachedBlocks.get(block) ?? [...this.reader.recordsIn([blockPlace])];
+    if (this.reader.index.blocks[block] === undefined) return [];
+    const records = this.#cachedBlocks.get(block) ?? [...this.#readOnce(block)];
     // The block that was read last stays in the cache longest.
     this.#cachedBlocks.delete(block);
     this.#cachedBlocks.set(block, records);

@@ -7,6 +7,7 @@ import type { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.t
 import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
 import type { OutputDifference } from '../actor/actor-replayer.ts';
+import { activitiesOf } from '../actor/older-actors.ts';
 import { TraceReplay } from '../actor/replay.ts';
 import { type BlockChoice, type IndexedRecord, type RecordIndex, receiverOf } from './record-index.ts';
 
@@ -50,6 +51,7 @@ export class ReplayedActor {
     const hasRecordsOfActor = records.blocksOf(address);
     this.#isChosen = (block, i) => hasRecordsOfActor(block, i) || (block.kinds & sharedBits) !== 0;
     this.#replay = new TraceReplay(header, (other) => other === address, {
+      pauseEnds: { has: (record) => records.pauseEnds.has(record) },
       onDifference: (difference) => {
         this.difference ??= difference;
       },
@@ -113,7 +115,8 @@ export class ReplayedActor {
   }
 
   get #isolatedActor(): IsolatedActor | undefined {
-    return this.#replay.replayers.get(this.address)?.actor;
+    const actor = this.#replay.replayers.get(this.address)?.actor;
+    return actor?.chartState === undefined ? undefined : actor;
   }
 
   /** Starts from the nearest saved state before a position, unless the actor is already closer. */
@@ -138,8 +141,7 @@ export class ReplayedActor {
   }
 
   #updateActivities(clockMs: number): void {
-    const { definition, state } = this.#isolatedActor ?? {};
-    this.activities.update(definition?.activities?.(state) ?? [], clockMs);
+    this.activities.update(activitiesOf(this.#isolatedActor), clockMs);
   }
 
   /** Returns the last saved state between two positions, from the trace or from the snapshots. */

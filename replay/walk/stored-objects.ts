@@ -7,6 +7,7 @@ import { fromStored } from '../../protocol/kubernetes/storage/stored-object.ts';
 import { prefixEnd } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { TraceCursor } from './trace-cursor.ts';
+import { explainUnknownState } from './unknown-state.ts';
 import { WalkError } from './walk-error.ts';
 
 /**
@@ -22,11 +23,19 @@ function newestStore(cursor: TraceCursor): Mvcc {
   const members = [...cursor.records.reader.index.actors.keys()].filter((address) =>
     /\.master\.etcd\.\d+$/.test(address),
   );
-  const stores = members.flatMap((address) => {
+  if (members.length === 0) {
+    const fix = 'the objects are in the trace of a host with a member of etcd, and in one of troupe record';
+    throw new WalkError('this trace has no member of etcd', fix);
+  }
+  const stores: Mvcc[] = [];
+  let unknown: WalkError | undefined;
+  for (const address of members) {
     const solo = cursor.actor(address).at(cursor.position);
-    return solo === undefined ? [] : [(solo.state as EtcdMemberState).store.mvcc];
-  });
+    if (solo !== undefined) stores.push((solo.state as EtcdMemberState).store.mvcc);
+    else unknown ??= explainUnknownState(cursor, address);
+  }
   const [first, ...others] = stores;
-  if (first === undefined) throw new WalkError('no member of etcd lives here', 'go on to where one does: +1s');
+  if (first === undefined)
+    throw unknown ?? new WalkError('no member of etcd lives here', 'go on to where one does: until +1s');
   return others.reduce((newest, one) => (one.revision > newest.revision ? one : newest), first);
 }

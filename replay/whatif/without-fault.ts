@@ -1,5 +1,6 @@
-/** Leaves out faults of a recorded run: all that began at one moment. */
+/** Leaves out faults of a recorded run: all that began at one moment, and what ended them. */
 
+import { atOnceMs } from '../../deploy/trace/fault-spans.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';
@@ -15,6 +16,8 @@ const faultInputs: ReadonlySet<string> = new Set([
   'pause',
   'powerOff',
   'resetStreams',
+  'restart',
+  'setCertificate',
   'setClock',
   'setDisk',
 ]);
@@ -22,29 +25,28 @@ const faultInputs: ReadonlySet<string> = new Set([
 const idleInput: EngineInput = { do: 'place', args: ['outside', {}] };
 
 /**
- * Returns the change, and its exact time in ms since the beginning; undefined where no fault began within that
- * millisecond.
+ * Returns the change, and its exact time in ms since the beginning; undefined where no fault began at `atMs`. Commands
+ * print times rounded to ms, so a fault within one ms counts.
  */
 export function withoutFault(
   option: string,
-  { entries }: Pick<RecordedRun, 'entries'>,
+  { header, entries }: Pick<RecordedRun, 'header' | 'entries'>,
   atMs: number,
 ): { change: RunChange; atMs: number } | undefined {
   const inputs = entries.filter((entry): entry is RecordedInput => 'deed' in entry);
-  const isFault = ({ atUs, deed }: RecordedInput) =>
-    Math.floor(atUs / 1000) === Math.floor(atMs) && 'do' in deed && faultInputs.has(deed.do);
-  const left = new Set(inputs.filter(isFault));
-  const [first] = left;
+  const left = inputsOfFaultsAt(inputs, atMs);
+  const first = inputs.find((input) => left.has(input) && isFault(input));
   if (first === undefined) return undefined;
   const numbers = newNumbers(inputs, left);
-  const names = new Set(inputs.filter(({ atUs }) => atUs === first.atUs).flatMap(({ deed }) => nameOf(deed) ?? []));
+  const names = new Set([...left].flatMap((input) => nameOf(input) ?? []));
+  const repairs = repairsOf(inputs, left, header.isSupervised);
   const change: RunChange = {
     option,
     make: () => () => true,
     adaptInput: (entry) => {
       if (!('deed' in entry)) return entry;
       const { deed } = entry;
-      if (left.has(entry) || names.has(nameOf(deed) ?? '')) return { ...entry, deed: idleInput };
+      if (left.has(entry) || repairs.has(entry) || names.has(nameOf(entry) ?? '')) return { ...entry, deed: idleInput };
       if (!('do' in deed) || deed.do !== 'lift') return entry;
       const number = numbers.get(deed.args[0]);
       return { ...entry, deed: number === undefined ? idleInput : { do: 'lift', args: [number] } };
@@ -53,20 +55,73 @@ export function withoutFault(
   return { change, atMs: Math.floor(first.atUs / 1000) };
 }
 
+/**
+ * Returns the inputs of the faults that began at a time. A lasting fault is named after its inputs, and in a live cluster
+ * the clock moves meanwhile: its time is that of its name.
+ */
+function inputsOfFaultsAt(inputs: readonly RecordedInput[], atMs: number): Set<RecordedInput> {
+  const isThen = ({ atUs }: RecordedInput) => Math.abs(atUs - atMs * 1000) < 1000;
+  const found = new Set<RecordedInput>();
+  let unnamed: RecordedInput[] = [];
+  for (const input of inputs) {
+    const { deed, atUs } = input;
+    if (isFault(input)) {
+      const last = unnamed.at(-1);
+      if (last !== undefined && (atUs - last.atUs >= atOnceMs * 1000 || verbOf(last) !== verbOf(input))) unnamed = [];
+      unnamed.push(input);
+      if (isThen(input)) found.add(input);
+    } else if ('do' in deed && deed.do === 'tellFault') {
+      const own = atUs - (unnamed.at(-1)?.atUs ?? atUs) < atOnceMs * 1000 ? unnamed : [];
+      unnamed = [];
+      // What ends a fault is none, though it may be the same kind of input.
+      if (deed.args[1].is === 'end') for (const one of own) found.delete(one);
+      else if (isThen(input) || own.some(isThen)) for (const one of [...own, input]) found.add(one);
+    }
+  }
+  return found;
+}
+
+/** Returns the inputs that start again what the left-out faults have stopped. Without those faults they would do harm. */
+function repairsOf(
+  inputs: readonly RecordedInput[],
+  left: ReadonlySet<RecordedInput>,
+  isSupervised: boolean,
+): Set<RecordedInput> {
+  const repairs = new Set<RecordedInput>();
+  const spared = new Set<string>();
+  for (const input of inputs) {
+    const { deed } = input;
+    if (!('do' in deed)) continue;
+    // A supervisor restarts a crashed process by itself, so a later restart is another fault.
+    if (deed.do === 'powerOff' || (deed.do === 'crash' && !isSupervised)) {
+      if (left.has(input)) spared.add(deed.args[0]);
+      else spared.delete(deed.args[0]);
+    } else if ((deed.do === 'powerOn' || deed.do === 'restart') && spared.delete(deed.args[0])) repairs.add(input);
+  }
+  return repairs;
+}
+
 /** Returns the numbers that the other cuts and message faults have then, by their recorded ones. */
 function newNumbers(inputs: readonly RecordedInput[], left: ReadonlySet<RecordedInput>): Map<number, number> {
   const numbers = new Map<number, number>();
   let count = 0;
   for (const input of inputs) {
-    const { deed } = input;
-    if (!('do' in deed) || (deed.do !== 'cut' && deed.do !== 'fault')) continue;
+    if (verbOf(input) !== 'cut' && verbOf(input) !== 'fault') continue;
     if (!left.has(input)) numbers.set(count, numbers.size);
     count++;
   }
   return numbers;
 }
 
+function verbOf({ deed }: RecordedInput): string {
+  return 'do' in deed ? deed.do : '';
+}
+
+function isFault(input: RecordedInput): boolean {
+  return faultInputs.has(verbOf(input));
+}
+
 /** Returns the id under which a lasting fault is reported at its beginning and its end. */
-function nameOf(deed: EngineInput): string | undefined {
+function nameOf({ deed }: RecordedInput): string | undefined {
   return 'do' in deed && deed.do === 'tellFault' ? deed.args[1].id : undefined;
 }

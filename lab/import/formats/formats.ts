@@ -64,7 +64,7 @@ function unknownFormat(source: RecordingFile, from: string | undefined): Error {
     return importError(
       source.path,
       "is a trace of Troupe's own",
-      `play it again with troupe rerun ${shellQuote(source.path)}`,
+      `it needs no import: troupe walk ${shellQuote(source.path)} opens it`,
     );
   const foreign = foreignExperiment(decodeBeginning(source.head));
   if (foreign !== undefined) return new InputError([{ file: source.path, ...foreign }]);

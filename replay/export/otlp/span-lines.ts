@@ -88,7 +88,8 @@ function encodeSpan({
     kind,
     // The JSON format of protobuf writes 64-bit integers as strings.
     startTimeUnixNano: `${fromUs}000`,
-    endTimeUnixNano: `${toUs}000`,
+    // A span may be ended by a record of another host, whose clock is behind.
+    endTimeUnixNano: `${Math.max(fromUs, toUs)}000`,
     attributes: encodeAttributes(attributes),
     ...(links !== undefined && { links }),
     ...(failure !== undefined && { status: { code: errorStatusCode, message: failure } }),

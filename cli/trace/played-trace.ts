@@ -1,0 +1,81 @@
+/** Makes a temporary trace with messages from one that has only inputs, by playing them again. */
+
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import type { TraceOrigin } from '../../page/recorded/trace-page.ts';
+import { isOwnTrace, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
+import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { recordOtherRun } from '../../replay/whatif/other-run.ts';
+import { printNote } from '../shared/terminal.ts';
+import { missingLinesUntil } from './damage.ts';
+
+/** A temporary trace. */
+export interface PlayedTrace {
+  readonly reader: TraceReader;
+  /** Says that it may be another run than the recorded one; undefined where it is the same. */
+  readonly note: string | undefined;
+  /** Closes and deletes it. */
+  remove(): void;
+}
+
+/** Plays the recorded run again. @throws TraceError if this Troupe plays another run */
+export function playSameRun(path: string): PlayedTrace {
+  const run = readRecordedRun(path);
+  printNote(`${path} has only what came from outside: the run is played again`);
+  return writeTemporary((temporary) => {
+    const record = new RunRecorder({ path: temporary, level: 'messages' }, run.header);
+    try {
+      playAgain(run, { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record) });
+    } finally {
+      record.close();
+    }
+    return undefined;
+  });
+}
+
+/**
+ * Plays the inputs of a trace that has nothing else, and whose run this version does not repeat, and says so. Returns
+ * undefined for any other trace.
+ */
+export function playOtherRun({ path, header }: TraceReader): PlayedTrace | undefined {
+  if (header?.level !== 'inputs' || isOwnTrace(header)) return undefined;
+  const run = readRecordedRun(path);
+  if (playsSameRun(run)) return undefined;
+  return writeTemporary((temporary) => {
+    const note = recordOtherRun(run, { path: temporary, level: 'messages' });
+    printNote(note);
+    return note;
+  });
+}
+
+/** Returns what the page of a trace says about it. */
+export function originOf(reader: TraceReader, played: PlayedTrace | undefined): TraceOrigin {
+  const notes = [...(played?.note === undefined ? [] : [played.note]), ...missingLinesUntil(reader)];
+  const caveat = played === undefined ? 'incomplete' : 'may be another run';
+  return { path: reader.path, ...(notes.length > 0 && { caveat, notes: notes.join(' ') }) };
+}
+
+/** Returns a path for a temporary trace. */
+export function temporaryTracePath(): string {
+  return join(tmpdir(), `troupe-played-${randomUUID()}.troupe`);
+}
+
+function writeTemporary(write: (path: string) => string | undefined): PlayedTrace {
+  const path = temporaryTracePath();
+  try {
+    const note = write(path);
+    const reader = new TraceReader(path);
+    const remove = () => {
+      reader.close();
+      rmSync(path, { force: true });
+    };
+    return { reader, note, remove };
+  } catch (error) {
+    rmSync(path, { force: true });
+    throw error;
+  }
+}

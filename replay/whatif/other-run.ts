@@ -1,0 +1,32 @@
+/** Plays the inputs that another version recorded with this one, whether the same run comes of them or not. */
+
+import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
+import { version } from '../../deploy/version.ts';
+import { withNewerFlags } from '../actor/older-actors.ts';
+import { describeVersions, isOneOfHosts, recorderOf } from '../rerun/other-troupe.ts';
+import type { RecordedRun } from '../rerun/recorded-run.ts';
+import type { RunChange } from './change.ts';
+import { runWithChange } from './what-if.ts';
+
+/** Records the inputs' run as one of this version, whose header says where they are from. Returns a note for the user. */
+export function recordOtherRun(run: RecordedRun, recording: RecordingOptions): string {
+  const change: RunChange = {
+    option: `the inputs of a run of Troupe ${recorderOf(run.header)}`,
+    make: () => () => true,
+    adaptInput: (entry) => {
+      if (!('deed' in entry) || !('do' in entry.deed) || entry.deed.do !== 'spawn') return entry;
+      const [address, kind, input, options] = entry.deed.args;
+      return { ...entry, deed: { do: 'spawn', args: [address, kind, withNewerFlags(kind, input), options] } };
+    },
+  };
+  const period = { atMs: 0, untilMs: (run.entries.at(-1)?.atUs ?? 0) / 1000 };
+  const begin: Parameters<typeof runWithChange>[3] = (header) =>
+    new RunRecorder(recording, { ...header, version: version() });
+  const { failure } = runWithChange(run, change, period, begin);
+  return [
+    `${run.path} was ${describeVersions(run.header)}. Its inputs were played with this version, so this may be another run.`,
+    'Faults and requests miss their targets where pods now have other names or come at other times.',
+    ...(isOneOfHosts(run) ? ['The other hosts only repeat what they sent then.'] : []),
+    ...(failure === undefined ? [] : [`It ends early: ${failure.message.split('\n')[0]}`]),
+  ].join(' ');
+}

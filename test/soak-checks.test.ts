@@ -77,4 +77,9 @@ test('a recording may lack the marked end of a dead host, but nothing that NATS 
   expect(problemsOf(begun, sent, gap(7, lossReasons.dropped), begun, sent)).toEqual([
     `7 records of a are lost: ${lossReasons.dropped}`,
   ]);
+  // One replica of the stream may lack a block that another one has.
+  const many = Array.from({ length: 100 }, () => sent);
+  const whole = traceOf(begun, ...many, sent);
+  expect(checkRecording(traceOf(begun, ...many, gap(1, lossReasons.discarded)), whole).problems).toEqual([]);
+  expect(checkRecording(traceOf(begun, ...many), whole).problems).toHaveLength(1);
 });

@@ -24,6 +24,12 @@ export interface RecordingVerdict {
 
 const allowedReasons: readonly string[] = [lossReasons.gone, lossReasons.paused, lossReasons.discarded];
 
+/**
+ * After a partition, a replica of a stream in NATS 2.9 can lack a message that the others have, without a gap in its
+ * sequence numbers. A reader of that replica can only mark the loss. It concerns single blocks, so more is our fault.
+ */
+const divergedShareMax = 0.02;
+
 /** Counts the records of a trace, and finds its gaps. */
 export function summarizeTrace(all: Iterable<TraceRecord>): TraceSummary {
   const records = new Map<string, number>();
@@ -49,16 +55,19 @@ export function checkRecording(live: TraceSummary, fetched: TraceSummary): Recor
       .filter(({ why }) => !allowedReasons.includes(why))
       .map(({ host, count, why }) => `${count < 0 ? 'some' : count} records of ${host} are lost: ${why}`),
   ];
-  for (const [host, held] of fetched.records) {
-    const missing = held - (live.records.get(host) ?? 0);
-    if (missing > 0) problems.push(`${missing} records of ${host} are in NATS, and not in the trace`);
-  }
   const sum = (counts: Iterable<number>) => [...counts].reduce((all, count) => all + Math.max(0, count), 0);
   const gapsOf = (reason: string) => live.gaps.filter(({ why }) => why === reason);
   const lostOf = (gaps: readonly RecordsLost[]) => sum(gaps.map(({ count }) => count));
+  const discarded = gapsOf(lossReasons.discarded);
+  const isOfReplicas = lostOf(discarded) <= divergedShareMax * sum(live.records.values());
+  for (const [host, held] of fetched.records) {
+    const marked = isOfReplicas ? lostOf(discarded.filter((gap) => gap.host === host)) : 0;
+    const missing = held - (live.records.get(host) ?? 0) - marked;
+    if (missing > 0) problems.push(`${missing} records of ${host} are in NATS, and not in the trace`);
+  }
   const parts = [
     `${sum(live.records.values())} recorded`,
-    `${lostOf(live.gaps)} lost (${lostOf(gapsOf(lossReasons.discarded))} by NATS itself)`,
+    `${lostOf(live.gaps)} lost (${lostOf(discarded)} by NATS itself)`,
     `marked as missing: the ends of ${gapsOf(lossReasons.gone).length} hosts that died, and ${gapsOf(lossReasons.paused).length} pauses`,
   ];
   return { summary: `records: ${parts.join(', ')}`, problems };

@@ -22,6 +22,7 @@ story:
       spec: {containers: [{name: web, image: web}]}
 expect:
   - {ready: pod/web, within: 30s}
+assume: [unknown-images]
 `,
 );
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -35,6 +36,16 @@ describe('troupe run', () => {
     expect(lines[0]).toBe(`small  ${story}  seed 5`);
     expect(lines.at(-1)).toBe('PASSED');
     expect(output.out).toMatch(/✓ \d:\d\d\.\d {2}pod\/web is ready: 1 object is ready/);
+  });
+
+  test('names its assumptions in JSON, and fails for them only with --strict', async () => {
+    const args = ['run', story, '--json', '--set', 'assume=null'];
+    const outcome = () => JSON.parse(output.out.trimEnd().split('\n').at(-1) ?? '');
+    expect(await runTroupe(args)).toBe(0);
+    expect(outcome()).toMatchObject({ passed: true, assumptions: [{ items: [{ name: 'unknown-images:web' }] }] });
+    expect(await runTroupe([...args, '--strict'])).toBe(1);
+    expect(outcome().replay).toMatch(/ --strict$/);
+    expect(await runTroupe(['run', story, '--json', '--strict'])).toBe(0);
   });
 
   test('exits with 1 when an expectation fails, and prints the command that repeats the run', async () => {

@@ -75,6 +75,9 @@ LEVELS
     if (path === undefined || path === '') throw new UsageError('troupe record needs a file', 'write -o run.troupe');
     const level = parseTraceLevel(args.level ?? 'messages', ['messages', 'full']);
     const lastMs = args.for === undefined ? undefined : parseDurationOption('for', args.for);
+    // A timer of Node fires at once if it is set for more than 24.8 days.
+    if (lastMs !== undefined && lastMs > 576 * 3_600_000)
+      throw new UsageError(`--for ${args.for} is too long`, 'write at most 576h, or omit it to record until Ctrl-C');
     const keep: StreamLimits = {
       bytesMax:
         args['max-bytes'] === undefined

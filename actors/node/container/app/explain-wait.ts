@@ -11,22 +11,26 @@ import type { AppContainerSelf, AppContainerState, OutgoingCall, ServedRequest }
 export function explainWait(self: AppContainerSelf, event: RequestAbandon): void {
   const { input } = self.state;
   const wait = findWait(self, event.body);
-  if (wait === 'thread') explain(self, event, `a free thread of ${input.config.name}`);
+  const isQueued = typeof wait !== 'object' && self.state.queue.some((request) => isSame(request, event.body));
+  if (isQueued) explain(self, event, `a free thread of ${input.config.name}`);
   else if (wait === 'processor') self.processor.measure(input.containerId, event);
   else if (wait !== undefined)
     explain(self, event, `${wait.lookup === 0 ? 'an answer' : 'the address'} of ${wait.target.host}`);
 }
 
-/** Returns what a request waits for: a call to another server, a thread or the processor; undefined if it is not here. */
+/** Returns what a request in progress waits for: a call, or the processor. The queue, which can be long, is not searched. */
 export function findWait(
   self: AppContainerSelf,
-  { flow, exchange }: Pick<Packet, 'flow' | 'exchange'>,
-): OutgoingCall | 'thread' | 'processor' | undefined {
-  const { outgoing, queue } = self.state;
-  const isMeant = ({ packet }: ServedRequest) => packet.exchange === exchange && packet.flow === flow;
+  sought: Pick<Packet, 'flow' | 'exchange'>,
+): OutgoingCall | 'processor' | undefined {
+  const { outgoing } = self.state;
+  const isMeant = (request: ServedRequest) => isSame(request, sought);
   for (const call of outgoing?.values() ?? []) if ('asked' in call.purpose && isMeant(call.purpose.asked)) return call;
-  if (queue.some(isMeant)) return 'thread';
   return self.processor.isWorkingOn((note) => isRequest(note) && isMeant(note)) ? 'processor' : undefined;
+}
+
+function isSame({ packet }: ServedRequest, { flow, exchange }: Pick<Packet, 'flow' | 'exchange'>): boolean {
+  return packet.exchange === exchange && packet.flow === flow;
 }
 
 /** Says whether the processor, the container's limit or the program itself holds its requests up. */

@@ -19,8 +19,11 @@ export interface Hop {
   readonly connection: ClientConnection | undefined;
 }
 
-/** Finding a request takes as long as its server has requests. What was found stands for those of the next ms. */
-const reuseMs = 50;
+/**
+ * Finding a request takes time in proportion to the requests that its server works on. So what was found stands for those
+ * of the next ms: at least `reuseMs`, and longer for a crowded server.
+ */
+const [reuseMs, reuseMsPerRequest] = [50, 0.5];
 /** Programs can call each other in a circle. */
 const depthMax = 100;
 
@@ -76,7 +79,8 @@ export class WaitChains {
     if (JSON.stringify(summary?.stateValue).includes('"hung"')) return waitsFor(`${target} (its program hangs)`);
     const atMs = this.#engine.now();
     const recent = this.#recent.get(self.state);
-    if (recent !== undefined && atMs - recent.atMs < reuseMs) return recent.cause;
+    const validMs = Math.max(reuseMs, reuseMsPerRequest * self.state.active);
+    if (recent !== undefined && atMs - recent.atMs < validMs) return recent.cause;
     const cause = this.#findInServer(self, { flow: connection.flow, exchange: number }, depth);
     if (cause === undefined) return waitsFor(`the network between ${caller ?? 'the client'} and ${target}`);
     this.#recent.set(self.state, { atMs, cause });
@@ -97,7 +101,7 @@ export class WaitChains {
       this.#delays.set(state, delay);
       return waitsFor(delay.waitsFor);
     }
-    // A full queue drops requests.
+    // It is in the queue, or a full queue has dropped it.
     if (state.queue.length > 0) return waitsFor(`a free thread of ${name}`);
     return state.plan?.workload.forward === undefined ? undefined : waitsFor(`the program of ${name}`);
   }

@@ -43,7 +43,7 @@ describe('a file of users', () => {
     ['hosts: { a: { nodes: a-1..b-9 } }', 'hosts.a.nodes: "a-1..b-9" is no range: write node-1..node-250'],
     ['hosts: { a: { control: yes please } }', 'hosts.a.control: is neither true nor false'],
     ['hosts: { a: {} }\nreaders: [a]', 'a: is there twice: give each user a name of its own'],
-    ['readers: ["a, b"]', 'readers: is no list of names'],
+    ['readers: ["a, b"]', 'readers: must be a list of names'],
     [
       'hosts: { a: { nodes: 250 } }',
       'must name the nodes, not count them: for --prefix a- --nodes 250, write a-1..a-250',
@@ -54,7 +54,7 @@ describe('a file of users', () => {
     ['hosts: { a: { nodes: a-* } }', '"a-*" is not a valid node name'],
     ['hosts: { a: { nodes: a-01..a-10 } }', 'has leading zeros, which the names of nodes do not: write a-1..a-10'],
     ['hosts:\n  a, b: { control: true }', '"a, b" is not a host name'],
-    ['readers: a', 'readers: is no list of names: write readers: [NAME]'],
+    ['readers: a', 'readers: must be a list of names: write readers: [NAME]'],
   ])('refuses %s', (text, words) => {
     expect(() => parseUsers(text)).toThrow(words);
   });

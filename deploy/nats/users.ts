@@ -149,7 +149,7 @@ function nodesIn(text: string, field: string): string[] {
 function namesOf(file: Fields, field: string): string[] {
   const names = file[field] ?? [];
   if (Array.isArray(names) && names.every((name) => typeof name === 'string' && isName(name))) return names;
-  throw new UsersError(field, 'is no list of names', `write ${field}: [NAME]`);
+  throw new UsersError(field, 'must be a list of names', `write ${field}: [NAME]`);
 }
 
 /** Returns a map as it is, where it has only the known keys. */

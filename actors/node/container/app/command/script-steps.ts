@@ -208,6 +208,6 @@ function settleCpu(turn: ProcessTurn): void {
   if (script.isSlowed) return;
   script.isSlowed = true;
   const pace = `${formatCount(workPerMs * 1000)} commands a second`;
-  noteNotRun(turn, `the real speed of a long computation, which is slowed to ${pace}`, 'succeeds');
+  noteNotRun(turn, `the speed of a long computation (slowed to ${pace})`, 'succeeds');
   warn(turn, `sh: Troupe runs the rest of this long computation at ${pace}`);
 }

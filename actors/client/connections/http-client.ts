@@ -111,7 +111,7 @@ function makeClient(choice: ClientSettings, byDefault: ClientName): HttpClient {
 
 /** Draws the pause before a client repeats a request: up to `backoffMs`, and twice as much with each further try. */
 export function pauseBefore(self: { random(): number }, { backoffMs }: HttpClient, tries: number): number {
-  // 2 ** 1024 is Infinity, and zero times that is no number.
+  // 2 ** 1024 is Infinity, and zero times that is NaN.
   return self.random() * backoffMs * 2 ** Math.min(tries - 1, 100);
 }
 

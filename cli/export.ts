@@ -1,8 +1,8 @@
 /** `troupe export`: writes a trace in a format that other tools can read. */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { InputError } from '../deploy/input-error.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
-import { InputError } from '../lab/story/input-error.ts';
 import { exportPage } from '../page/exported/trace-export.ts';
 import { formats as dataFormats, exportTrace } from '../replay/export/export.ts';
 import type { ExportSelection } from '../replay/export/export-selection.ts';

@@ -1,7 +1,7 @@
 /** `troupe forward`: puts a process on this machine behind a Service of a live cluster, until the command ends. */
 
+import { InputError } from '../deploy/input-error.ts';
 import { isThisMachine, parseAddress } from '../gateway/egress/reachable-hosts.ts';
-import { InputError } from '../lab/story/input-error.ts';
 import { endForward, keepForward, startForward } from './forward/forward-service.ts';
 import { provideCertificate } from './forward/serving-certificate.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { nkeys } from 'nats';
 import { YAMLParseError } from 'yaml';
 import { FileError } from '../deploy/file-error.ts';
+import { InputError } from '../deploy/input-error.ts';
 import { readTextFile } from '../deploy/manifests/text-file.ts';
 import { explainParserError } from '../deploy/manifests/yaml-text.ts';
 import { type NatsUser, parseUsers, UsersError, writeUsers } from '../deploy/nats/users.ts';
-import { InputError } from '../lab/story/input-error.ts';
-import { plural } from '../lab/text/counts.ts';
+import { plural } from '../deploy/text/counts.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
@@ -18,7 +18,7 @@ import { writeFiles } from './shared/write-files.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes the users of a cluster for its NATS servers, and a key for each. Only the user of a key may then send and receive the messages of its host (docs/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.',
+    'Writes the users of a cluster for its NATS servers, and a key for each. Only the user of a key may then send and receive the messages of its host (docs/reference/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe files                                        writes deploy/nats/users.yaml, among others: list your hosts there

@@ -2,6 +2,7 @@
 
 import { currentCode } from '../deploy/code-version.ts';
 import { liveHosts, readCluster } from '../deploy/hosts/cluster-admin.ts';
+import { InputError } from '../deploy/input-error.ts';
 import type { TraceHeader } from '../deploy/trace/header.ts';
 import type { MergedCounts } from '../deploy/trace/hosts/merged-trace.ts';
 import { RecordingSession } from '../deploy/trace/hosts/recording-session.ts';
@@ -9,7 +10,6 @@ import { fetchRecording } from '../deploy/trace/hosts/stored-recording.ts';
 import { defaultStreamLimits, type StreamLimits } from '../deploy/trace/hosts/trace-stream.ts';
 import { version } from '../deploy/version.ts';
 import { connectNats, type NatsClient } from '../engine/nats/nats-client.ts';
-import { InputError } from '../lab/story/input-error.ts';
 import type { TraceLevel } from '../protocol/trace/records.ts';
 import { chooseCluster } from './hosts/find-cluster.ts';
 import { untilSignal } from './live/until-signal.ts';

@@ -1,10 +1,10 @@
 /** `troupe replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
+import { InputError } from '../deploy/input-error.ts';
+import { shellQuote } from '../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../deploy/trace/header.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import type { ActorOutput } from '../engine/core/actor-output.ts';
-import { InputError } from '../lab/story/input-error.ts';
-import { shellQuote } from '../lab/text/shell-quote.ts';
 import { matchesSubject } from '../protocol/subjects.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
 import type { ActorReplayer, OutputDifference } from '../replay/actor/actor-replayer.ts';

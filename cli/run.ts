@@ -66,7 +66,7 @@ export const command = defineCommand({
     'no-invariants': {
       type: 'boolean',
       description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/invariants.md)',
+        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
     },
     ...pageArgs,
     ...logArgs,

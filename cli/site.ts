@@ -14,7 +14,7 @@ import { writeFiles } from './shared/write-files.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a folder with a cluster that runs in the browser, and all experiments. Any web server can serve it, below any path; so can GitHub Pages (docs/site.md). A folder that an earlier version has written is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
+    'Writes a folder with a cluster that runs in the browser, and all experiments. Any web server can serve it, below any path; so can GitHub Pages (docs/guides/site.md). A folder that an earlier version has written is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe site site                        writes the folder site

@@ -29,7 +29,7 @@ export const command = defineCommand({
   troupe test-controller --workload resize.yaml --attach 'docker restart --time 0 manager'
                                                      a controller that runs in a container
 
-  docs/controllers.md has a tutorial.
+  docs/guides/controllers.md has a tutorial.
 `,
   args: testControllerArgs,
   async run({ args, rawArgs }) {

@@ -1,10 +1,10 @@
 /** `troupe trace`: summarizes, lists and searches a trace. */
 
 import { existsSync } from 'node:fs';
+import { InputError } from '../deploy/input-error.ts';
+import { shellQuote } from '../deploy/text/shell-quote.ts';
 import { TraceError } from '../deploy/trace/trace-error.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
-import { InputError } from '../lab/story/input-error.ts';
-import { shellQuote } from '../lab/text/shell-quote.ts';
 import { UsageError } from './shared/arguments.ts';
 import { type CommandGroup, defineCommand } from './shared/cli-command.ts';
 import { listingArgs, listTrace } from './trace/listing.ts';

@@ -1,6 +1,7 @@
 /** `troupe traffic`: sends requests to a Service of a live cluster, as its users would, and prints the results. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { InputError } from '../deploy/input-error.ts';
 import { requestControl } from '../deploy/live/control.ts';
 import {
   ratePerSecondMax,
@@ -8,7 +9,6 @@ import {
   type TrafficResults,
   type TrafficStarted,
 } from '../deploy/live/live-traffic.ts';
-import { InputError } from '../lab/story/input-error.ts';
 import { parseRate } from '../lab/story/value-formats.ts';
 import { parseDuration } from '../protocol/flags.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';

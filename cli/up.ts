@@ -91,7 +91,7 @@ export const command = defineCommand({
     },
     images: {
       type: 'string',
-      description: 'A file or folder that says what images do; may be repeated (docs/images.md)',
+      description: 'A file or folder that says what images do; may be repeated (docs/reference/images.md)',
       valueHint: 'PATH',
     },
     'missing-image': {

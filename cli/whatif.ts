@@ -1,14 +1,14 @@
 /** `troupe whatif`: plays a recorded run with one change at a given time, and prints what differs. */
 
 import { rmSync } from 'node:fs';
+import { InputError } from '../deploy/input-error.ts';
+import { shellQuote } from '../deploy/text/shell-quote.ts';
+import { formatElapsed } from '../deploy/text/text-output.ts';
 import { type RecordingOptions, RunRecorder } from '../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import { version } from '../deploy/version.ts';
 import { ReplayDivergedError } from '../engine/input-replay.ts';
-import { InputError } from '../lab/story/input-error.ts';
 import { StoryError } from '../lab/story/play/story-error.ts';
-import { shellQuote } from '../lab/text/shell-quote.ts';
-import { formatElapsed } from '../lab/text/text-output.ts';
 import { checkChangeable, explainRerunError } from '../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../replay/rerun/recorded-run.ts';
 import type { RunChange } from '../replay/whatif/change.ts';

@@ -4,7 +4,7 @@ import { totalmem } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 const mebibyte = 2 ** 20;
-/** The MiB that a node may need with its 110 pods. `docs/performance.md` has the memory of whole clusters. */
+/** The MiB that a node may need with its 110 pods. `docs/reference/performance.md` has the memory of whole clusters. */
 const nodeMebibytes = 6;
 /** The share of the machine's memory that the heap may take. The rest is for other programs, and for Node itself. */
 const heapShare = 0.75;

@@ -2,7 +2,7 @@
 
 import type { Self } from './actor.ts';
 
-/** The names by which stories accept assumptions, the most consequential first. `docs/assumptions.md` explains each. */
+/** The names by which stories accept assumptions, the most consequential first. `docs/concepts/assumptions.md` explains each. */
 export const assumptionNames = [
   'traffic',
   'kinds',

@@ -12,7 +12,7 @@ export interface OldBehaviour {
   readonly mendedIn: string;
 }
 
-/** All old behaviours, as docs/old-behaviours.md lists them. */
+/** All old behaviours, as docs/reference/old-behaviours.md lists them. */
 export const oldBehaviours = {
   'kubernetes#24597': {
     components: ['kube-controller-manager'],

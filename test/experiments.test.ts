@@ -16,7 +16,7 @@ import { runOnce } from '../lab/trial/run-once.ts';
 import { builtProgram } from './built.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments');
-const pages = join(folder, '..', 'docs', 'experiments');
+const pages = join(folder, '..', 'docs', 'examples', 'experiments');
 const stories = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
 const main = join(builtProgram(), 'cli', 'main.js');
 const traces = mkdtempSync(join(tmpdir(), 'troupe-experiments-'));
@@ -102,7 +102,7 @@ describe('the shipped story', () => {
   test.each(stories)('%s is listed in the index, with its page', (file) => {
     const index = readFileSync(join(pages, 'README.md'), 'utf8');
     const [, page = ''] = new RegExp(`\\[${basename(file, '.yaml')}\\]\\((.+?)\\)`).exec(index) ?? [];
-    expect(page, `docs/experiments/README.md has a row for ${file}`).not.toBe('');
+    expect(page, `docs/examples/experiments/README.md has a row for ${file}`).not.toBe('');
     const isShown = readFileSync(join(pages, page), 'utf8').includes(`experiments/${file}`);
     expect(isShown, `${page} shows how to run it`).toBe(true);
   });
@@ -182,8 +182,8 @@ test('only these stages of syncs and requests are entered in no story', { timeou
   `);
 });
 
-describe('docs/stories.md', () => {
-  const text = readFileSync(join(folder, '..', 'docs', 'stories.md'), 'utf8');
+describe('docs/reference/stories.md', () => {
+  const text = readFileSync(join(folder, '..', 'docs', 'reference', 'stories.md'), 'utf8');
   const blocks = [...text.matchAll(/^```yaml\n(name: (.*)\n[^`]*)^```$/gm)];
 
   test('contains stories', () => {

@@ -172,8 +172,8 @@ expect:
   expect(passing.stderr).toMatch(/^late.yaml: passes with seed 1: there is nothing to shrink\n {4}fix: find a seed/m);
 });
 
-test('the story of docs/lab.md passes with most seeds, but not with all', () => {
-  const text = readFileSync(join(import.meta.dirname, '..', 'docs', 'lab.md'), 'utf8');
+test('the story of docs/guides/lab.md passes with most seeds, but not with all', () => {
+  const text = readFileSync(join(import.meta.dirname, '..', 'docs', 'guides', 'lab.md'), 'utf8');
   const [, story = ''] = /^```yaml\n(name: [^`]*)^```$/m.exec(text) ?? [];
   const script = parseStory(story, { file: 'partition.yaml', folder: '' });
   const trials: Trial[] = [];

@@ -47,8 +47,8 @@ test.each(Object.entries(expectedFailures))(
   },
 );
 
-test('docs/old-behaviours.md lists all old behaviours, with their effects and the versions that fixed them', () => {
-  const page = readFileSync(join(root, 'docs', 'old-behaviours.md'), 'utf8');
+test('docs/reference/old-behaviours.md lists all old behaviours, with their effects and the versions that fixed them', () => {
+  const page = readFileSync(join(root, 'docs', 'reference', 'old-behaviours.md'), 'utf8');
   const cells = page.split('\n').map((line) => line.split('|').map((cell) => cell.trim()));
   const rows = cells
     .filter(([, name]) => name?.startsWith('[kubernetes#'))

@@ -1,4 +1,4 @@
-/** The npm package as users install it: the examples of `docs/testing.md` compile, and behave as the page says. */
+/** The npm package as users install it: the examples of `docs/guides/testing.md` compile, and behave as the page says. */
 
 import { spawnSync } from 'node:child_process';
 import {
@@ -48,7 +48,7 @@ function program(name: string): string {
 
 /** Returns the page's code blocks in a language. */
 function blocksOf(language: string): string[] {
-  const page = readFileSync(join(root, 'docs', 'testing.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs', 'guides', 'testing.md'), 'utf8');
   return [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms'))].map(([, block = '']) => block);
 }
 

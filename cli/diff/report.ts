@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
+import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { messageOf } from '../../deploy/trace/record-filter.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import { shortKind } from '../../lab/story/timeline/events.ts';
 import type { LineCategory } from '../../lab/story/timeline/timeline-event.ts';
-import { formatElapsed } from '../../lab/text/text-output.ts';
 import { messageId } from '../../protocol/message.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';

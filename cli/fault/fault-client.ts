@@ -5,8 +5,8 @@ import type { ParsedOptions } from '../../deploy/faults/fault-arguments.ts';
 import type { FaultClient } from '../../deploy/faults/fault-client.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
 import { localHost } from '../../deploy/faults/make-inventory.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { requestControl } from '../../deploy/live/control.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import { findRun, noRunMessage, type RunArgs, runArgs } from '../live/find-runs.ts';
 import { isOnNats, type NatsArgs, natsArgs } from '../nats/options.ts';
 

@@ -15,7 +15,7 @@ import {
 import { faultAims, optionName } from '../../deploy/faults/fault-definition.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
 import { makeFaultId } from '../../deploy/faults/host-faults.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';

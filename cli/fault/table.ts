@@ -2,7 +2,7 @@
 
 import { askAllHosts, type ClusterFault, type FaultClient, mergeFaults } from '../../deploy/faults/fault-client.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { formatColumns } from '../shared/columns.ts';

@@ -9,7 +9,7 @@ import {
   isForwarded,
   restorePatch,
 } from '../../deploy/forward/forwarded-service.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
 import { type RestClient, RestError } from '../live/rest-client.ts';

@@ -1,7 +1,7 @@
 /** Parses the options for the nodes of a host, with the same checks as for the nodes of a story. */
 
 import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';

@@ -52,7 +52,7 @@ assume: [catalogue-images]
 #   troupe run story.yaml --seed 7                  another run: other nodes, other moments
 #   troupe run story.yaml --set cluster.nodes=10    a larger cluster
 #   troupe lab run story.yaml                       a hundred seeds: is it always true?
-# The page docs/stories.md of Troupe explains all fields, actions and conditions.
+# The page docs/reference/stories.md of Troupe explains all fields, actions and conditions.
 `;
 
 const manifests = `# These are ordinary Kubernetes manifests. "kubectl apply" takes them too.

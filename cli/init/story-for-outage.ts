@@ -25,7 +25,7 @@ export function storyForOutage(facts: OutageFacts, visited: VisitedService): str
   const begin = [trigger.begin(subject), ...(trigger.mend === undefined ? [`for: ${minutes}m`] : [])];
   const mend = trigger.mend === undefined ? [] : [trigger.mend(subject)];
   return `# The story of an outage. Complete what is marked with "To do", until it fails as your cluster did.
-# The page docs/outages.md of Troupe has finished ones, and docs/stories.md all fields.
+# The page docs/examples/outages.md of Troupe has finished ones, and docs/reference/stories.md all fields.
 
 name: ${trigger.title}
 outage:
@@ -46,7 +46,7 @@ date: ${new Date(beganAt - minutesBefore * 60_000).toISOString().replace('.000',
 
 cluster:
   nodes: ${nodes}${facts.trigger === 'zone' ? '\n  zones: [a, b, c]' : ''}
-  # To do: describe your programs where it matters: their start, memory, and whom they call (docs/images.md).
+  # To do: describe your programs where it matters: their start, memory, and whom they call (docs/reference/images.md).
   # images:
   #   - { image: registry.example/shop, workload: { startupMs: 30000, dependencies: [{ target: "db:5432" }] } }
 

@@ -1,5 +1,7 @@
 /** `troupe lab compare`: compares finished labs, seed by seed. */
 
+import { InputError } from '../../deploy/input-error.ts';
+import type { TextOutput } from '../../deploy/text/text-output.ts';
 import { commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import { commonSeeds, compareLabs } from '../../lab/compare/comparison.ts';
 import { type InputDifference, inputDifferences } from '../../lab/compare/lab-differences.ts';
@@ -7,8 +9,6 @@ import { type FinishedLab, readLab } from '../../lab/compare/lab-file.ts';
 import { seedsUntilPrecise } from '../../lab/compare/precision.ts';
 import { chooseMeasure } from '../../lab/compare/winner.ts';
 import type { StudySource } from '../../lab/figures/citation.ts';
-import { InputError } from '../../lab/story/input-error.ts';
-import type { TextOutput } from '../../lab/text/text-output.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { defineCommand } from '../shared/cli-command.ts';
 import { terminalOutput } from '../shared/terminal.ts';

@@ -1,5 +1,6 @@
 /** Prints a comparison of labs: each measure, the best lab, and what it costs. */
 
+import type { TextOutput } from '../../deploy/text/text-output.ts';
 import {
   type ComparedMeasure,
   type Comparison,
@@ -12,7 +13,6 @@ import { seedsMin } from '../../lab/compare/precision.ts';
 import { findWinner, type Winner } from '../../lab/compare/winner.ts';
 import { type AssumptionLine, printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { formatTable, type Rows } from '../../lab/story/tables/table.ts';
-import type { TextOutput } from '../../lab/text/text-output.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
 export function printComparison(

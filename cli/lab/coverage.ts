@@ -1,13 +1,13 @@
 /** Prints how many states and transitions of the statecharts were exercised, and which were never seen. */
 
 import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import type { TextOutput } from '../../deploy/text/text-output.ts';
 import {
   type ComponentCoverage,
   type CoverageCount,
   describeTransition,
 } from '../../lab/coverage/component-coverage.ts';
 import { formatTable } from '../../lab/story/tables/table.ts';
-import type { TextOutput } from '../../lab/text/text-output.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { UsageError } from '../shared/arguments.ts';
 

@@ -1,13 +1,13 @@
 /** Prints the progress of an exploration, and its results at the end. */
 
 import type { Log } from '../../deploy/log/log.ts';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { formatElapsed, type TextOutput, wrap } from '../../deploy/text/text-output.ts';
 import { type AssumptionSummary, commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import { countTransitions } from '../../lab/coverage/component-coverage.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
 import type { Explorer } from '../../lab/explore/explorer.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
-import { formatElapsed, type TextOutput, wrap } from '../../lab/text/text-output.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';

@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Log } from '../../deploy/log/log.ts';
+import type { TextOutput } from '../../deploy/text/text-output.ts';
 import { assumptionsSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
 import { addCoverage } from '../../lab/coverage/coverage.ts';
@@ -12,7 +13,6 @@ import type { LabRun, Report } from '../../lab/report/report.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import type { TextOutput } from '../../lab/text/text-output.ts';
 import { junitOf } from '../../lab/trial/junit.ts';
 import { runSeeds } from '../../lab/trial/pool.ts';
 import { ResultsFile } from '../../lab/trial/results-file.ts';
@@ -72,11 +72,11 @@ export const command = defineCommand({
   troupe lab run experiments/guestbook.yaml --seeds 1..1000 --out guestbook.jsonl
                                                                     can be stopped with Ctrl-C; the same line goes on
   troupe lab run experiments/guestbook.yaml --report guestbook.html
-                                                                    and a page to look at (docs/report.md)
+                                                                    and a page to look at (docs/reference/report.md)
   troupe lab run experiments/guestbook.yaml --fail-fast --junit report.xml
                                                                     for CI
   troupe lab run experiments/guestbook.yaml --nats nats://10.0.0.1:4222
-                                                                    on the cores of all workers there (docs/lab-workers.md)
+                                                                    on the cores of all workers there (docs/guides/lab-workers.md)
   troupe lab run shop.yaml --vary cluster.nodes=5,50 --plots plots  which is better, by how much, and how sure is that?
 
   A seed that fails is told with the command that plays it again: troupe run FILE --seed N
@@ -119,7 +119,7 @@ export const command = defineCommand({
     'no-invariants': {
       type: 'boolean',
       description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/invariants.md)',
+        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
     },
     ...natsArgs,
     nats: {

@@ -2,13 +2,13 @@
 
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { InputError } from '../../deploy/input-error.ts';
+import { plural } from '../../deploy/text/counts.ts';
+import { wrap } from '../../deploy/text/text-output.ts';
 import { type ShrinkResult, shrink as shrinkStory } from '../../lab/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
-import { plural } from '../../lab/text/counts.ts';
-import { wrap } from '../../lab/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { defineCommand } from '../shared/cli-command.ts';
@@ -44,7 +44,7 @@ export const command = defineCommand({
     'no-invariants': {
       type: 'boolean',
       description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/invariants.md)',
+        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
     },
   },
   async run({ args, rawArgs }) {

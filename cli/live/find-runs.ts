@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 import type { ArgsDef } from 'citty';
+import { InputError } from '../../deploy/input-error.ts';
 import { isRunning, type RunState, readRunFile, runFolder, runningIn } from '../../deploy/live/run-file.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import { parsePort } from '../shared/ports.ts';
 import { currentContext, currentContextOf } from './kubeconfig-contexts.ts';
 

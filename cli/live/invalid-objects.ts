@@ -1,8 +1,8 @@
 /** Names the objects that another version has stored, and that this one would refuse. */
 
 import { setTimeout } from 'node:timers/promises';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { formatFieldErrors } from '../../protocol/kubernetes/field-errors.ts';
 import { strategyOf } from '../../protocol/kubernetes/kinds/registry.ts';
 import { extensionKinds, groupResource, storedKinds } from '../../protocol/kubernetes/resources.ts';

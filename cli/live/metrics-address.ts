@@ -15,7 +15,7 @@ export const metricsArgs = {
   metrics: {
     type: 'string',
     description:
-      'Serves /metrics for Prometheus, /healthz and /readyz there; only a port: on loopback (docs/metrics.md)',
+      'Serves /metrics for Prometheus, /healthz and /readyz there; only a port: on loopback (docs/reference/metrics.md)',
     valueHint: 'ADDRESS:PORT',
   },
 } as const satisfies ArgsDef;

@@ -2,7 +2,7 @@
 
 import type { ArgsDef } from 'citty';
 import { FileError } from '../../deploy/file-error.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import type { PageRecording } from '../../page/snapshot/recording-requests.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { parsePort } from '../shared/ports.ts';

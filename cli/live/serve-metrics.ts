@@ -5,6 +5,7 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { InputError } from '../../deploy/input-error.ts';
 import { readHostMetrics } from '../../deploy/metrics/host-metrics.ts';
 import type { HostView } from '../../deploy/metrics/host-view.ts';
 import type { MetricFamily } from '../../deploy/metrics/metric-family.ts';
@@ -16,7 +17,6 @@ import { processMetrics } from '../../deploy/metrics/process-metrics.ts';
 import { version } from '../../deploy/version.ts';
 import type { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { NodeStates } from '../../gateway/live/node-states.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import type { MetricsAddress } from './metrics-address.ts';
 import type { RequestTracer } from './request-tracer.ts';
 

@@ -1,8 +1,8 @@
 /** Sends a request about time to the running cluster that the options choose, and prints its clock. */
 
+import { InputError } from '../../deploy/input-error.ts';
 import { requestControl } from '../../deploy/live/control.ts';
 import type { TimeAnswer, TimeRequest } from '../../deploy/live/time-control.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import { printLine } from '../shared/terminal.ts';
 import { findRun, noRunMessage, type RunArgs } from './find-runs.ts';
 

@@ -1,13 +1,13 @@
 /** Plays one outage: tells what it is and what it cost, and serves the page on which it plays in the browser. */
 
 import { resolve } from 'node:path';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { type TextOutput, wrap } from '../../deploy/text/text-output.ts';
 import { playOutage } from '../../lab/outages/outage-trials.ts';
 import type { OutageStory } from '../../lab/outages/shipped-outages.ts';
 import { printOutage } from '../../lab/story/report/console-reporter.ts';
 import { shippedFile } from '../../lab/story/shipped-experiments.ts';
 import { fixedVariant } from '../../lab/story/variant-choice.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
-import { type TextOutput, wrap } from '../../lab/text/text-output.ts';
 import { builtFolder } from '../../page/server/page-files.ts';
 import { shippedExperiments } from '../../page/site/shipped-list.ts';
 import { siteFiles } from '../../page/site/site-files.ts';

@@ -16,7 +16,7 @@ export const logArgs = {
   log: {
     type: 'string',
     description:
-      'Appends all that happens to a file, one line of JSON each (docs/logs.md); - writes it to standard error, instead of what is printed',
+      'Appends all that happens to a file, one line of JSON each (docs/reference/logs.md); - writes it to standard error, instead of what is printed',
     valueHint: 'FILE',
   },
   'log-level': {

@@ -7,7 +7,7 @@ import { repeatedValues } from './repeated-options.ts';
 export const strictArgs = {
   strict: {
     type: 'boolean',
-    description: 'Fails on any assumption that the story does not accept (docs/assumptions.md)',
+    description: 'Fails on any assumption that the story does not accept (docs/concepts/assumptions.md)',
   },
 } as const;
 

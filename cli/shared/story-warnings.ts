@@ -1,6 +1,6 @@
 /** Prints the warnings that the check of a story gives. */
 
-import { describeMistake } from '../../lab/story/input-error.ts';
+import { describeMistake } from '../../deploy/input-error.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { printJson, printWarning } from './terminal.ts';
 

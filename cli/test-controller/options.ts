@@ -2,9 +2,9 @@
 
 import { resolve } from 'node:path';
 import type { ArgsDef } from 'citty';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/plan.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { parseDuration } from '../../protocol/flags.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
@@ -125,7 +125,10 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
   const text = (name: string) => args[name] as string | undefined;
   const workload = text('workload');
   if (workload === undefined)
-    throw new UsageError('troupe test-controller needs a workload', 'write --workload FILE; see docs/controllers.md');
+    throw new UsageError(
+      'troupe test-controller needs a workload',
+      'write --workload FILE; see docs/guides/controllers.md',
+    );
   const own = ownArgs(rawArgs);
   const patterns = repeatedValues(own, 'pattern');
   const unknown = patterns.find((pattern) => !bugPatterns.some((one) => one === pattern));

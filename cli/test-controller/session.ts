@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { InputError } from '../../deploy/input-error.ts';
 import { maskOf } from '../../lab/controller/differences.ts';
 import { findingPage } from '../../lab/controller/finding-page.ts';
 import { learnReference, type Reference, unfinishedFields } from '../../lab/controller/learn.ts';
@@ -17,7 +18,6 @@ import { type PassedHandler, type PlanResult, playPlans } from '../../lab/contro
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
 import { controllerJunit, describeCauses, selectPatterns } from '../../lab/controller/report.ts';
 import { livenessProperties } from '../../lab/invariants/cluster/built-in.ts';
-import { InputError } from '../../lab/story/input-error.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';

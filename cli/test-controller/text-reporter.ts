@@ -1,5 +1,6 @@
 /** Tells a test to people. Plans that pass are only counted. */
 
+import type { TextOutput } from '../../deploy/text/text-output.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { detailOf, listPlans, planName, sortPlans, type TestPlan } from '../../lab/controller/plan.ts';
 import type { PlanResult } from '../../lab/controller/play.ts';
@@ -13,7 +14,6 @@ import {
   describeWarnings,
   wordForTest,
 } from '../../lab/controller/report.ts';
-import type { TextOutput } from '../../lab/text/text-output.ts';
 import type { ProgramCoverage } from './go-coverage.ts';
 import type { TestOutcome, TestReporter } from './test-reporter.ts';
 

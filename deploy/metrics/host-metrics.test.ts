@@ -37,7 +37,7 @@ test('the names follow the rules of Prometheus', () => {
 });
 
 test('the manual has each metric with its help', () => {
-  const manual = readFileSync(new URL('../../docs/metrics.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/reference/metrics.md', import.meta.url), 'utf8');
   const rows = [...families, ...processMetrics()].map(({ name, type, help }) => `| \`${name}\` | ${type} | ${help} |`);
   const written = manual.split('\n').map((line) => line.replace(/ +/g, ' '));
   expect(rows.filter((row) => !written.includes(row))).toEqual([]);

@@ -1,4 +1,4 @@
-/** The metrics of a host, each with the way to read it. docs/metrics.md has the same table for people. */
+/** The metrics of a host, each with the way to read it. docs/reference/metrics.md has the same table for people. */
 
 import { readyCount } from '../../actors/client-go/work-queue.ts';
 import type { ControllerState } from '../../actors/control-plane/controller-manager/controller/reconciler.ts';

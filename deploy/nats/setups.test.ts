@@ -63,7 +63,7 @@ describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
     await addMissingReplicas(buckets);
     expect([await replicasOf('placement'), await replicasOf('leases')]).toEqual([3, 3]);
     for (const [i, server] of cluster.entries()) {
-      // As docs/nats.md tells operators. A server that has not caught up delays the election, by minutes at worst.
+      // As docs/reference/nats.md tells operators. A server that has not caught up delays the election, by minutes at worst.
       for (const one of cluster) await expect.poll(() => one.health()).toBe('ok');
       await server.kill();
       const write = () => buckets.placement.put(documentKey, `without ${i}`);

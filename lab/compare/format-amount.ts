@@ -1,7 +1,7 @@
 /** Formats the values of measures and their differences for people. */
 
+import { formatLength } from '../../deploy/text/text-output.ts';
 import { shortNumber } from '../story/report/measure-rows.ts';
-import { formatLength } from '../text/text-output.ts';
 import type { ComparedMeasure } from './comparison.ts';
 
 type Unit = ComparedMeasure['unit'];

@@ -1,8 +1,8 @@
 /** Reads what a study varies: fields of a story, each with the values to try, and the combinations of these. */
 
+import { InputError } from '../../deploy/input-error.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
 import { pathOf } from '../story/field-path.ts';
-import { InputError } from '../story/input-error.ts';
 import { loadStory } from '../story/load-story.ts';
 import { isObjectOverride } from '../story/object-overrides.ts';
 import { pathFromTop } from '../story/override.ts';

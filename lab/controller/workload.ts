@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { FileError } from '../../deploy/file-error.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
@@ -16,7 +17,6 @@ import type { YamlPath } from '../story/field-path.ts';
 import type { Claim, Condition, Expectation } from '../story/format/condition.ts';
 import type { Step } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
-import { InputError, type Mistake } from '../story/input-error.ts';
 import { parseStory } from '../story/prepared-story.ts';
 import { checkSchema } from '../story/schema-check.ts';
 import { namesDeletedBy } from '../story/story-actions.ts';
@@ -121,7 +121,7 @@ function readWorkloadText(file: string): string {
     return readTextFile(file);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new InputError([{ file, what: error.what, fix: 'name a file with steps, as in docs/controllers.md' }]);
+    throw new InputError([{ file, what: error.what, fix: 'name a file with steps, as in docs/guides/controllers.md' }]);
   }
 }
 

@@ -8,11 +8,11 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { InputError } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { storyText } from '../shrink/story-text.ts';
 import type { Story } from '../story/format/story.ts';
-import { InputError } from '../story/input-error.ts';
-import { shellQuote } from '../text/shell-quote.ts';
 import { type BaseStory, manifestsText, storyOf } from './base-story.ts';
 import type { DistinctFailure } from './distinct-failures.ts';
 import { type ScheduleCandidate, scheduleOf } from './schedule.ts';

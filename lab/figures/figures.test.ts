@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { formatCsv } from '../../deploy/text/csv.ts';
 import { compareLabs } from '../compare/comparison.ts';
 import { trialThatLost } from '../compare/testing/made-up-trials.ts';
-import { formatCsv } from '../text/csv.ts';
 import { describeSource, fingerprintOf, formatBibtex } from './citation.ts';
 import { drawPng, drawSvg, figuresOf } from './figures.ts';
 import { type Study, seedTable } from './study.ts';

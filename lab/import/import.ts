@@ -154,7 +154,7 @@ function formatStory(
   };
   const document = new Document(story);
   document.commentBefore = [
-    'Written by troupe import, and yours to change: steps can be added, such as faults. See docs/stories.md.',
+    'Written by troupe import, and yours to change: steps can be added, such as faults. See docs/reference/stories.md.',
     ...differences.map((text) => `Different: ${text}`),
     ...skipped.lines.map((text) => `Left out: ${text}`),
   ]

@@ -5,9 +5,9 @@ import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { FileError } from '../../deploy/file-error.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { LineSplitter, type TextLine } from '../../deploy/manifests/text-file.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { InputError, type Mistake } from '../story/input-error.ts';
 
 /** A file with its first bytes. */
 export interface RecordingFile {

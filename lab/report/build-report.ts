@@ -1,8 +1,8 @@
 /** The steps that build a lab's report: detailed reruns of some seeds, and the smallest stories that still fail. */
 
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
-import { shellQuote } from '../text/shell-quote.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import type { Distribution, Summary } from '../trial/summary.ts';
 import { createReport, type LabRun, type Report, type ReportedFailure, type SmallestStory } from './report.ts';

@@ -1,6 +1,7 @@
 /** Finds a minimal story that fails like the original: fewer and weaker faults, fewer objects and nodes, less time. */
 
 import { relative, resolve } from 'node:path';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { isReference } from '../story/code/reference.ts';
 import type { YamlPath } from '../story/field-path.ts';
@@ -8,7 +9,6 @@ import type { Story } from '../story/format/story.ts';
 import { withInlineManifests } from '../story/inline-manifests.ts';
 import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
 import { storySchema } from '../story/schema/story.ts';
-import { shellQuote } from '../text/shell-quote.ts';
 import { runTrial, type Trial } from '../trial/run-trial.ts';
 import { findSimplest, simplifyMost } from './delta-debugging.ts';
 import { cutAfter, idleTimesOf, withIdleTimes } from './idle-times.ts';

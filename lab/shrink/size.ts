@@ -1,9 +1,9 @@
 /** Measures the size of a story, and describes how much it was reduced. */
 
 import { nodesOf } from '../../deploy/cluster/cluster-spec.ts';
+import { plural } from '../../deploy/text/counts.ts';
 import type { Story } from '../story/format/story.ts';
 import { nodeGroupsOf } from '../story/story-cluster.ts';
-import { plural } from '../text/counts.ts';
 
 /** The numbers that make up the size of a story. */
 export interface StorySize {

@@ -1,8 +1,8 @@
 /** Tests of stories that define kinds of their own, and use them. */
 
 import { expect, test } from 'vitest';
+import { InputError } from '../../deploy/input-error.ts';
 import { runOnce } from '../trial/run-once.ts';
-import { InputError } from './input-error.ts';
 import { parseStory } from './prepared-story.ts';
 
 const definition = `

@@ -1,8 +1,8 @@
 /** Recognizes experiments of other tools, and says what to do instead. */
 
 import { disk } from '../../deploy/files/disk.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { decodeBeginning } from '../../deploy/manifests/text-file.ts';
-import { InputError, type Mistake } from './input-error.ts';
 
 /** A tool, and a field that only its files have. */
 interface ForeignTool {
@@ -12,7 +12,7 @@ interface ForeignTool {
 }
 
 const writeSteps =
-  'write its faults as steps of a story, such as "delete: { pod: { matching: app=web, pick: random } }"; see docs/stories.md#story';
+  'write its faults as steps of a story, such as "delete: { pod: { matching: app=web, pick: random } }"; see docs/reference/stories.md#story';
 
 const foreignTools: readonly ForeignTool[] = [
   {

@@ -1,10 +1,10 @@
 /** Changes fields of a story, for an option of the command line or a variant: `--set cluster.nodes=20`. */
 
 import { componentFlags } from '../../deploy/cluster/components.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';
-import { InputError, type Mistake } from './input-error.ts';
 import { storySchema } from './schema/story.ts';
 import type { YamlSource } from './yaml-source.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { InputError } from './input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { loadStory } from './load-story.ts';
 import { parseStory, type StoryOptions } from './prepared-story.ts';
 
@@ -37,7 +37,7 @@ describe('a story is refused with file, line, field and fix when', () => {
   test('it is a list', () => {
     expect(mistakesOf('- a\n')).toEqual([
       'a.yaml:1:1: a list is not a Troupe story',
-      '    fix: begin with "name: ..." and "cluster: { nodes: 3 }"; docs/stories.md has an example',
+      '    fix: begin with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example',
     ]);
   });
 

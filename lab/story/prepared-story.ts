@@ -3,12 +3,12 @@
 import { isAbsolute, join } from 'node:path';
 import { disk } from '../../deploy/files/disk.ts';
 import type { Files } from '../../deploy/files/files.ts';
-import { shellQuote } from '../text/shell-quote.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { type ChangesFile, checkChangesFile } from './changes/changes-file.ts';
 import { storyEnvironment } from './expression-environment.ts';
 import type { StoryAction } from './format/step.ts';
 import type { Story } from './format/story.ts';
-import { InputError, type Mistake } from './input-error.ts';
 import { checkSchema } from './schema-check.ts';
 import { allActions } from './story-actions.ts';
 import { withImages } from './story-images.ts';

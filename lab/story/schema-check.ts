@@ -1,9 +1,9 @@
 /** Checks a story against its schema, and describes the errors in plain words. */
 
 import { stringify } from 'yaml';
+import type { Mistake } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { YamlPath } from './field-path.ts';
-import type { Mistake } from './input-error.ts';
 import { type SchemaPart, type Violation, violationsIn } from './schema/validator.ts';
 import type { YamlSource } from './yaml-source.ts';
 
@@ -25,7 +25,7 @@ export function checkSchema(source: YamlSource, isStored = false): Mistake[] {
 }
 
 /** What to write where the whole file is no story. */
-const wholeFix = 'begin with "name: ..." and "cluster: { nodes: 3 }"; docs/stories.md has an example';
+const wholeFix = 'begin with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example';
 
 function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }: Violation): Mistake {
   switch (rule) {

@@ -1,6 +1,7 @@
 /** Reads the objects of a story and validates them with a dry run, in the order in which the story applies them. */
 
 import type { Settings } from '../../deploy/cluster/components.ts';
+import type { Mistake } from '../../deploy/input-error.ts';
 import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
 import {
   describeProblem,
@@ -16,7 +17,6 @@ import type { YamlPath } from './field-path.ts';
 import type { Manifests } from './format/basic-values.ts';
 import type { StoryAction } from './format/step.ts';
 import type { Story } from './format/story.ts';
-import type { Mistake } from './input-error.ts';
 import { ObjectOverrides } from './object-overrides.ts';
 import type { Override } from './override.ts';
 import { allActions, namesDeletedBy } from './story-actions.ts';

@@ -1,4 +1,4 @@
-/** Tests that docs/stories.md explains every condition and every action. */
+/** Tests that docs/reference/stories.md explains every condition and every action. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { storyFaultKinds } from '../../deploy/faults/fault-catalog.ts';
 import { actionDefinitions } from './actions/actions.ts';
 import { conditionDefinitions } from './conditions/conditions.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/stories.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/reference/stories.md'), 'utf8');
 const names = [...Object.keys(conditionDefinitions), ...Object.keys(actionDefinitions), ...storyFaultKinds];
 
 test('the page about stories has every condition and every action', () => {

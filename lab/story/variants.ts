@@ -1,9 +1,9 @@
 /** The variants of a story: changes of it that have a name, such as the fix of an outage. */
 
 import { isMap, isScalar } from 'yaml';
+import { InputError } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Story } from './format/story.ts';
-import { InputError } from './input-error.ts';
 import { isObjectOverride } from './object-overrides.ts';
 import { type Override, overrideField, parseOverride } from './override.ts';
 import type { StoryValidator } from './validation/story-validator.ts';

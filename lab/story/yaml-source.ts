@@ -17,10 +17,10 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import type { Mistake } from '../../deploy/input-error.ts';
 import { type LocatedValue, locateIn, yamlOptions } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
 import { fieldOf, type YamlPath } from './field-path.ts';
-import type { Mistake } from './input-error.ts';
 import type { ChangePlace } from './override.ts';
 
 /** A YAML document with positions. */

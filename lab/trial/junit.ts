@@ -1,8 +1,8 @@
 /** Formats trials as a JUnit report for CI systems: a test suite for the story, a test case for each seed. */
 
+import { showControls } from '../../deploy/text/visible-text.ts';
 import { assumptionsHeading } from '../assumptions/wording.ts';
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
-import { showControls } from '../text/visible-text.ts';
 import type { Trial } from './run-trial.ts';
 import { type SometimesCount, summarize } from './summary.ts';
 

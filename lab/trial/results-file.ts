@@ -3,9 +3,9 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync, truncateSync } from 'node:fs';
 import { currentFingerprint } from '../../deploy/code-version.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { version } from '../../deploy/version.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { InputError } from '../story/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './worker.ts';

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { InputError } from '../story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';

@@ -1,9 +1,9 @@
 /** A cluster for a test, in virtual time: the part of `troupe/testing` that needs no other process. */
 
+import { InputError } from '../../deploy/input-error.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
 import type { Claim } from '../story/format/condition.ts';
 import type { StoryCluster, TrafficPlan } from '../story/format/story.ts';
-import { InputError } from '../story/input-error.ts';
 import type { ServerFunction, ServerFunctions } from '../story/play/server-functions.ts';
 import { Unmet } from './unmet.ts';
 import { World } from './world.ts';

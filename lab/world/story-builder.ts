@@ -2,13 +2,13 @@
 
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { yamlOptions } from '../../deploy/manifests/manifests.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { ChangesFile } from '../story/changes/changes-file.ts';
 import type { Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import { withInlineManifests } from '../story/inline-manifests.ts';
-import { InputError, type Mistake } from '../story/input-error.ts';
 import { type PreparedStory, parseStory, throwMistakes } from '../story/prepared-story.ts';
 import { nestedActions } from '../story/story-actions.ts';
 import type { ValidManifest } from '../story/story-manifests.ts';

@@ -5,10 +5,10 @@ import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { formatLine } from '../story/timeline/print.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
-import { shellQuote } from '../text/shell-quote.ts';
-import { formatElapsed } from '../text/text-output.ts';
 
 /** The details of the error. */
 export interface UnmetReport {

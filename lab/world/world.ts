@@ -1,6 +1,8 @@
 /** A cluster in a test: changed, broken and checked step by step, in virtual time. */
 
 import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { InputError } from '../../deploy/input-error.ts';
+import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { version } from '../../deploy/version.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
@@ -18,7 +20,6 @@ import type { DurationText, Manifests } from '../story/format/basic-values.ts';
 import type { Condition } from '../story/format/condition.ts';
 import type { Step } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
-import { InputError } from '../story/input-error.ts';
 import { ClusterInvariants } from '../story/play/cluster-invariants.ts';
 import { watchableResources } from '../story/play/cluster-view.ts';
 import { StoryRun } from '../story/play/play-story.ts';
@@ -33,7 +34,6 @@ import { formatTable } from '../story/tables/table.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
 import { maxStoryMs } from '../story/validation/limits.ts';
 import { formatMs, parseMs, parseObjectName } from '../story/value-formats.ts';
-import { formatElapsed } from '../text/text-output.ts';
 import { StoryBuilder } from './story-builder.ts';
 import { Unmet } from './unmet.ts';
 

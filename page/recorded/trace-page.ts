@@ -1,12 +1,12 @@
 /** The page of a trace. Where it can, it plays the run again: then everything is there, whatever was recorded. */
 
 import { readFileSync } from 'node:fs';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';

@@ -7,14 +7,14 @@ import { outageNames, packageFolder } from '../../lab/story/shipped-experiments.
 import { shippedExperiments } from './shipped-list.ts';
 
 test('each experiment has a theme and a question, which are those of the docs', () => {
-  const index = readFileSync(join(packageFolder, 'docs', 'experiments', 'README.md'), 'utf8');
+  const index = readFileSync(join(packageFolder, 'docs', 'examples', 'experiments', 'README.md'), 'utf8');
   const themes = index.split(/^\| \*\*/m);
   for (const { name, theme, question } of shippedExperiments().stories) {
     // The gallery is made from the outages themselves.
     if (outageNames().includes(name)) continue;
     const rows = themes.find((one) => one.startsWith(`${theme}**`)) ?? '';
-    expect(rows, `docs/experiments/README.md has ${name} below "${theme}"`).toContain(`| [${name}]`);
-    expect(rows, `docs/experiments/README.md has the question of ${name}`).toContain(`| ${question}`);
+    expect(rows, `docs/examples/experiments/README.md has ${name} below "${theme}"`).toContain(`| [${name}]`);
+    expect(rows, `docs/examples/experiments/README.md has the question of ${name}`).toContain(`| ${question}`);
   }
 });
 

@@ -3,8 +3,8 @@
  * only such a cluster has.
  */
 
+import type { Mistake } from '../../deploy/input-error.ts';
 import type { Outage } from '../../lab/story/format/story.ts';
-import type { Mistake } from '../../lab/story/input-error.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { StoryFiles } from '../editing/story-files.ts';
 import type { OutputStream } from '../kubectl/kubectl-context.ts';

@@ -1,7 +1,7 @@
 /** Plays one story after the other for the page of the same tab. */
 
 import { filesInMemory } from '../../deploy/files/files.ts';
-import { InputError } from '../../lab/story/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
 import { choiceOf } from '../../lab/story/variant-choice.ts';
 import { answerEditing } from '../editing/answer-editing.ts';

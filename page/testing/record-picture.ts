@@ -1,7 +1,7 @@
 /**
  * Makes the moving picture of the README: the page of a shipped story, around the moment at which a node dies.
  *
- *   npm run build && npx jiti page/testing/record-picture.ts docs/page.webp
+ *   npm run build && npx jiti page/testing/record-picture.ts docs/pictures/page.webp
  *
  * It needs Chromium, which also encodes the pictures. The same sources make the same run.
  */
@@ -89,7 +89,7 @@ async function takePictures(page: Browser, encoding: Browser): Promise<Animation
   return frames;
 }
 
-const [path = 'docs/page.webp'] = process.argv.slice(2);
+const [path = 'docs/pictures/page.webp'] = process.argv.slice(2);
 const { served, url } = await playStory();
 const [page, encoding] = [await Browser.open(width, height, true), await Browser.open(width, height, true)];
 try {

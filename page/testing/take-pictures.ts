@@ -53,7 +53,8 @@ async function takeTracePage(): Promise<Buffer> {
 
 /** The report of the story in its own documentation. */
 async function takeReport(): Promise<Buffer> {
-  const [, story = ''] = /```yaml\n(.*?)```/s.exec(readFileSync(join(root, 'docs', 'report.md'), 'utf8')) ?? [];
+  const [, story = ''] =
+    /```yaml\n(.*?)```/s.exec(readFileSync(join(root, 'docs', 'reference', 'report.md'), 'utf8')) ?? [];
   writeFileSync(join(folder, 'visitors.yaml'), story.replace('experiments/manifests', `${root}/experiments/manifests`));
   troupe('lab', 'run', 'visitors.yaml', '--seeds', '1..30', '--no-shrinking', '--report', 'visitors.html');
   return takePicture('visitors.html', 1300, 'document.querySelector(".node") !== null', async () => {});
@@ -64,7 +65,8 @@ const wanted = process.argv.slice(2);
 
 try {
   for (const [name, take] of Object.entries(pictures))
-    if (wanted.length === 0 || wanted.includes(name)) writeFileSync(join(root, 'docs', `${name}.png`), await take());
+    if (wanted.length === 0 || wanted.includes(name))
+      writeFileSync(join(root, 'docs', 'pictures', `${name}.png`), await take());
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -19,7 +19,7 @@ const defaultCapacity: NodeCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'e
 export function kwokWarnings(group: string | undefined): readonly string[] {
   if (group !== 'kwok.x-k8s.io') return [];
   return [
-    'Troupe ignores objects of kwok.x-k8s.io: its nodes have whole kubelets, which need no Stages (docs/nodes-by-api.md)',
+    'Troupe ignores objects of kwok.x-k8s.io: its nodes have whole kubelets, which need no Stages (docs/guides/nodes-by-api.md)',
   ];
 }
 

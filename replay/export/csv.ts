@@ -1,5 +1,6 @@
 /** The CSV export of a trace (RFC 4180): one line per record, for spreadsheets and data frames. */
 
+import { formatCsvText } from '../../deploy/text/csv.ts';
 import {
   CONTROL,
   PUBLISHED,
@@ -11,7 +12,6 @@ import {
   SYSTEM,
 } from '../../engine/core/envelope.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
-import { formatCsvText } from '../../lab/text/csv.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import { toRfc3339Micro } from '../../protocol/time.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';

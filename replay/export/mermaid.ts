@@ -5,8 +5,8 @@
  * one.
  */
 
+import { showControls } from '../../deploy/text/visible-text.ts';
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
-import { showControls } from '../../lab/text/visible-text.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/tracks/track-groups.ts';
 import { formatDuration } from '../../protocol/flags.ts';

@@ -1,11 +1,11 @@
 /** Which Troupe can play a recorded run again: another one may play another run from the same seed and inputs. */
 
 import { currentCode, describeCode } from '../../deploy/code-version.ts';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { TraceError } from '../../deploy/trace/trace-error.ts';
 import { version } from '../../deploy/version.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
-import { shellQuote } from '../../lab/text/shell-quote.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
 import { type RerunResult, rerunAndCompare } from './compared-rerun.ts';
 import type { RecordedRun } from './recorded-run.ts';
@@ -72,7 +72,7 @@ export function checkChangeable(run: RecordedRun): void {
     throw new TraceError(
       run.path,
       what,
-      'write the cluster and its faults as a story, and record that: docs/stories.md',
+      'write the cluster and its faults as a story, and record that: docs/reference/stories.md',
     );
   }
   if (!isOwnTrace(run.header)) playAgain(run, {});

@@ -3,10 +3,10 @@
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
 import { disk } from '../../deploy/files/disk.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import type { YamlPath } from '../../lab/story/field-path.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story } from '../../lab/story/format/story.ts';
-import { InputError, type Mistake } from '../../lab/story/input-error.ts';
 import { fieldValueOf } from '../../lab/story/override.ts';
 import { step as stepSchema } from '../../lab/story/schema/step.ts';
 import { checkSchema } from '../../lab/story/schema-check.ts';

@@ -13,7 +13,7 @@ import { type DocExample, readExamples } from './doc-examples.ts';
 import { machineImage } from './doc-examples-machine.ts';
 import { Terminal } from './terminal.ts';
 
-const examples = readExamples(join(import.meta.dirname, '..', '..', 'docs', 'several-machines.md'));
+const examples = readExamples(join(import.meta.dirname, '..', '..', 'docs', 'guides', 'several-machines.md'));
 const chapters = [...new Set(examples.map(({ chapter }) => chapter))];
 /** The page's name for the terminal outside the machines, where they are switched off and on. */
 const outsideMachines = 'outside';

@@ -1,7 +1,7 @@
 /** Makes the page of the gallery from the stories and their runs. */
 
+import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { outageThemes, type ShippedOutage } from '../../lab/outages/shipped-outages.ts';
-import { formatElapsed } from '../../lab/text/text-output.ts';
 import type { PlayedOutage } from './played-outage.ts';
 
 /** An outage with what came of it. */
@@ -29,7 +29,7 @@ function introduction(entries: readonly GalleryEntry[]): string {
 
 # Outages
 
-Teams have published these ${entries.length} outages and near misses of Kubernetes clusters. Each is a [story](stories.md#outages) that fails as it is written, and passes with its fix.
+Teams have published these ${entries.length} outages and near misses of Kubernetes clusters. Each is a [story](../reference/stories.md#outages) that fails as it is written, and passes with its fix.
 
 \`\`\`sh
 troupe outages                                            # lists them
@@ -41,7 +41,7 @@ troupe lab run priorities --vary variants --seeds 1..20   # compares all its var
 troupe outages --seeds 1..20                              # does each fail without its fix, and pass with it?
 \`\`\`
 
-On the page, buttons switch between the variants, and the [editor and the terminal](site.md#terminal-and-editor) change the story and its cluster. Its time runs ten times as fast as the clock.
+On the page, buttons switch between the variants, and the [editor and the terminal](../guides/site.md#terminal-and-editor) change the story and its cluster. Its time runs ten times as fast as the clock.
 
 The stories play causes and their effects, in smaller clusters and shorter times. **The figures are those of the story with seed 1, not those of the real outage.** Each says what it assumes beyond its report, and where its fix is not the report's. In ${standIns} stories, something stands in for a cause that Troupe does not have.`;
 }

@@ -13,7 +13,7 @@ import { galleryPage } from './gallery-page.ts';
 import { outageFigure } from './outage-figure.ts';
 import { type PlayedOutage, playVariant } from './played-outage.ts';
 
-const docs = join(packageFolder, 'docs');
+const docs = join(packageFolder, 'docs', 'examples');
 const outages = shippedOutages();
 const played = new Map<string, readonly [published: PlayedOutage, fixed: PlayedOutage]>();
 
@@ -53,7 +53,7 @@ describe.each(outages)('$name', (outage) => {
   });
 });
 
-test('docs/outages.md tells the stories and these runs', { timeout: 1_800_000 }, async () => {
+test('docs/examples/outages.md tells the stories and these runs', { timeout: 1_800_000 }, async () => {
   const entries = outages.map((outage) => {
     const [{ outcome, steps }, fixed] = play(outage);
     return { ...outage, steps, impact: describeImpact(outcome.impact!, fixed.outcome.impact) };

@@ -7,7 +7,7 @@ import { readMeasured } from './measured.ts';
 import { asMeasured, type ResponseTimes, scenarios } from './scenario.ts';
 import { simulate } from './simulated.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/reality.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/concepts/fidelity.md'), 'utf8');
 const measured = readMeasured();
 
 /** Differences up to this many ms are those of the two programs that are measured, not of the machine. */

@@ -10,7 +10,7 @@ export interface Decision<Input = unknown, Output = unknown> {
   input: fc.Arbitrary<Input>;
   /** What ours decides, in the form of Kubernetes's answer: compared as JSON, where `undefined` is left out. */
   decide(input: Input): Output;
-  /** Tells differences that `docs/kubernetes-api.md` explains, each by a sentence from there. */
+  /** Tells differences that `docs/reference/kubernetes-api.md` explains, each by a sentence from there. */
   explained?: { [sentence: string]: (input: Input, ours: Output, theirs: Output) => boolean };
   /**
    * Whether `go/` does not have Kubernetes's function, because it is in another module. The samples are its answers all

@@ -8,12 +8,12 @@ import { allDecisions } from './all-decisions.ts';
 import { asJson } from './comparison.ts';
 import { readSamples } from './samples.ts';
 
-const differences = readFileSync(join(root, 'docs', 'kubernetes-api.md'), 'utf8');
+const differences = readFileSync(join(root, 'docs', 'reference', 'kubernetes-api.md'), 'utf8');
 
 for (const [file, decisions] of await allDecisions((name) => import(`./decisions/${name}.ts`))) {
   const samples = readSamples(file);
   describe(file, () => {
-    test('differences that are meant are in docs/kubernetes-api.md', () => {
+    test('differences that are meant are in docs/reference/kubernetes-api.md', () => {
       const sentences = decisions.flatMap(({ explained }) => Object.keys(explained ?? {}));
       expect(sentences.filter((sentence) => !differences.includes(sentence))).toEqual([]);
     });

@@ -7,9 +7,9 @@ import { programSchema } from '../../../protocol/program-schema.ts';
 import { parseReference, repositoryOf } from './reference.ts';
 import { wellKnownImages } from './well-known-images.ts';
 
-const page = readFileSync(new URL('../../../docs/images.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/reference/images.md', import.meta.url), 'utf8');
 
-test('docs/images.md has each image of the catalogue with its ports', () => {
+test('docs/reference/images.md has each image of the catalogue with its ports', () => {
   const rows = [...page.matchAll(/^\| `([^`]+)` +\| (.*?) +\|.*?\| *([\d, ]*?) *\|/gm)].map(
     ([, image, about, ports]) => [image, about, ports],
   );

@@ -1,6 +1,6 @@
 /**
  * The catalogue of images that many charts use: what they are, how long they take to start, where they listen, and what
- * their tools answer. `docs/images.md` shows it. Images that a user describes take precedence.
+ * their tools answer. `docs/reference/images.md` shows it. Images that a user describes take precedence.
  */
 
 import type {

@@ -21,7 +21,7 @@ const blockBytesMax = 512 * 1024 * 1024;
  * about ten times larger; much more is possible only for a few repetitive objects.
  */
 const [packedRatioMax, anyRatioMax] = [100, 64 * 1024 * 1024];
-/** The level of deflate: 1 takes a third of the time of 6, for a third more bytes (docs/trace-format.md). */
+/** The level of deflate: 1 takes a third of the time of 6, for a third more bytes (docs/reference/trace-format.md). */
 const deflateLevel = 1;
 
 /** The fields of a block's head. */

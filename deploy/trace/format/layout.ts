@@ -1,4 +1,4 @@
-/** The numbers of the trace format. A change here is a change of the format: see docs/trace-format.md. */
+/** The numbers of the trace format. A change here is a change of the format: see docs/reference/trace-format.md. */
 
 /** The version of the format that this Troupe writes. */
 export const formatVersion = 5;

@@ -2,7 +2,7 @@
  * Encodes plain data as bytes for one block. Strings, shapes of objects and repeated objects are written once.
  *
  * Messages share many objects and have few shapes, which general codecs do not use. This one takes a seventh of the
- * time of msgpackr for them, and a fifth of the size before compression (docs/trace-format.md has the figures).
+ * time of msgpackr for them, and a fifth of the size before compression (docs/reference/trace-format.md has the figures).
  */
 
 import { Packr } from 'msgpackr';

@@ -1,6 +1,6 @@
 /** `testController` of `troupe/testing`: the plans of `troupe test-controller`, for a reconcile function in virtual time. */
 
-import { InputError } from '../../story/input-error.ts';
+import { InputError } from '../../../deploy/input-error.ts';
 import { compareObjects, maskOf } from '../differences.ts';
 import { learnReference, type Reference } from '../learn.ts';
 import { findPlan, makePlans, planName, suggestPlan, type TestPlan } from '../plan.ts';

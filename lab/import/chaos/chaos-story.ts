@@ -44,7 +44,7 @@ export function formatExperimentStory(
   };
   const document = new Document(story);
   const heading =
-    'Written by troupe import, and yours to change: add traffic and what you expect. See docs/stories.md.';
+    'Written by troupe import, and yours to change: add traffic and what you expect. See docs/reference/stories.md.';
   document.commentBefore = [heading, ...notes].map((line) => ` ${line}`).join('\n');
   return document.toString({ lineWidth: 110 });
 }

@@ -43,7 +43,7 @@ export async function readExperiments(source: RecordingFile): Promise<Experiment
   throw importError(
     source.path,
     `has no experiment that can be played${reasons}`,
-    'see docs/importing.md for those that can',
+    'see docs/guides/importing.md for those that can',
   );
 }
 

@@ -1,6 +1,7 @@
 /** Reads an audit log of kube-apiserver: audit.k8s.io Events in JSON. Only writes count. */
 
 import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
+import { parseJson } from '../../../deploy/text/parse-json.ts';
 import {
   apiVersionOf,
   findResource,
@@ -11,7 +12,6 @@ import {
 import { isSelected, selectionOf } from '../../../protocol/kubernetes/storage/selection.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339, isRfc3339 } from '../../../protocol/time.ts';
-import { parseJson } from '../../text/parse-json.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';
 import { withoutNulls } from '../record-form.ts';
 import { hasRightTypes, ImportedRecording, keyOf, type ObjectIdentity } from '../recording.ts';

@@ -1,10 +1,10 @@
 /** The formats that can be imported, and the detection of a file's format. */
 
+import { InputError } from '../../../deploy/input-error.ts';
 import { decodeBeginning } from '../../../deploy/manifests/text-file.ts';
+import { shellQuote } from '../../../deploy/text/shell-quote.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { foreignExperiment } from '../../story/foreign-experiments.ts';
-import { InputError } from '../../story/input-error.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import type { ImportedRecording } from '../recording.ts';
 import { importError, type RecordingFile } from '../source.ts';
 import { hasAuditEvent } from './audit-events.ts';

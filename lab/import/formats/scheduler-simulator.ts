@@ -1,8 +1,8 @@
 /** Reads a record of kube-scheduler-simulator: JSON lines, each with an object that was added, updated or deleted. */
 
+import { parseJson } from '../../../deploy/text/parse-json.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { fromRfc3339, isRfc3339 } from '../../../protocol/time.ts';
-import { parseJson } from '../../text/parse-json.ts';
 import { anyMap, fieldsOf, findFormError, text as textForm } from '../record-form.ts';
 import { ImportedRecording } from '../recording.ts';
 import { checkObject, importError, linesOf, type RecordingFile } from '../source.ts';

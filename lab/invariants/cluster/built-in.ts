@@ -23,7 +23,7 @@ import { uniquePodAddress } from './unique-pod-address.ts';
 import { uniquePodName } from './unique-pod-name.ts';
 import { watchDelivery } from './watches.ts';
 
-/** All safety invariants, as docs/invariants.md lists them. */
+/** All safety invariants, as docs/concepts/invariants.md lists them. */
 export const safetyInvariants: readonly Invariant[] = [
   podRunsOnce,
   uniquePodName,
@@ -43,5 +43,5 @@ export const safetyInvariants: readonly Invariant[] = [
   caughtExceptions,
 ];
 
-/** What every healed cluster must reach at the end of a story, as docs/invariants.md lists it. */
+/** What every healed cluster must reach at the end of a story, as docs/concepts/invariants.md lists it. */
 export const livenessProperties: readonly LivenessProperty[] = [nodesReady, controllersDone, podsRun, servicesWhole];

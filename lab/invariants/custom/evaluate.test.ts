@@ -105,7 +105,7 @@ test.each([
   ['pods.fliter(p, true).size() > 1', 11, 'there is no "fliter"', 'did you mean "filter"?'],
   ['widgets.all(w, w.spec.size > 1)', 21, 'there is no "size"', 'there is max-size, max__dash__size'],
   ['pods.size()', 0, 'gives int, not true or false', 'compare it with something'],
-  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'docs/invariants.md shows expressions'],
+  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'docs/concepts/invariants.md shows expressions'],
 ])('%s is refused', (text, at, what, fix) => {
   expect(compile(text, vocabulary, 'truth')).toEqual({ at, what, fix });
 });

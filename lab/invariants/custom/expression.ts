@@ -66,7 +66,8 @@ export function compile(text: string, vocabulary: CelEnvironment, type: Expressi
 }
 
 function problemOf({ at, message, unknown }: ExpressionIssue): ExpressionError {
-  if (unknown === undefined) return { at, what: readableMessage(message), fix: 'docs/invariants.md shows expressions' };
+  if (unknown === undefined)
+    return { at, what: readableMessage(message), fix: 'docs/concepts/invariants.md shows expressions' };
   const known = [...unknown.known].filter((name) => !/^[_@]/.test(name));
   const suggestion = closestWord(unknown.word, known);
   const some = known.slice(0, 12).join(', ');

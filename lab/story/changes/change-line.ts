@@ -1,5 +1,6 @@
 /** One line of a file of changes: a JSON object with a time and what a user does then, in the words of story steps. */
 
+import { parseJson } from '../../../deploy/text/parse-json.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { findSchemaError } from '../../../protocol/find-schema-error.ts';
 import { findByAnyName, findKind, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
@@ -7,7 +8,6 @@ import type { ObjectChange } from '../../../protocol/messages/user.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseProgram } from '../../../protocol/parse-program.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
-import { parseJson } from '../../text/parse-json.ts';
 import { maxStoryMs } from '../validation/limits.ts';
 import { formatMs, kindWordOf, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
 

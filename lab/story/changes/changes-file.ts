@@ -3,8 +3,8 @@
 import { FileError } from '../../../deploy/file-error.ts';
 import { disk } from '../../../deploy/files/disk.ts';
 import type { Files } from '../../../deploy/files/files.ts';
+import type { Mistake } from '../../../deploy/input-error.ts';
 import { LineSplitter, type TextLine } from '../../../deploy/manifests/text-file.ts';
-import type { Mistake } from '../input-error.ts';
 import { type ChangeEntry, LineError, readChangeLine } from './change-line.ts';
 
 /** A file that was checked. */

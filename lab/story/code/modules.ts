@@ -5,9 +5,9 @@
 
 import { resolve, sep } from 'node:path';
 import { createJiti } from 'jiti';
+import type { Mistake } from '../../../deploy/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
 import { pathOf } from '../field-path.ts';
-import type { Mistake } from '../input-error.ts';
 import { splitReference } from './reference.ts';
 
 /** Returns whether a path is that of a module. */

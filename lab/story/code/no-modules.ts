@@ -1,7 +1,7 @@
 /** Stands for the modules of stories in browsers, where stories have no functions from files. */
 
+import type { Mistake } from '../../../deploy/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
-import type { Mistake } from '../input-error.ts';
 
 export function functionAt(reference: string): CheckFunction | undefined {
   throw new Error(`${reference} is a function in a file, which a browser does not run`);

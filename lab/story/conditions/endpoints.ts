@@ -1,7 +1,7 @@
 /** The condition `endpoints`: how many ready addresses Services have. */
 
+import { plural } from '../../../deploy/text/counts.ts';
 import { combineResults } from '../../invariants/condition-result.ts';
-import { plural } from '../../text/counts.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { slicesResource } from '../play/cluster-view.ts';
 import { count, mapSchema } from '../schema/schema-builders.ts';

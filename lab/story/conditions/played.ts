@@ -2,8 +2,8 @@
  * The condition `played`: how many recorded changes are left or refused, and whether as many pods ran as recorded.
  */
 
+import { formatPercent, plural } from '../../../deploy/text/counts.ts';
 import { type ConditionResult, combineResults } from '../../invariants/condition-result.ts';
-import { formatPercent, plural } from '../../text/counts.ts';
 import type { CountComparison, DurationText } from '../format/basic-values.ts';
 import { matchingShare } from '../play/pod-counts.ts';
 import type { ConditionContext } from '../play/run-context.ts';

@@ -1,7 +1,7 @@
 /** The condition `traffic`: the results of the requests that a story sends from outside. */
 
+import { formatPercent } from '../../../deploy/text/counts.ts';
 import type { ConditionResult } from '../../invariants/condition-result.ts';
-import { formatPercent } from '../../text/counts.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { type Phase, phases } from '../format/condition.ts';
 import { finishFaultPhases } from '../play/fault-phases.ts';

@@ -1,4 +1,4 @@
-/** Types of a story as its file writes it. `schema/` has the same as a JSON schema, `docs/stories.md` explains it. */
+/** Types of a story as its file writes it. `schema/` has the same as a JSON schema, `docs/reference/stories.md` explains it. */
 
 import type { CertificateName } from '../../../deploy/cluster/certificates/certificates.ts';
 import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';

@@ -1,8 +1,8 @@
 /** Selects nodes and pods when a step runs: by name, by labels, or by the pods they run. */
 
+import { byName } from '../../../deploy/text/lists.ts';
 import { findByAnyName, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, OwnerReference, Pod } from '../../../protocol/objects.ts';
-import { byName } from '../../text/lists.ts';
 import { matchesSelector } from '../conditions/counts.ts';
 import {
   isNodeSelector,

@@ -1,7 +1,7 @@
 /** Makes the tables that a story shows, as kubectl prints them. */
 
+import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { findByAnyName, groupResource } from '../../../protocol/kubernetes/resources.ts';
-import { formatElapsed } from '../../text/text-output.ts';
 import { getTable } from '../tables/get.ts';
 import { bySecond } from './pod-counts.ts';
 import type { RunContext } from './run-context.ts';

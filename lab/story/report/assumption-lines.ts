@@ -1,8 +1,8 @@
 /** Prints the assumptions of a run or a lab above its verdict. */
 
+import { type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { textOnly } from '../../../deploy/text/visible-text.ts';
 import { assumptionsHeading } from '../../assumptions/wording.ts';
-import { type TextOutput, wrap } from '../../text/text-output.ts';
-import { textOnly } from '../../text/visible-text.ts';
 
 /** A line of the list: an assumption, or one of its items. */
 export interface AssumptionLine {
@@ -26,6 +26,6 @@ export function printAssumptions(output: TextOutput, lines: readonly AssumptionL
     print(`  ${colours.dim(name)}${beside}`);
     for (const part of parts) print(indent + part);
   }
-  print(colours.dim('  → docs/assumptions.md says how to resolve or accept each one'));
+  print(colours.dim('  → docs/concepts/assumptions.md says how to resolve or accept each one'));
   print('');
 }

@@ -1,8 +1,8 @@
 /** Prints a run for people: the timeline as it happens, tables as in kubectl, and the result. */
 
+import { formatElapsed, formatLength, type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { textOnly } from '../../../deploy/text/visible-text.ts';
 import { assumptionsSuffix } from '../../assumptions/wording.ts';
-import { formatElapsed, formatLength, type TextOutput, wrap } from '../../text/text-output.ts';
-import { textOnly } from '../../text/visible-text.ts';
 import type { Outage } from '../format/story.ts';
 import type { InjectedFault, RunOutcome } from '../outcome.ts';
 import type { PrintedTable, RunReporter } from '../play/run-reporter.ts';

@@ -1,8 +1,8 @@
 /** Formats tables as kubectl does: columns as wide as their widest cell, separated by three spaces. */
 
+import { showControls } from '../../../deploy/text/visible-text.ts';
 import type { KindTable, TableCell } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import { showControls } from '../../text/visible-text.ts';
 
 /** Options of a table. */
 export interface TableFormat {

@@ -1,8 +1,8 @@
 /** Tests of the limits of a story. */
 
 import { describe, expect, test } from 'vitest';
+import { describeMistake, InputError } from '../../../deploy/input-error.ts';
 import { cluster } from '../../world/cluster.ts';
-import { describeMistake, InputError } from '../input-error.ts';
 import { parseStory, type StoryOptions } from '../prepared-story.ts';
 
 /** Returns the mistakes of a story, each on one line. */

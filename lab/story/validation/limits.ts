@@ -3,11 +3,11 @@
  * schema cannot express.
  */
 
+import type { Mistake } from '../../../deploy/input-error.ts';
 import { longestDurationMs } from '../../../protocol/flags.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Step, StoryAction } from '../format/step.ts';
 import type { Story } from '../format/story.ts';
-import type { Mistake } from '../input-error.ts';
 import { maxNodes } from '../schema/cluster.ts';
 import { visitStory } from '../schema/validator.ts';
 import { alternativeActions } from '../story-actions.ts';

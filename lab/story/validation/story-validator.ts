@@ -1,5 +1,6 @@
 /** The context that all checks of a story share: the story, the names in it, and the mistakes. */
 
+import type { Mistake } from '../../../deploy/input-error.ts';
 import { resourceKinds } from '../../../protocol/kubernetes/resources.ts';
 import { parseSelector, SelectorError } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
@@ -7,7 +8,6 @@ import { closestWord } from '../../../protocol/spelling.ts';
 import type { ExpressionType } from '../../invariants/custom/expression.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';
-import type { Mistake } from '../input-error.ts';
 import { kindWordOf, type ObjectName, parseObjectName } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
 

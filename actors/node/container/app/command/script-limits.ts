@@ -1,5 +1,5 @@
 /**
- * What a script costs its container, and how much of one Troupe simulates. `docs/images.md` states these figures.
+ * What a script costs its container, and how much of one Troupe simulates. `docs/reference/images.md` states these figures.
  *
  * Work is the effort of the simulation, counted in builtin commands such as `i=$((i+1))`.
  */

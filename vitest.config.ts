@@ -35,6 +35,7 @@ export default defineConfig({
     // As the workers of a lab: with more space for short-lived objects, fewer of them are copied before they die.
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
     sequence: { sequencer: LongestFirst },
+    maxConcurrency: 2,
     projects: [
       {
         extends: true,

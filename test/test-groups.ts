@@ -11,6 +11,7 @@ const signs = [
   'hasNatsServer',
   'useContainers',
   'findDocker',
+  "=== 'live'",
   // A controller in a process of its own.
   'playRun(',
   // A measured duration.

@@ -43,7 +43,7 @@ function build(): string {
     ...['[req]', 'distinguished_name = name', 'x509_extensions = authority', '[name]'],
     ...['[authority]', 'basicConstraints = critical, CA:true'],
   );
-  const systemctl = copyOf(join(import.meta.dirname, 'doc-examples-systemctl.mjs'), 'usr/bin/systemctl');
+  const systemctl = copyOf(join(import.meta.dirname, 'systemctl.mjs'), 'usr/bin/systemctl');
   const dataFolder: ImageFile = { path: 'var/lib', kind: 'folder', mode: 0o755 };
   const deployFiles = ['compose', 'dashboard', 'kubernetes', 'nats', 'systemd'].flatMap((name) =>
     folderFiles(join(root, 'deploy', name), `opt/troupe/deploy/${name}`, (file) => file.endsWith('.ts')),

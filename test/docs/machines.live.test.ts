@@ -6,14 +6,16 @@
  */
 
 import { join } from 'node:path';
-import { afterAll, afterEach, test } from 'vitest';
-import type { TestContainer } from './container.ts';
-import { useContainers } from './container-set.ts';
-import { type DocExample, readExamples } from './doc-examples.ts';
-import { machineImage } from './doc-examples-machine.ts';
+import { afterAll, afterEach, expect, test } from 'vitest';
+import type { TestContainer } from '../hosts/container.ts';
+import { useContainers } from '../hosts/container-set.ts';
+import { machineImage } from './machine-image.ts';
 import { Terminal } from './terminal.ts';
+import { placeOf, readPages, root, type Transcript, type TranscriptStep, withOutputs } from './transcripts.ts';
 
-const examples = readExamples(join(import.meta.dirname, '..', '..', 'docs', 'guides', 'several-machines.md'));
+const [page, ...otherPages] = readPages().filter((one) => placeOf(one) === 'containers');
+const examples = page?.transcripts ?? [];
+const outputs = new Map<TranscriptStep, readonly string[]>();
 const chapters = [...new Set(examples.map(({ chapter }) => chapter))];
 /** The page's name for the terminal outside the machines, where they are switched off and on. */
 const outsideMachines = 'outside';
@@ -46,7 +48,7 @@ function replacementsFor(name: string): readonly [written: string, here: string]
 }
 
 /** Starts the servers that an example names, with the user on the page. */
-async function startExistingServers(chapter: readonly DocExample[]): Promise<void> {
+async function startExistingServers(chapter: readonly Transcript[]): Promise<void> {
   const commands = chapter.flatMap(({ steps }) => steps.map(({ command = '' }) => command));
   if (!commands.some((command) => command.includes('//nats-1'))) return;
   const routes = existingServers.map((name) => `nats://${name}:6222`).join(',');
@@ -68,14 +70,15 @@ async function openTerminal(name: string): Promise<Terminal> {
 }
 
 /** Types the commands of an example at one of its machines and checks their output. */
-async function playExample({ steps, needsNewTerminal }: DocExample, name: string): Promise<void> {
+async function playExample({ steps, needsNewTerminal }: Transcript, name: string): Promise<void> {
   const last = terminals.get(name)?.at(-1);
   const terminal = last === undefined || needsNewTerminal ? await openTerminal(name) : last;
   for (const step of steps) {
     const command =
       step.command &&
       replacementsFor(name).reduce((text, [written, here]) => text.replaceAll(written, here), step.command);
-    await terminal.runStep({ ...step, command });
+    const output = await terminal.runLive({ ...step, command });
+    if (output !== step.output) outputs.set(step, output);
   }
 }
 
@@ -92,12 +95,11 @@ async function removeMachinesAfter(chapter: string): Promise<void> {
 
 afterEach(({ task }) => {
   if (task.result?.state !== 'fail') return;
-  for (const [name, all] of terminals) for (const terminal of all) process.stderr.write(`\n${name}\n${terminal.said}`);
+  for (const [name, all] of terminals)
+    for (const terminal of all) process.stderr.write(`\n${name}\n${terminal.output}`);
 });
 
-afterAll(() => {
-  for (const terminal of [...terminals.values()].flat()) terminal.close();
-});
+afterAll(() => Promise.all([...terminals.values()].flat().map((terminal) => terminal.close())));
 
 test.each(chapters)('%s', async (chapter) => {
   const ofChapter = examples.filter((example) => example.chapter === chapter);
@@ -107,4 +109,9 @@ test.each(chapters)('%s', async (chapter) => {
     if (name !== outsideMachines) await startedMachine(name);
   for (const example of ofChapter) await Promise.all(example.machines.map((name) => playExample(example, name)));
   await removeMachinesAfter(chapter);
+});
+
+test('the guide shows what its commands printed, and no other page needs containers', async () => {
+  expect([page?.path, ...otherPages.map(({ path }) => path)]).toEqual(['docs/guides/several-machines.md']);
+  await expect(withOutputs(page!, outputs)).toMatchFileSnapshot(join(root, page!.path));
 });

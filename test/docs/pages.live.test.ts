@@ -1,0 +1,11 @@
+/** The pages with live clusters on one machine show what their commands print. */
+
+import { join } from 'node:path';
+import { test } from 'vitest';
+import { renewPage } from './page-session.ts';
+import { placeOf, readPages, root } from './transcripts.ts';
+
+for (const page of readPages().filter((one) => placeOf(one) === 'live'))
+  test(page.path, { timeout: 900_000 }, async ({ expect }) => {
+    await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
+  });

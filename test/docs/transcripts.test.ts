@@ -1,0 +1,56 @@
+/** No transcript escapes the tests, and they notice what differs. */
+
+import { expect, test } from 'vitest';
+import { isExcerpt, isLiveExcerpt, renewExcerpt } from './excerpts.ts';
+import { parsePage, readPages, withOutputs } from './transcripts.ts';
+
+test('every block with a prompt is a console block, which a test runs', () => {
+  const unchecked = readPages().flatMap(({ path, uncheckedBlocks }) =>
+    uncheckedBlocks.map((line) => `${path}:${line}`),
+  );
+  expect(unchecked).toEqual([]);
+});
+
+const printed = ['title', '0:01 web-a ready', '0:02 web-b ready', '', '812 messages', 'PASSED'];
+
+test.each([
+  [printed, true],
+  [['...', '0:02 web-b ready', '...', 'PASSED'], true],
+  [['title', '0:01 ... ready', '...'], true],
+  [['...', '813 messages', 'PASSED'], false],
+  [['title', '0:02 web-b ready', '...'], false],
+  [['...', '812 messages'], false],
+  [['...', 'PASSED', '...', 'title', '...'], false],
+])('%j is an excerpt of an output: %s', (shown, is) => {
+  expect(isExcerpt(shown, printed)).toBe(is);
+});
+
+test('the figures of a live cluster may differ, but not its words', () => {
+  const live = ['NAME   READY   AGE', 'web-5d8f6c9b7d-4kx2p   1/1   Running   1m8s'];
+  expect(isLiveExcerpt(['web-7c9dd5-bb2zz 1/1 Running 8s'], live)).toBe(true);
+  expect(isLiveExcerpt(['web-5d8f6c9b7d-4kx2p 1/1 Pending 8s'], live)).toBe(false);
+});
+
+test('a renewed excerpt has the corresponding lines, and keeps its omissions', () => {
+  const shown = ['  ...', '0:05 web-b ready', '  ...', '990 messages', 'FAILED'];
+  expect(renewExcerpt(shown, printed)).toEqual(['  ...', '0:02 web-b ready', '  ...', '812 messages', 'PASSED']);
+  expect(() => renewExcerpt(shown, ['there is no such option'])).toThrow('but it printed\nthere is no such option');
+});
+
+test('a page is read with its files and steps, and written with other output', () => {
+  const block = (info: string, ...lines: string[]) => [`\`\`\`${info}`, ...lines, '```'].join('\n');
+  const story = ['$ troupe run a.yaml \\', '  --seed 2', '...', '$ kubectl get pods', '$ troupe status', 'none'];
+  const text = [block('yaml file=a.yaml', 'name: a'), block('console', ...story), block('sh', '$ ls')].join('\n');
+  const page = parsePage('page.md', text);
+  const [run, status] = page.transcripts[0]?.steps ?? [];
+  expect(page.transcripts[0]?.files).toEqual(new Map([['a.yaml', 'name: a\n']]));
+  expect(run).toMatchObject({ command: 'troupe run a.yaml \\\n  --seed 2', output: ['...', '$ kubectl get pods'] });
+  expect(page.uncheckedBlocks).toEqual([12]);
+  const outputs = new Map([
+    [run!, ['PASSED']],
+    [status!, ['one', 'two']],
+  ]);
+  expect(withOutputs(page, outputs)).toBe(
+    text.replace('...\n$ kubectl get pods', 'PASSED').replace('none', 'one\ntwo'),
+  );
+});

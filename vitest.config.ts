@@ -1,13 +1,15 @@
 import { availableParallelism } from 'node:os';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledSources, showSource } from './test/compiled-sources.ts';
-import { findProcessTests, findRealTimeTests } from './test/test-groups.ts';
+import { mayImport } from './test/tidy/sources.ts';
 
-const folders = ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'cli', 'page', 'test'];
-const realTimeTests = findRealTimeTests(folders);
-/** `test/run.mjs` runs the tests that start no process a second time, on another version of Node. */
-const leftOut = process.env.TROUPE_TEST_NO_PROCESSES ? findProcessTests(folders) : [];
+const filesOf = (ending: string) => `{${[...Object.keys(mayImport), 'test'].join(',')}}/**/*.${ending}`;
+
+/** A tier of tests. The tiers run one after the other, in this order. */
+function tier(name: string, groupOrder: number, test: TestUserConfig): TestProjectInlineConfiguration {
+  return { extends: true, test: { name, sequence: { groupOrder }, ...test } };
+}
 
 /** Tests of whole clusters, which take longest. */
 const usesClusters = (file: TestSpecification) => file.moduleId.startsWith(`${import.meta.dirname}/test/`);
@@ -20,6 +22,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/** In virtual time a busy machine only makes a test slower. This limit ends a test that hangs. */
+const hangLimits = { testTimeout: 1_200_000, hookTimeout: 1_200_000 };
+
 export default defineConfig({
   plugins: [compiledSources()],
   test: {
@@ -27,9 +32,6 @@ export default defineConfig({
     isolate: false,
     setupFiles: ['test/seeded.ts'],
     onStackTrace: showSource,
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 100_000 } },
     // Output must not depend on who runs the tests: CI would turn colours on.
     env: { NO_COLOR: '1' },
     // As the workers of a lab: with more space for short-lived objects, fewer of them are copied before they die.
@@ -37,27 +39,22 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     maxConcurrency: 2,
     projects: [
-      {
-        extends: true,
-        test: {
-          name: 'troupe',
-          include: [`{${folders.join(',')}}/**/*.test.ts`],
-          exclude: [...realTimeTests, ...leftOut],
-          // Twice the cores of the smallest supported machine, since tests of real processes often wait.
-          maxWorkers: leftOut.length === 0 ? 4 : availableParallelism(),
-        },
-      },
-      {
-        extends: true,
-        // These come after the others, when the machine is quiet.
-        test: {
-          name: 'real-time',
-          include: realTimeTests,
-          exclude: leftOut,
-          maxWorkers: 2,
-          sequence: { groupOrder: 1 },
-        },
-      },
+      tier('unit', 0, {
+        include: [filesOf('test.ts')],
+        exclude: [filesOf('{story,live}.test.ts')],
+        setupFiles: ['test/tidy/one-process.ts'],
+        maxWorkers: availableParallelism(),
+        ...hangLimits,
+      }),
+      tier('stories', 1, { include: [filesOf('story.test.ts')], maxWorkers: availableParallelism(), ...hangLimits }),
+      tier('live', 2, {
+        include: [filesOf('live.test.ts')],
+        // With more at once, hosts on two cores lose elections and leases.
+        maxWorkers: 2,
+        testTimeout: 120_000,
+        hookTimeout: 120_000,
+        expect: { poll: { timeout: 100_000 } },
+      }),
     ],
   },
 });

@@ -53,7 +53,7 @@ beforeAll(() => {
     ];
   });
   regions.push({ from: trailerAt, to: bytes.length, block: -1 });
-}, 60_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const output = captureOutput();

@@ -39,7 +39,7 @@ let messages: Recorded;
 beforeAll(() => {
   inputs = recordRun('inputs', 3);
   messages = recordRun('messages', 400);
-}, 60_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const output = captureOutput();

@@ -25,7 +25,7 @@ beforeAll(() => {
   copyInSmallBlocks(whole, parted, 200);
   reader = new TraceReader(parted);
   records = [...reader.records()];
-}, 60_000);
+});
 afterAll(() => {
   reader.close();
   rmSync(folder, { recursive: true, force: true });

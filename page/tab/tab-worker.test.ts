@@ -162,7 +162,7 @@ test('what was done by hand can be done again in another tab, and the run is the
   undisturbed.play();
   expect((await undisturbed.next('outcome')).outcome.fingerprint).not.toBe(outcome.fingerprint);
   undisturbed.close();
-}, 60_000);
+});
 
 // Regression: the metrics server sleeps until it is asked, and its first answer was an error.
 test('the first kubectl top wakes the metrics server, and waits for its figures', async () => {

@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { builtProgram } from '../built.ts';
 import { Terminal } from './terminal.ts';
-import { type Page, root, type TranscriptStep, withOutputs } from './transcripts.ts';
+import { type Page, placeOf, root, type TranscriptStep, withOutputs } from './transcripts.ts';
 
 /** Runs all commands of a page, and returns the page as it should be. */
 export async function renewPage(page: Page): Promise<string> {
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-docs-')));
   const terminals: Terminal[] = [];
   try {
-    const options = prepareFolder(page, home);
+    const options = { ...prepareFolder(page, home), detached: placeOf(page) === 'live' };
     const asWritten = (output: string) =>
       output
         .replaceAll(`${relative(home, root)}/`, '')

@@ -20,6 +20,7 @@ export class Terminal {
   readonly #asWritten: (output: string) => string;
   readonly #changes = new EventEmitter();
   readonly #closed: Promise<unknown>;
+  readonly #isDetached: boolean;
   #output = '';
   /** Where the output of the last command begins. */
   #from = 0;
@@ -28,8 +29,9 @@ export class Terminal {
   /** `command` starts a shell that reads its commands from standard input. */
   constructor(command: readonly string[], asWritten: (output: string) => string, options?: SpawnOptionsWithoutStdio) {
     const [program = 'bash', ...args] = command;
-    this.#shell = spawn(program, args, { ...options, detached: true });
+    this.#shell = spawn(program, args, options);
     this.#closed = once(this.#shell, 'close');
+    this.#isDetached = options?.detached === true;
     this.#asWritten = asWritten;
     this.#shell.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.#output += text;
@@ -71,9 +73,10 @@ export class Terminal {
     return this.#renew(command, output);
   }
 
-  /** Kills the shell with all that it has started. */
+  /** Kills the shell. A detached one takes along all that it has started. */
   async close(): Promise<void> {
-    if (this.#shell.exitCode === null) process.kill(-(this.#shell.pid as number), 'SIGKILL');
+    const { pid = 0, exitCode } = this.#shell;
+    if (exitCode === null) process.kill(this.#isDetached ? -pid : pid, 'SIGKILL');
     this.#shell.stdout.destroy();
     await this.#closed;
   }

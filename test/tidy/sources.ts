@@ -39,9 +39,9 @@ export function layerOf(path: string): string {
   return layers.reduce((inner, layer) => (layer.length > inner.length ? layer : inner), '');
 }
 
-/** Reads every TypeScript source of the layers. */
-export function readSources(): Source[] {
-  return [...new Set(Object.keys(mayImport).flatMap((layer) => filesBelow(layer)))]
+/** Reads every TypeScript source of some folders, by default of the layers. */
+export function readSources(folders = Object.keys(mayImport)): Source[] {
+  return [...new Set(folders.flatMap((layer) => filesBelow(layer)))]
     .filter((path) => path.endsWith('.ts'))
     .sort()
     .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')));
@@ -54,7 +54,7 @@ export function readSource(path: string, text: string): Source {
 
 /** Tells whether a file is a test, or only there for tests. */
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || path.includes('/testing/');
+  return path.endsWith('.test.ts') || path.startsWith('test/') || path.includes('/testing/');
 }
 
 /** Where an import leads: the path of a file of ours, or the package's name. */

@@ -7,6 +7,7 @@ import { missingPaths, readTexts } from './paths.ts';
 import { check, checkTypeNames } from './rules.ts';
 import { slowPatterns } from './slow-patterns.ts';
 import { readSource, readSources } from './sources.ts';
+import { misplacedTests } from './tiers.ts';
 
 const messages = (path: string, text: string) => check(readSource(path, text)).map((refusal) => refusal.message);
 
@@ -40,6 +41,10 @@ describe('the sources', () => {
 
   test('import no values in a circle', () => {
     expect(importCircles(sources)).toEqual([]);
+  });
+
+  test('have no sockets, processes, timers or skips in the first tier of tests', () => {
+    expect(misplacedTests([...sources, ...readSources(['test'])])).toEqual([]);
   });
 
   test('name only paths that exist, and so do the pages', () => {
@@ -108,6 +113,20 @@ describe('the rules refuse', () => {
     const typed = readSource('engine/b.ts', "import type { A } from './a.ts';\nimport { type C } from './a.ts';");
     expect(importCircles([one, typed])).toEqual([]);
     expect(importCircles([one, other])).toEqual(['engine/a.ts > engine/b.ts > engine/a.ts']);
+  });
+
+  test.each([
+    "import { createServer } from 'node:net';",
+    "import { spawn } from 'node:child_process';",
+    'await new Promise((resolve) => setTimeout(resolve, 5));',
+    'test.skipIf(isMissing)(name, check);',
+  ])('a test of the first tier whose fixture has %s', (line) => {
+    const withFixture = (path: string) => [
+      readSource(path, "import { a } from './a.ts';"),
+      readSource('test/a.ts', line),
+    ];
+    expect(misplacedTests(withFixture('test/a.test.ts'))).toEqual([expect.stringContaining('in test/a.ts')]);
+    expect(misplacedTests(withFixture('test/a.live.test.ts'))).toEqual([]);
   });
 
   test('a comment or page that names a path which does not exist', () => {

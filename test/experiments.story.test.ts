@@ -133,7 +133,7 @@ describe('the shipped story', () => {
   });
 });
 
-test('only these stages of syncs and requests are entered in no story', { timeout: 600_000 }, () => {
+test('only these stages of syncs and requests are entered in no story', () => {
   for (const file of stories) playShipped(file);
   expectPassed(playToEnd(loadStory([join(import.meta.dirname, 'busy-cluster.yaml')]), [stageObserver]));
   const unseen = actorDefinitions.flatMap(({ stages = {} }) =>

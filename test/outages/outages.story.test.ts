@@ -38,7 +38,7 @@ describe.each(outages)('$name', (outage) => {
     for (const { about } of Object.values(story.variants)) expect(about).toMatch(/\.$/);
   });
 
-  test('fails as it is written, by its own claims alone, and passes with its fix', { timeout: 300_000 }, () => {
+  test('fails as it is written, by its own claims alone, and passes with its fix', () => {
     const [published, fixed] = play(outage).map(({ outcome }) => outcome);
     const whole = { stop: undefined, assumptions: [], invariants: { violations: [] }, impact: expect.any(Object) };
     expect(published).toMatchObject({ ...whole, passed: false });
@@ -47,13 +47,13 @@ describe.each(outages)('$name', (outage) => {
     expect(fixed?.impact).not.toEqual(published?.impact);
   });
 
-  test('has the picture of these runs', { timeout: 300_000 }, async () => {
+  test('has the picture of these runs', async () => {
     const svg = drawSvg(outageFigure(name, story, ...play(outage)), `troupe run ${name}`);
     await expect(svg).toMatchFileSnapshot(join(docs, 'outages', `${name}.svg`));
   });
 });
 
-test('docs/examples/outages.md tells the stories and these runs', { timeout: 1_800_000 }, async () => {
+test('docs/examples/outages.md tells the stories and these runs', async () => {
   const entries = outages.map((outage) => {
     const [{ outcome, steps }, fixed] = play(outage);
     return { ...outage, steps, impact: describeImpact(outcome.impact!, fixed.outcome.impact) };

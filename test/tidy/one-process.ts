@@ -1,0 +1,27 @@
+/** Runs before each file of the first tier: a test fails when the code that it calls opens a socket or starts a process. */
+
+import childProcess from 'node:child_process';
+import { syncBuiltinESMExports } from 'node:module';
+import { Server, Socket } from 'node:net';
+import { afterEach, expect } from 'vitest';
+
+/** The code under test may catch the error, so the attempts are also checked after each test. */
+const attempts: string[] = [];
+
+function refuse(owner: object, ...names: string[]): void {
+  for (const name of names)
+    Reflect.set(owner, name, () => {
+      attempts.push(name);
+      throw new Error(`a test of the first tier calls ${name}: name its file *.live.test.ts`);
+    });
+}
+
+refuse(Server.prototype, 'listen');
+refuse(Socket.prototype, 'connect');
+refuse(childProcess.ChildProcess.prototype, 'spawn');
+refuse(childProcess, 'spawnSync', 'execSync', 'execFileSync');
+syncBuiltinESMExports();
+
+afterEach(() => {
+  expect(attempts.splice(0), 'a test with sockets or processes belongs in a file *.live.test.ts').toEqual([]);
+});

@@ -61,6 +61,14 @@ test('lines that differ only in their numbers are counted, not repeated', () => 
   expect(lines[21]).toContain('980 more lines like this one: node-999 is silent');
 });
 
+test('debug lines are never limited', () => {
+  const { log, lines } = openLog({ level: 'debug' });
+  const limited = new LimitedLog(log);
+  for (let i = 0; i < 100; i++) limited.write('debug', `node-${i} is synced`);
+  limited.flush();
+  expect(lines).toHaveLength(100);
+});
+
 test('a file that was moved is followed by a new one', () => {
   const [path, old] = [join(folder, 'troupe.log'), join(folder, 'troupe.log.1')];
   const file = new LogFile(path, expect.fail);

@@ -110,3 +110,25 @@ test.each([
   const [call] = controller.takeRequests();
   expect(call?.type).toBe(isDeleted ? 'object.delete' : 'object.patch');
 });
+
+test('a volume that is mounted on a Ready node is detached only after the kubelet has unmounted it', () => {
+  const first = user('a', 'n1');
+  const controller = testController(attachDetachReconciler, [node('n1'), node('n2'), volume, claim, first]);
+  attach(controller);
+  controller.change(node('n1', true, [volumeName]));
+  controller.remove(first);
+  controller.add(user('b', 'n2'));
+  controller.advance(3_600_000);
+  expect(controller.takeRequests()).toEqual([]);
+  controller.change(node('n1'));
+  expect(describeCalls(controller.takeRequests())).toEqual(['patch nodes/n1 status']);
+});
+
+test('a ReadWriteMany volume is attached to a second node while the first one has it', () => {
+  const shared = { ...volume, spec: { ...volume.spec, accessModes: ['ReadWriteMany'] } };
+  const controller = testController(attachDetachReconciler, [node('n1'), node('n2'), shared, claim, user('a', 'n1')]);
+  attach(controller);
+  controller.add(user('b', 'n2'));
+  expect(attach(controller).spec.nodeName).toBe('n2');
+  expect(controller.events().filter((event) => event.startsWith('Failed'))).toEqual([]);
+});

@@ -1,8 +1,8 @@
-/** The volume binder tells the provisioner of a class about a claim, and says so where there is none. */
+/** What the volume binder does with a claim that it cannot bind: it asks the provisioner, or says why not. */
 
 import { expect, test } from 'vitest';
 import { volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import type { PersistentVolumeClaim, StorageClass } from '../../../../protocol/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from '../../../../protocol/objects.ts';
 import { testController } from '../testing/stage.ts';
 import { volumeBinderReconciler } from './binder.ts';
 
@@ -45,4 +45,18 @@ test('a class without a provisioner makes no volumes', () => {
   expect(controller.events()).toEqual([
     'ProvisioningFailed: no volume plugin matched name: kubernetes.io/no-provisioner',
   ]);
+});
+
+test('a claim cannot take a volume by name that is reserved for another claim', () => {
+  const volume: PersistentVolume = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: 'disk' },
+    spec: { claimRef: { namespace: 'default', name: 'other' } },
+    status: { phase: 'Available' },
+  };
+  const naming = { ...claim, spec: { ...claim.spec, volumeName: 'disk' } };
+  const controller = testController(volumeBinderReconciler, [volume, naming]);
+  expect(controller.takeRequests()).toEqual([]);
+  expect(controller.events()).toEqual(['FailedBinding: volume "disk" already bound to a different claim.']);
 });

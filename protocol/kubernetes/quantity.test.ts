@@ -124,15 +124,13 @@ describe('quantities as numbers', () => {
   });
 });
 
-describe('a very long quantity is refused at once', () => {
+// `test/tidy` refuses regular expressions that would need quadratic time for these.
+describe('a very long quantity is refused', () => {
   it.each([
     ['with a wrong letter at its end', `${'0'.repeat(9_999)}x`, /must match the regular expression/],
     ['with a million digits', '9'.repeat(1_000_000), /at most 10000 characters/],
   ])('%s', (_, text, message) => {
-    const from = performance.now();
-    for (let i = 0; i < 50; i++) expect(() => parseQuantity(text)).toThrow(message);
-    // Searching in quadratic time took 3 s.
-    expect(performance.now() - from).toBeLessThan(1_000);
+    expect(() => parseQuantity(text)).toThrow(message);
   });
 });
 

@@ -23,17 +23,43 @@ function takeCoverage(): readonly Profiler.ScriptCoverage[] {
   return scripts;
 }
 
-/** Returns the work that Troupe's own code does for a function. Call it in the process of `counting-process.ts`. */
+/** Returns the work of Troupe's own code and of the YAML parser. Call it in the process of `counting-process.ts`. */
 export function countWork(work: () => void): WorkCounts {
   readCounts();
   work();
   return readCounts();
 }
 
+/** Built-in functions that go through a whole array or object. V8 has no counters inside them. */
+const scanningFunctions = [
+  [Array.prototype, ['includes', 'indexOf', 'lastIndexOf', 'concat', 'join']],
+  [Object, ['keys', 'values', 'entries', 'assign']],
+] as const;
+
+/** Like `countWork`, for an asynchronous function. It also counts the items that built-in functions go through. */
+export async function countAsyncWork(work: () => Promise<void>): Promise<WorkCounts> {
+  const items = new Map<string, number>();
+  const { keys } = Object;
+  const restorers = scanningFunctions.flatMap(([owner, names]) =>
+    names.map((name) => {
+      const original = Reflect.get(owner, name);
+      Reflect.set(owner, name, function (this: unknown[], ...args: object[]) {
+        const size = owner === Object ? keys(args.at(-1) ?? {}).length : this.length;
+        items.set(name, (items.get(name) ?? 0) + size);
+        return Reflect.apply(original, this, args);
+      });
+      return () => Reflect.set(owner, name, original);
+    }),
+  );
+  readCounts();
+  await work().finally(() => restorers.map((restore) => restore()));
+  return new Map([...readCounts(), ...items]);
+}
+
 function readCounts(): WorkCounts {
   const counts = new Map<string, number>();
   for (const { url, functions } of takeCoverage()) {
-    const [, file] = url.split('/troupe-sources/');
+    const [, file] = url.split(/\/troupe-sources\/|\/node_modules\/(?=yaml\/)/);
     if (file === undefined || file.startsWith('test/')) continue;
     for (const { functionName, ranges } of functions) {
       const place = `${file}:${ranges[0]?.startOffset} ${functionName}`;

@@ -93,9 +93,13 @@ test('a receiver that never answers costs no more than the limit, and does not d
   for (let i = 0; i < 5; i++) sender.send(large, 10);
   expect(sender.dropped).toBe(30);
   await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/no answer in 0.05 s/)]), 5_000);
-  const startedAt = performance.now();
-  await sender.close();
-  expect(performance.now() - startedAt).toBeLessThan(1_500);
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  const closed = sender.close();
+  vi.advanceTimersByTime(0);
+  const pendingTimers = vi.getTimerCount();
+  vi.useRealTimers();
+  await closed;
+  expect(pendingTimers).toBe(0);
   expect(sender.dropped).toBe(50);
 });
 

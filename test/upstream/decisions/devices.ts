@@ -2,7 +2,10 @@
 
 import fc from 'fast-check';
 import { makeStore, putObject } from '../../../actors/client-go/store.ts';
-import { allocatedBy } from '../../../actors/control-plane/scheduler/devices/allocated-devices.ts';
+import {
+  countAllocation,
+  makeAllocatedDevices,
+} from '../../../actors/control-plane/scheduler/devices/allocated-devices.ts';
 import { AllocationError } from '../../../actors/control-plane/scheduler/devices/allocation-error.ts';
 import { makeAllocator } from '../../../actors/control-plane/scheduler/devices/allocator.ts';
 import { extendedClaimOf } from '../../../actors/control-plane/scheduler/devices/extended-claim.ts';
@@ -293,7 +296,9 @@ function allocate({ nodes, slices, classes, allocated, claims }: Devices): Recor
   const store = makeStore<ResourceSlice>();
   for (const slice of slices) putObject(store, slice, sliceIndexers);
   const classOf = (name: string) => classes.find(({ metadata }) => metadata.name === name);
-  const allocator = makeAllocator({ slices: store, classOf, allocated: allocatedBy(allocated) });
+  const taken = makeAllocatedDevices();
+  for (const { status } of allocated) countAllocation(taken, status?.allocation, 1n);
+  const allocator = makeAllocator({ slices: store, classOf, allocated: taken });
   const answers = nodes.map((node) => [node.metadata.name, answerFor(() => allocator(node, claims))]);
   return Object.fromEntries(answers);
 }

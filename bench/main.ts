@@ -1,4 +1,4 @@
-/** The command `npm run bench`: measures each row in a process of its own, and prints the table of docs/reference/performance.md. */
+/** The command `npm run bench`: measures each row in a process of its own, and prints the figures of docs/reference/performance.md. */
 
 import { spawnSync } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';

@@ -18,7 +18,7 @@ import { writeFiles } from './shared/write-files.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes the users of a cluster for its NATS servers, and a key for each. Only the user of a key may then send and receive the messages of its host (docs/reference/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.',
+    'Writes the users of a cluster for its NATS servers, and a key for each. Only the user of a key may then send and receive the messages of its host (docs/reference/nats.md). Exit code: 0 done, 1 bad input, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe files                                        writes deploy/nats/users.yaml, among others: list your hosts there

@@ -16,42 +16,42 @@ export interface OldBehaviour {
 export const oldBehaviours = {
   'kubernetes#24597': {
     components: ['kube-controller-manager'],
-    does: 'evicts the pods of all nodes when it hears of none, although it may be itself that is cut off',
+    does: 'evicts the pods of all nodes when it hears from none, although it may be the one that is cut off',
     mendedIn: '1.3',
   },
   'kubernetes#48638': {
     components: ['kubelet'],
-    does: 'keeps a connection to an API server on which nothing comes back, until TCP gives it up after 15 minutes',
+    does: 'keeps using a dead connection to an API server, until TCP times out after 15 minutes',
     mendedIn: '1.11',
   },
   'kubernetes#50813': {
     components: ['kube-scheduler'],
-    does: 'places no pod that minds where others are, while one of those is on a node that is gone',
+    does: 'schedules no pod with pod affinity or anti-affinity while a pod that it matches is on a deleted node',
     mendedIn: '1.9',
   },
   'kubernetes#56261': {
     components: ['kube-scheduler'],
-    does: 'takes up a broken watch of nodes with what there is now: what was deleted meanwhile stays in its cache',
+    does: 'lists nodes again after a broken watch, but keeps deleted nodes in its cache',
     mendedIn: '1.10',
   },
   'kubernetes#59848': {
     components: ['kubelet', 'kube-controller-manager'],
-    does: 'starts with the objects that an API server has in its cache, however old they are',
+    does: 'starts from the cache of an API server, however stale it is',
     mendedIn: '1.35',
   },
   'kubernetes#65013': {
     components: ['kube-controller-manager'],
-    does: 'takes cordoned nodes out of load balancers, with all pods that still serve there',
+    does: 'removes cordoned nodes from load balancers, even if their pods are still serving',
     mendedIn: '1.19',
   },
   'kubernetes#125467': {
     components: ['kube-proxy'],
-    does: 'leaves the UDP clients of a pod that is gone with it, as long as they use the same port',
+    does: 'keeps sending UDP traffic to a deleted pod, as long as the client uses the same port',
     mendedIn: '1.32',
   },
   'kubernetes#125761': {
     components: ['kube-controller-manager', 'kube-scheduler'],
-    does: "tells the age of another leader's Lease by the wall clock: when that is set, it takes over",
+    does: "measures the age of the leader's Lease by the wall clock, and takes over when that clock jumps",
     mendedIn: '1.9',
   },
 } as const satisfies Readonly<Record<string, OldBehaviour>>;

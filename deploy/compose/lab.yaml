@@ -12,7 +12,7 @@
 #   WORKER_MEMORY    by default 2g
 #   NATS_PORT, where 4222 is in use
 #
-# Whoever can connect to this NATS server can run programs in the workers. docs/reference/nats-permissions.md shows how to give it
+# Whoever can connect to this NATS server can run programs in the workers. docs/reference/nats.md shows how to give it
 # users before it listens on more than this machine.
 
 services:

@@ -1,7 +1,7 @@
 /**
  * The NATS permissions of each user, so that a host receives the messages of its own actors and of no others.
  *
- * NATS decides by the subject of a message and by the connected user. docs/reference/nats-permissions.md explains what that
+ * NATS decides by the subject of a message and by the connected user. docs/reference/nats.md explains what that
  * protects.
  */
 

@@ -42,13 +42,13 @@ export function asMeasured(scenario: Scenario, { cpuMs = scenario.cpuMs }: Respo
 export const timeoutMs = 5000;
 
 /** Why Linux differs: sentences of `docs/concepts/fidelity.md`. */
-const busy = 'The slowest requests of a real machine also wait for its other programs.';
+const busy = 'The slowest requests on a real machine also wait for its other programs.';
 const turns =
-  'A real thread keeps its core for some milliseconds before another one gets it, so a neighbour delays short work more than here.';
+  'A real thread keeps its core for a few milliseconds at a time, so a neighbour delays short requests more than in Troupe.';
 const quota =
-  'Near its limit a real program waits longer. Linux hands the quota out to each core in slices of 5 ms, and Troupe does not.';
+  'A real program waits longer near its limit, because Linux hands out the quota to each core in 5 ms slices.';
 const times =
-  'Where a quantile lies between two times of TCP, it can fall to either side, and Linux waits longer after a repeated opening.';
+  'A quantile between two TCP timeouts can fall on either side, and Linux waits longer after a retransmitted handshake.';
 
 const limits = { cpuMs: 10, threads: 16, seconds: 30, keepsConnections: true };
 const losses = { cpuMs: 0.1, threads: 1, ratePerSecond: 200, seconds: 30 };

@@ -92,7 +92,7 @@ const explained = {
     theirs: WriteResult,
   ) =>
     /\[\]|\{\}|"caBundle":""/.test(JSON.stringify(object)) && isDeepStrictEqual(ours, withoutEmptyValues(theirs, ours)),
-  'Where the API server of Kubernetes panics about an invalid object, Troupe names the fields.': (
+  'Where kube-apiserver panics on an invalid object, Troupe names the invalid fields.': (
     _input: WrittenObject,
     ours: WriteResult,
     theirs: WriteResult,

@@ -346,7 +346,7 @@ export const decisions = [
     input: devices,
     decide: allocate,
     explained: {
-      'A claim for all devices of which some share counters ends kube-scheduler 1.36 with a panic.': (
+      'kube-scheduler 1.36 panics on a claim for all devices if some of them share counters.': (
         _input,
         _ours,
         theirs,

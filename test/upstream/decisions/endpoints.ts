@@ -210,7 +210,7 @@ function valuesOf(answer: unknown): string {
 }
 
 const explained = {
-  'Where an answer of Kubernetes depends on the order of a Go map, Troupe always gives the same one of its answers': (
+  'Where a Kubernetes result depends on the order of a Go map, Troupe always returns the same one': (
     _: unknown,
     ours: unknown,
     theirs: unknown,

@@ -174,7 +174,7 @@ export const decisions = [
   decision({
     name: 'a sync of a Job',
     explained: {
-      'While a Job waits before it replaces a failed pod, its status counts the pods that run': (_, ours, theirs) =>
+      'While a Job waits to replace a failed pod, its status counts the running pods': (_, ours, theirs) =>
         isDeepStrictEqual(withoutActive(ours), withoutActive(theirs)),
     },
     upstream: 'job.syncJob',

@@ -53,7 +53,7 @@ export const decisions = [
     explained: {
       'Quantities with more than 10,000 characters, or an exponent above 999, are refused.': (text, ours) =>
         ours.error !== undefined && /[eE][-+]?[0-9]{4,}$/.test(text),
-      'Amounts that are too large for an integer of 64 bits stay as they are; Go takes their last 64 bits.': (
+      'Amounts that overflow a 64-bit integer are kept as they are; Go takes their lowest 64 bits.': (
         _,
         ours,
         theirs,

@@ -1,0 +1,3 @@
+name: a story with a typo
+cluster:
+  nods: 3

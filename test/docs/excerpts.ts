@@ -4,6 +4,8 @@
 const omission = '...';
 /** A renewed excerpt omits more new lines in a row than these. */
 const mostAddedLines = 3;
+/** Added to the likeness of a pair of lines that directly follows another pair. */
+const neighbourBonus = 1;
 const isOmission = (line: string) => line.trim() === omission;
 
 /** Splits an output into lines, without empty ones at its ends. */
@@ -73,25 +75,43 @@ export function renewExcerpt(shown: readonly string[], printed: readonly string[
     if (isOmission(line)) omitted = line;
     if (at === undefined) continue;
     skipTo(at);
-    excerpt.push(matchesLine(line, printed[at]) ? line : (printed[at] as string));
+    excerpt.push(renewLine(line, printed[at] as string));
     next = at + 1;
   }
   skipTo(printed.length);
   return excerpt;
 }
 
-/** Pairs shown lines with printed ones, in order, so that the pairs are most alike. Returns indexes. */
+/** Returns a printed line, cut at the same width if the shown one was cut. */
+function renewLine(shown: string, printed: string): string {
+  if (matchesLine(shown, printed)) return shown;
+  const isCut = shown.endsWith(omission) && printed.length > shown.length;
+  return isCut ? printed.slice(0, shown.length - omission.length) + omission : printed;
+}
+
+/**
+ * Pairs shown lines with printed ones, in order, so that the pairs are most alike. Neighbours stay together if they
+ * can: a row must not be taken from another table. Returns indexes.
+ */
 function align(shown: readonly string[], printed: readonly string[]): Map<number, number> {
-  const likeness = shown.map((line) => printed.map((other) => (isOmission(line) ? 0 : likenessOf(line, other))));
-  const best = Array.from({ length: shown.length + 1 }, () => new Array<number>(printed.length + 1).fill(0));
-  const bestFrom = (i: number, j: number) => best[i]?.[j] ?? 0;
-  const paired = (i: number, j: number) => (likeness[i]?.[j] ? likeness[i][j] + bestFrom(i + 1, j + 1) : -1);
-  for (let i = shown.length - 1; i >= 0; i--)
-    for (let j = printed.length - 1; j >= 0; j--)
+  const table = () => Array.from({ length: shown.length + 1 }, () => new Array<number>(printed.length + 1).fill(-1));
+  // The best score of all lines from i and j on; and the best one that pairs i with j, or -1.
+  const [best, withPair] = [table(), table()];
+  const bestFrom = (i: number, j: number) => Math.max(best[i]?.[j] ?? 0, 0);
+  const paired = (i: number, j: number) => withPair[i]?.[j] ?? -1;
+  const pairedAsNeighbour = (i: number, j: number) =>
+    paired(i, j) > 0 && shown[i] !== '' && shown[i - 1] !== '' ? paired(i, j) + neighbourBonus : -1;
+  for (const [i, line] of [...shown.entries()].reverse())
+    for (let j = printed.length - 1; j >= 0; j--) {
+      const likeness = isOmission(line) ? 0 : likenessOf(line, printed[j] as string);
+      const rest = Math.max(bestFrom(i + 1, j + 1), pairedAsNeighbour(i + 1, j + 1));
+      if (likeness > 0) (withPair[i] as number[])[j] = likeness + rest;
       (best[i] as number[])[j] = Math.max(paired(i, j), bestFrom(i + 1, j), bestFrom(i, j + 1));
+    }
   const places = new Map<number, number>();
   for (let i = 0, j = 0; i < shown.length && j < printed.length; ) {
-    if (paired(i, j) === bestFrom(i, j)) places.set(i++, j++);
+    const score = places.get(i - 1) === j - 1 ? Math.max(paired(i, j), pairedAsNeighbour(i, j)) : paired(i, j);
+    if (score >= bestFrom(i, j)) places.set(i++, j++);
     else if (bestFrom(i + 1, j) === bestFrom(i, j)) i++;
     else j++;
   }
@@ -102,8 +122,9 @@ function align(shown: readonly string[], printed: readonly string[]): Map<number
 function likenessOf(shown: string, printed: string): number {
   if (shown === '' || printed === '') return shown === printed ? 0.01 : 0;
   if (matchesLine(shown, printed)) return 2;
-  const inWords = sharedWords(withoutFigures(shown), withoutFigures(printed));
-  return inWords < 0.4 ? 0 : inWords + sharedWords(shown, printed) / 2;
+  const renewed = renewLine(shown, printed);
+  const inWords = sharedWords(withoutFigures(shown), withoutFigures(renewed));
+  return inWords < 0.4 ? 0 : inWords + sharedWords(shown, renewed) / 2;
 }
 
 function sharedWords(a: string, b: string): number {

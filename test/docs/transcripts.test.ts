@@ -37,6 +37,18 @@ test('a renewed excerpt has the corresponding lines, and keeps its omissions', (
   expect(() => renewExcerpt(shown, ['there is no such option'])).toThrow('but it printed\nthere is no such option');
 });
 
+test('a renewed table takes no row from another table, even one that is more like the old row', () => {
+  const lost = ['LOST   MEDIAN', '1   70   the baseline', '2   40   -9 to -2   better'];
+  const latency = ['LATENCY   MEDIAN', '1   6   the baseline', '2   6   0 to 0   no clear difference'];
+  const shown = ['LOST   MEDIAN', '1   64   the baseline', '2   62   -9 to 2   no clear difference', '...'];
+  expect(renewExcerpt(shown, [...lost, '', ...latency])).toEqual([...lost, '...']);
+});
+
+test('a line that was cut is renewed at the same width', () => {
+  const long = '0:02 web-b ready, after its image was pulled and its probes had all passed';
+  expect(renewExcerpt(['0:05 web-b ready, ...'], [long])).toEqual(['0:02 web-b ready, ...']);
+});
+
 test('a page is read with its files and steps, and written with other output', () => {
   const block = (info: string, ...lines: string[]) => [`\`\`\`${info}`, ...lines, '```'].join('\n');
   const story = ['$ troupe run a.yaml \\', '  --seed 2', '...', '$ kubectl get pods', '$ troupe status', 'none'];

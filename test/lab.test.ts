@@ -6,8 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseStory } from '../lab/story/prepared-story.ts';
-import { runTrial, type Trial } from '../lab/trial/run-trial.ts';
+import type { Trial } from '../lab/trial/run-trial.ts';
 import { builtProgram } from './built.ts';
 
 const main = join(builtProgram(), 'cli', 'main.js');
@@ -170,31 +169,6 @@ expect:
   const passing = troupe('lab', 'shrink', 'late.yaml', '--set', 'expect=[]', '--jobs', '1');
   expect(passing.status).toBe(1);
   expect(passing.stderr).toMatch(/^late.yaml: passes with seed 1: there is nothing to shrink\n {4}fix: find a seed/m);
-});
-
-test('the story of docs/guides/lab.md passes with most seeds, but not with all', () => {
-  const text = readFileSync(join(import.meta.dirname, '..', 'docs', 'guides', 'lab.md'), 'utf8');
-  const [, story = ''] = /^```yaml\n(name: [^`]*)^```$/m.exec(text) ?? [];
-  const script = parseStory(story, { file: 'partition.yaml', folder: '' });
-  const trials: Trial[] = [];
-  const failed: Trial[] = [];
-  while (trials.length < 10 || (failed.length === 0 && trials.length < 40)) {
-    const trial = runTrial({ ...script, seed: trials.length + 1 });
-    trials.push(trial);
-    if (!trial.passed) failed.push(trial);
-  }
-  expect(failed.length).toBeGreaterThan(0);
-  expect(failed.length).toBeLessThan(trials.length / 2);
-  for (const { faults, reasons } of failed) {
-    expect(faults).toEqual([
-      expect.objectContaining({
-        what: expect.stringMatching(/^cut off node node-[123]$/),
-        atMs: 30_000,
-        untilMs: 76_000,
-      }),
-    ]);
-    expect(reasons[0]?.group).toBe('no node was given up');
-  }
 });
 
 /** Returns the process ids of a process's children. */

@@ -1,0 +1,2 @@
+cp -r "$CHECKOUT/test/docs/files/first-story/manifests" k8s
+node write-inputs.mjs

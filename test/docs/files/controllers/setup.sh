@@ -1,0 +1,1 @@
+cp experiments/controller/* .

@@ -57,11 +57,13 @@ function withoutFigures(line: string): string {
 /**
  * Returns the lines of an output that correspond to the shown ones, with the same omissions.
  *
- * @throws Error when the output has nothing in common with what was shown
+ * @throws Error when half of the shown lines have no counterpart in the output: that needs a person
  */
 export function renewExcerpt(shown: readonly string[], printed: readonly string[]): string[] {
   const places = align(shown, printed);
-  if (places.size === 0) throw new Error(`expected\n${shown.join('\n')}\n\nbut it printed\n${printed.join('\n')}`);
+  const lines = shown.filter((line) => !isOmission(line));
+  if (places.size * 2 <= lines.length)
+    throw new Error(`expected\n${shown.join('\n')}\n\nbut it printed\n${printed.join('\n')}`);
   const excerpt: string[] = [];
   let next = 0;
   let omitted: string | undefined;

@@ -34,6 +34,7 @@ test('the figures of a live cluster may differ, but not its words', () => {
 test('a renewed excerpt has the corresponding lines, and keeps its omissions', () => {
   const shown = ['  ...', '0:05 web-b ready', '  ...', '990 messages', 'FAILED'];
   expect(renewExcerpt(shown, printed)).toEqual(['  ...', '0:02 web-b ready', '  ...', '812 messages', 'PASSED']);
+  expect(() => renewExcerpt(['id,type', '1,a', '2,b'], ['id,type'])).toThrow('but it printed');
   expect(() => renewExcerpt(shown, ['there is no such option'])).toThrow('but it printed\nthere is no such option');
 });
 

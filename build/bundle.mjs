@@ -13,10 +13,11 @@ import { bundleSite } from './site.mjs';
 import { bundleStandIns } from './stand-ins.mjs';
 
 const root = dirname(import.meta.dirname);
-/** The modules that a build starts or imports by their path. */
+/** The modules of a build that are started or imported by their path. */
 const innerEntries = [
   'bench/nats/peer',
   'bench/soak/clock',
+  'cli/troupe',
   'deploy/code-version',
   'deploy/running-build',
   'lab/trial/worker',

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 let builtFolder: string | undefined;
 
@@ -14,6 +15,16 @@ let builtFolder: string | undefined;
 export function builtProgram(): string {
   builtFolder ??= build();
   return builtFolder;
+}
+
+/**
+ * Runs a command line of the compiled program in this process, and returns its exit code. Use it for commands that need
+ * the built page: a new process spends most of its time on loading and optimizing the same code again.
+ */
+export async function runBuiltTroupe(args: readonly string[]): Promise<number> {
+  const url = pathToFileURL(join(builtProgram(), 'cli', 'troupe.js')).href;
+  const { runTroupe } = (await import(url)) as typeof import('../cli/troupe.ts');
+  return runTroupe(args);
 }
 
 function build(): string {

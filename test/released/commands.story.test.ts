@@ -16,7 +16,7 @@ import { completedCommands } from '../../cli/completion/completed-commands.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { formats } from '../../replay/export/export.ts';
-import { builtProgram } from '../built.ts';
+import { builtProgram, runBuiltTroupe } from '../built.ts';
 import { type StoredKind, storedFiles } from './stored-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));
@@ -131,13 +131,15 @@ async function troupe(
   needsBuild = false,
 ): Promise<{ code: number; out: string; printed: string }> {
   Object.assign(output, { out: '', err: '' });
-  const code = needsBuild ? runBuilt(words) : await runTroupe(words);
+  const code = await (needsBuild ? runBuilt(words) : runTroupe(words));
   const { out, err } = output;
   expect(err, words.join(' ')).not.toMatch(/^ +at .*:\d+:\d+\)?$/m);
   return { code, out, printed: `${out.slice(-2_000)}${err}` };
 }
 
-function runBuilt(words: readonly string[]): number {
+async function runBuilt(words: readonly string[]): Promise<number> {
+  // The workers of a lab write to the stderr of their process, which only a parent process can capture.
+  if (words[0] !== 'lab') return runBuiltTroupe(words);
   const main = join(builtProgram(), 'cli', 'main.js');
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...words], {
     encoding: 'utf8',

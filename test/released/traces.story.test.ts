@@ -1,6 +1,6 @@
 /** Goal: commands show what the traces of earlier releases have, and say where this version may show something else. */
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ import { copyInSmallBlocks } from '../../deploy/trace/testing/small-blocks.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import { builtProgram } from '../built.ts';
+import { builtProgram, runBuiltTroupe } from '../built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -100,12 +100,12 @@ describe('the inputs of a run that this version does not repeat', () => {
     expect(code).toBe(0);
   });
 
-  test('are played for a page, which says so', () => {
-    const words = [join(builtProgram(), 'cli', 'main.js'), 'export', trace('inputs'), '--as', 'html'];
-    const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 1e8 });
-    expect(stderr).toMatch(note);
-    expect(stdout).toMatch(/<title>inputs\.troupe \(may be another run\)/);
-    const data = /<script type="text\/plain" data-run="0">([^<]*)</.exec(stdout)?.[1] ?? '';
+  test('are played for a page, which says so', async () => {
+    await runBuiltTroupe(['export', trace('inputs'), '--as', 'html']);
+    const { out, err } = output;
+    expect(err).toMatch(note);
+    expect(out).toMatch(/<title>inputs\.troupe \(may be another run\)/);
+    const data = /<script type="text\/plain" data-run="0">([^<]*)</.exec(out)?.[1] ?? '';
     expect(inflateRawSync(Buffer.from(data, 'base64')).toString()).toMatch(note);
   });
 

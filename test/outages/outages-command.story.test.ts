@@ -5,6 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { runTroupe } from '../../cli/troupe.ts';
 import { outageNames } from '../../lab/story/shipped-experiments.ts';
 import { builtProgram } from '../built.ts';
 
@@ -17,39 +19,53 @@ function troupe(...args: string[]): { status: number | null; printed: string } {
   return { status, printed: stdout + stderr };
 }
 
+const output = captureOutput();
+
+/** Runs a command that needs neither workers nor the folder in this process, which is much quicker. */
+async function troupeHere(...args: string[]): Promise<{ status: number; printed: string }> {
+  Object.assign(output, { out: '', err: '' });
+  return { status: await runTroupe(args), printed: output.out + output.err };
+}
+
 const impact = /\d+% of the writes failed for \d+ seconds; with the fix none did/;
 
-test('the list has a line for each outage, below its theme', () => {
-  const { status, printed } = troupe('outages');
+test('the list has a line for each outage, below its theme', async () => {
+  const { status, printed } = await troupeHere('outages');
   expect(status).toBe(0);
   expect([...printed.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name).sort()).toEqual(outageNames());
   expect(printed).toMatch(/^Capacity and scheduling\n(?: {2}.*\n)* {2}priorities .*\? Grafana Labs, 2019$/m);
-  expect(JSON.parse(troupe('outages', '--json').printed)).toContainEqual(
+  expect(JSON.parse((await troupeHere('outages', '--json')).printed)).toContainEqual(
     expect.objectContaining({ name: 'priorities', date: '2019-07-19', variants: expect.arrayContaining(['fixed']) }),
   );
 });
 
-test('a misspelt outage gets the nearest name', () => {
-  expect(troupe('outages', 'priorites')).toEqual({ status: 1, printed: expect.stringContaining('mean "priorities"?') });
+test('a misspelt outage gets the nearest name', async () => {
+  expect(await troupeHere('outages', 'priorites')).toEqual({
+    status: 1,
+    printed: expect.stringContaining('mean "priorities"?'),
+  });
 });
 
 test('an outage says where it is from and what it cost', () => {
-  const { status, printed } = troupe('outages', 'priorities', '--no-page');
+  const { status, printed } = troupe('outages', 'priorities', '--no-page', '--jobs', '1');
   expect(status, printed).toBe(0);
   expect(printed).toContain('https://grafana.com/');
   expect(printed).toMatch(impact);
 });
 
-test('the verdict of a run compares it with the fix', () => {
-  expect(troupe('run', 'priorities', '--quiet')).toEqual({ status: 1, printed: expect.stringMatching(impact) });
-  expect(troupe('run', 'priorities', '--quiet', '--variant', 'fixed')).toEqual({
+test('the verdict of a run compares it with the fix', async () => {
+  expect(await troupeHere('run', 'priorities', '--quiet')).toEqual({
+    status: 1,
+    printed: expect.stringMatching(impact),
+  });
+  expect(await troupeHere('run', 'priorities', '--quiet', '--variant', 'fixed')).toEqual({
     status: 0,
     printed: expect.stringContaining('Impact in this run: no writes failed.'),
   });
 });
 
 test('outages are checked with several seeds', () => {
-  const { status, printed } = troupe('outages', 'priorities', '--seeds', '2..3');
+  const { status, printed } = troupe('outages', 'priorities', '--seeds', '2..3', '--jobs', '1');
   expect(status, printed).toBe(0);
   expect(printed).toMatch(/^✓ priorities .*\n\nseeds 2\.\.3: 1 outage fails only without the fix$/m);
 });
@@ -72,7 +88,13 @@ test('without a terminal and without answers, init takes "outage" for a folder, 
   });
 });
 
-test('a change of the command line is not compared with the fix, which it may undo', () => {
-  const { printed } = troupe('run', 'priorities', '--quiet', '--set', 'priorityclass/medium.globalDefault=true');
+test('a change of the command line is not compared with the fix, which it may undo', async () => {
+  const { printed } = await troupeHere(
+    'run',
+    'priorities',
+    '--quiet',
+    '--set',
+    'priorityclass/medium.globalDefault=true',
+  );
   expect(printed).toMatch(/writes failed for \d+ seconds\.$/m);
 });

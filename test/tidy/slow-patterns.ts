@@ -9,11 +9,20 @@ import type { Source } from './sources.ts';
 
 /** Returns the slow regular expressions of a source, with their lines. */
 export function slowPatterns({ text }: Source): { pattern: string; line: number }[] {
+  if (!mayHavePattern(text)) return [];
   return patternsIn(parseAst(text, { lang: 'ts' })).flatMap(({ regex, start }) => {
     const { pattern, flags } = regex;
     if (analyse({ source: pattern, flags }).reports.length === 0) return [];
     return [{ pattern: `/${pattern}/${flags}`, line: text.slice(0, start).split('\n').length }];
   });
+}
+
+/** A line that is only a comment, or that ends an import. */
+const lineWithoutPattern = /^ *(?:\/\/.*|\/\*\*(?:(?!\*\/).)*\*\/|(?:import [\w ,{}*]+|\}) from '[^']*';)$/gm;
+
+/** Returns whether a line of code has two slashes. Most files have none, and parsing takes nearly all of the time. */
+function mayHavePattern(text: string): boolean {
+  return /\/.+\//.test(text.replace(lineWithoutPattern, ''));
 }
 
 /** A regular expression in the syntax tree of a source. */
@@ -22,8 +31,8 @@ interface PatternNode {
   readonly start: number;
 }
 
-function patternsIn(node: unknown): PatternNode[] {
-  if (typeof node !== 'object' || node === null) return [];
-  if ('regex' in node) return [node as PatternNode];
-  return Object.values(node).flatMap(patternsIn);
+function patternsIn(node: object, found: PatternNode[] = []): PatternNode[] {
+  if ('regex' in node) found.push(node as PatternNode);
+  else for (const part of Object.values(node)) if (typeof part === 'object' && part !== null) patternsIn(part, found);
+  return found;
 }

@@ -3,8 +3,9 @@
  * `no-modules.ts` takes the place of this module (`browser` in `package.json`).
  */
 
+import { createRequire } from 'node:module';
 import { resolve, sep } from 'node:path';
-import { createJiti } from 'jiti';
+import type { Jiti } from 'jiti';
 import type { Mistake } from '../../../deploy/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
 import { pathOf } from '../field-path.ts';
@@ -19,18 +20,25 @@ export function isModule(path: string): boolean {
  * One loader for all, so that a module imported by two files is loaded once. It strips types alike on every version of
  * Node.
  */
-const load = createJiti(import.meta.url, { fsCache: false, interopDefault: true });
+let loader: Jiti | undefined;
 /** The source files of each module. */
 const sources = new Map<string, readonly string[]>();
 
 /** Returns the exports of a module. @throws whatever the module throws, and Error where it cannot be read */
 export function exportsOf(file: string): Readonly<Record<string, unknown>> {
   const path = resolve(file);
-  const before = new Set(Object.keys(load.cache));
-  const found = load(path) as Record<string, unknown>;
-  const read = Object.keys(load.cache).filter((one) => !before.has(one) && !one.includes(`${sep}node_modules${sep}`));
+  loader ??= createLoader();
+  const before = new Set(Object.keys(loader.cache));
+  const found = loader(path) as Record<string, unknown>;
+  const read = Object.keys(loader.cache).filter((one) => !before.has(one) && !one.includes(`${sep}node_modules${sep}`));
   if (!sources.has(path)) sources.set(path, [...new Set([path, ...read])].sort());
   return found;
+}
+
+/** Loads jiti only now: most stories have no code, and it would slow down the start of every command. */
+function createLoader(): Jiti {
+  const { createJiti } = createRequire(import.meta.url)('jiti') as typeof import('jiti');
+  return createJiti(import.meta.url, { fsCache: false, interopDefault: true });
 }
 
 /** Returns the source files of a loaded module: itself and its imports, without packages. */

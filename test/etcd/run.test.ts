@@ -61,18 +61,20 @@ const firstSeeds: Readonly<Record<string, number>> = {
   'answers a lease as renewed and does not renew it': 6,
   'of three: votes twice in a term': 24,
   'of three: acknowledges before its disk has synced': 10,
+  'of three: reads as leader without looking how old its lease is': 124,
   'of three: takes half a record for a whole one when it recovers': 20,
   'of three: commits what an earlier leader left by counting who has it': 53,
 };
 
 describe('the checks find a member that', () => {
-  test.each(etcdMutants.map((one) => [one.wrong, one] as const))('%s', (name, wrong) => {
-    const { definition, members, faults, says, larger } = wrong;
-    const { from, ...size } = larger ?? { from: firstSeeds[name] ?? 1 };
+  test.each(etcdMutants.map(({ wrong, ...rest }) => [wrong, rest] as const))('%s', (name, mutant) => {
+    const { definition, says, ...options } = mutant;
+    const from = firstSeeds[name] ?? 1;
     let found: readonly string[] = [];
     for (let seed = from; seed < from + 100 && found.length === 0; seed++) {
-      found = checkSeed({ ...small, ...size, members, seed, faults, etcd: definition }).violations;
+      found = checkSeed({ ...small, ...options, seed, etcd: definition }).violations;
     }
+    expect(found.join('\n')).not.toMatch(/^undecided/m);
     expect(found.join('\n')).toMatch(says);
   });
 });

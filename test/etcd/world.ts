@@ -16,6 +16,8 @@ export interface EtcdGroupOptions {
   readonly clients: number;
   /** Virtual seconds of faults. */
   readonly seconds: number;
+  /** How long a client waits for a reply; 4 s by default. */
+  readonly timeoutMs?: number;
   /** The definition of etcd; the real one by default. Tests use mutants to prove that bugs are found. */
   readonly etcd?: ActorDefinition;
   /** Settings of etcd, by the names of its flags. */
@@ -71,7 +73,7 @@ export function setUp(options: EtcdGroupOptions): EtcdGroup {
   });
   const clients = range(options.clients).map((i) => clientAddress(cluster, nameOf(i)));
   clients.forEach((address, i) => {
-    engine.spawn(address, etcdLoad.kind, inputOf(i, members, healMs), { machine: clientMachine(i) });
+    engine.spawn(address, etcdLoad.kind, inputOf(i, members, healMs, options.timeoutMs), { machine: clientMachine(i) });
   });
   return { engine, members, clients, epochMs, healMs };
 }
@@ -81,7 +83,7 @@ export function clientStateOf({ engine }: EtcdGroup, client: string): EtcdLoadSt
   return engine.selfOf(client).state as EtcdLoadState;
 }
 
-function inputOf(i: number, members: readonly string[], healMs: number): EtcdLoadInput {
+function inputOf(i: number, members: readonly string[], healMs: number, timeoutMs = 4_000): EtcdLoadInput {
   return {
     name: nameOf(i),
     members,
@@ -91,7 +93,7 @@ function inputOf(i: number, members: readonly string[], healMs: number): EtcdLoa
     watchPrefix: i % 4 === 3 ? `${prefix}0` : prefix,
     endAt: healMs + 2_000,
     thinkMs: 100,
-    timeoutMs: 4_000,
+    timeoutMs,
     leaseSeconds: 4,
     patienceMs: 5_000,
   };

@@ -19,8 +19,8 @@ export interface EtcdMutant {
   readonly definition: ActorDefinition;
   readonly faults: readonly FaultName[];
   readonly members: number;
-  /** For bugs that rarely show: a larger run, and its first seed. */
-  readonly larger?: { readonly clients: number; readonly seconds: number; readonly from: number };
+  /** How long clients wait for a reply, for a bug that only impatient clients see. */
+  readonly timeoutMs?: number;
   /** Matches the violation that must be reported. */
   readonly says: RegExp;
 }
@@ -240,11 +240,10 @@ export const etcdMutants: readonly EtcdMutant[] = [
       },
     }),
     members: 3,
-    // A client that writes to a leader in a minority is blocked, so few clients read there after another leader was
-    // elected.
-    larger: { clients: 12, seconds: 90, from: 99 },
-    faults: ['pause', 'cut', 'split'],
-    says: /stale|linearizable/,
+    // With the usual timeout, all clients are blocked while the old leader and the new one overlap.
+    timeoutMs: 150,
+    faults: ['split'],
+    says: /not linearizable/,
   },
   {
     wrong: 'of three: takes half a record for a whole one when it recovers',

@@ -11,6 +11,7 @@ import {
 import { describeNodes, describeRoles } from '../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../deploy/hosts/query-hosts.ts';
 import { upgradeProgress } from '../deploy/hosts/version-skew.ts';
+import { natsStore } from '../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../engine/nats/nats-client.ts';
 import { humanDuration } from '../protocol/kubernetes/tables/age.ts';
 import { natsClusterArgs } from './nats/options.ts';
@@ -70,20 +71,20 @@ STATUS
 });
 
 async function removeCluster({ nats }: NatsClient, cluster: string): Promise<number> {
-  await deleteCluster(nats, cluster);
+  await deleteCluster(natsStore(nats), cluster);
   printLine(`cluster ${cluster} is removed`);
   return 0;
 }
 
 async function releaseHost({ nats }: NatsClient, cluster: string, host: string): Promise<number> {
-  const { roles, nodes } = await releaseHostOf(nats, cluster, host);
+  const { roles, nodes } = await releaseHostOf(natsStore(nats), cluster, host);
   const freed = [describeRoles(roles), describeNodes(nodes)].filter((part) => part !== '').join(', ');
   printLine(`host ${host} is released${freed === '' ? '' : `: others can have ${freed}`}`);
   return 0;
 }
 
 async function forgetMember({ nats }: NatsClient, cluster: string, member: number): Promise<number> {
-  await forgetEtcdMember(nats, cluster, member);
+  await forgetEtcdMember(natsStore(nats), cluster, member);
   printLine(`etcd ${member} begins empty when it is started`);
   return 0;
 }

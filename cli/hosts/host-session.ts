@@ -14,6 +14,7 @@ import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
+import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import { version } from '../../deploy/version.ts';
@@ -167,7 +168,7 @@ export class HostSession extends LiveSession<HostOptions> {
 
   async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
-    const membership = await Membership.join(client.nats, {
+    const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,
       code: currentCode(version()),

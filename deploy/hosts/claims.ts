@@ -145,8 +145,8 @@ export function hostLostError(document: ClusterDocument, host: string): HostsErr
   const entry = document.hosts[host];
   const what =
     entry === undefined
-      ? 'is not in the cluster any more: it was released, or another host took over what it had'
-      : `is another process now: ${entry.pid} on machine ${entry.machine}, since ${new Date(entry.joinedAt).toISOString()}`;
+      ? 'is no longer in the cluster: it was released, or another host took it over'
+      : `now runs as another process: ${entry.pid} on machine ${entry.machine}, since ${new Date(entry.joinedAt).toISOString()}`;
   return new HostsError('lost', `host ${host}`, what, 'this process ends; start it again when it is to be the host');
 }
 

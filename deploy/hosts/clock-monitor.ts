@@ -1,6 +1,7 @@
 /** Compares this host's clock with those of the other hosts at intervals, and warns of one that is off. */
 
 import type { NatsConnection } from 'nats';
+import type { Clock } from '../../engine/event-loop/clock.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { type ClockOffset, clockOffsetMaxMs, describeOffset, measureClock } from './clock-offset.ts';
 
@@ -18,6 +19,7 @@ export interface MeasuredOffset extends ClockOffset {
 export interface ClockMonitorOptions {
   readonly cluster: string;
   readonly host: string;
+  readonly clock: Clock;
   /** Returns the current hosts. */
   readonly hosts: () => readonly string[];
   readonly warn: (line: string) => void;
@@ -30,7 +32,7 @@ export class ClockMonitor {
   readonly #offsets = new Map<string, MeasuredOffset>();
   readonly #warned = new Set<string>();
   #nextHost = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelRound = () => {};
   #isStopped = false;
 
   constructor(connection: NatsConnection, options: ClockMonitorOptions) {
@@ -49,29 +51,28 @@ export class ClockMonitor {
 
   stop(): void {
     this.#isStopped = true;
-    clearTimeout(this.#timer);
+    this.#cancelRound();
   }
 
   async #round(): Promise<void> {
-    const { hosts, host } = this.#options;
+    const { hosts, host, clock } = this.#options;
     const others = hosts().filter((name) => name !== host);
     for (const name of this.#offsets.keys()) if (!others.includes(name)) this.#offsets.delete(name);
     for (let i = 0; i < Math.min(others.length, hostsPerRound) && !this.#isStopped; i++) {
       await this.#measure(others[this.#nextHost++ % others.length] as string);
     }
     if (this.#isStopped) return;
-    this.#timer = setTimeout(() => void this.#round(), roundEveryMs);
-    this.#timer.unref();
+    this.#cancelRound = clock.wait(roundEveryMs, () => void this.#round(), true);
   }
 
   async #measure(name: string): Promise<void> {
-    const { cluster, warn } = this.#options;
-    const offset = await measureClock(this.#connection, hostAddress(cluster, name, 'clock'));
+    const { cluster, clock, warn } = this.#options;
+    const offset = await measureClock(this.#connection, hostAddress(cluster, name, 'clock'), clock);
     if (offset === undefined) {
       this.#offsets.delete(name);
       return;
     }
-    this.#offsets.set(name, { ...offset, at: Date.now() });
+    this.#offsets.set(name, { ...offset, at: clock.wall() });
     const isOff = Math.abs(offset.offsetMs) - offset.uncertaintyMs > clockOffsetMaxMs;
     if (isOff && !this.#warned.has(name)) {
       warn(

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { describeOffset, offsetOf } from './clock-offset.ts';
+import { relativeClocks } from './query-hosts.ts';
 
 test('the true offset is within the uncertainty, however long either way took', () => {
   const ms = fc.double({ min: 0, max: 5_000, noNaN: true });
@@ -23,4 +24,16 @@ test.each([
   [{ offsetMs: -612.4, uncertaintyMs: 1.2 }, '-612±1.2ms'],
 ])('%j is formatted as %s', (offset, text) => {
   expect(describeOffset(offset)).toBe(text);
+});
+
+test("clock offsets are relative to the common median, whatever the caller's clock says", () => {
+  const called = [100, 101, 900].map((offsetMs, i) => ({
+    name: `h${i}`,
+    clock: { offsetMs, uncertaintyMs: 1, roundTripMs: 1 },
+  }));
+  expect([...relativeClocks(called as never)].map(([name, { offsetMs }]) => [name, offsetMs])).toEqual([
+    ['h0', -1],
+    ['h1', 0],
+    ['h2', 799],
+  ]);
 });

@@ -1,6 +1,7 @@
 /** The offset between the clocks of two machines, measured over NATS as NTP does. */
 
 import type { NatsConnection } from 'nats';
+import { type Clock, systemClock } from '../../engine/event-loop/clock.ts';
 
 /** The offset of another clock from this machine's own. */
 export interface ClockOffset {
@@ -45,28 +46,27 @@ export function offsetOf({ askedAt, tookMs, receivedAt, sentAt }: ClockExchange)
   return { offsetMs, uncertaintyMs: roundTripMs / 2 + resolutionMs, roundTripMs };
 }
 
-/** Returns the answer to a request for the time. */
-export function answerClockQuery(receivedAt: number): ClockAnswer {
-  return { receivedAt, sentAt: Date.now() };
-}
-
 /** Measures the offset of another clock; undefined where nothing answers. */
-export async function measureClock(connection: NatsConnection, subject: string): Promise<ClockOffset | undefined> {
+export async function measureClock(
+  connection: NatsConnection,
+  subject: string,
+  clock = systemClock,
+): Promise<ClockOffset | undefined> {
   let best: ClockOffset | undefined;
   for (let i = 0; i < requestCount; i++) {
-    const offset = await exchange(connection, subject);
+    const offset = await exchange(connection, subject, clock);
     if (offset === undefined) return best;
     if (best === undefined || offset.uncertaintyMs < best.uncertaintyMs) best = offset;
   }
   return best;
 }
 
-async function exchange(connection: NatsConnection, subject: string): Promise<ClockOffset | undefined> {
+async function exchange(connection: NatsConnection, subject: string, clock: Clock): Promise<ClockOffset | undefined> {
   try {
-    const [askedAt, startedAt] = [Date.now(), performance.now()];
+    const [askedAt, startedAt] = [clock.wall(), clock.now()];
     const answer = (await connection.request(subject, '', { timeout: answerTimeoutMs })).json<ClockAnswer>();
     if (!Number.isFinite(answer.receivedAt) || !Number.isFinite(answer.sentAt)) return undefined;
-    return offsetOf({ ...answer, askedAt, tookMs: performance.now() - startedAt });
+    return offsetOf({ ...answer, askedAt, tookMs: clock.now() - startedAt });
   } catch {
     return undefined;
   }

@@ -1,8 +1,9 @@
 /** What an administrator does with a cluster from outside its hosts: reads it, and removes what is gone for good. */
 
 import type { NatsConnection } from 'nats';
-import { openBuckets, removeBuckets } from '../nats/cluster-buckets.ts';
+import type { BucketStore } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
+import { natsStore } from '../nats/nats-store.ts';
 import { forgetMember, releaseHost } from './claims.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { DocumentStore } from './document-store.ts';
@@ -14,12 +15,12 @@ const adminHostName = '';
 
 /** Reads a cluster's document. @throws HostsError where there is no such cluster */
 export async function readCluster(connection: NatsConnection, cluster: string): Promise<ClusterDocument> {
-  return (await adminStoresOf(connection, cluster)).placement.read().then(({ document }) => document);
+  return (await adminStoresOf(natsStore(connection), cluster)).placement.read().then(({ document }) => document);
 }
 
 /** Returns the hosts with a valid lease. @throws HostsError */
 export async function liveHosts(connection: NatsConnection, document: ClusterDocument): Promise<Set<string>> {
-  return (await adminStoresOf(connection, document.frame.name)).leases.liveHosts(document);
+  return (await adminStoresOf(natsStore(connection), document.frame.name)).leases.liveHosts(document);
 }
 
 /**
@@ -27,8 +28,8 @@ export async function liveHosts(connection: NatsConnection, document: ClusterDoc
  *
  * @throws HostsError while the host is alive
  */
-export async function releaseHostOf(connection: NatsConnection, cluster: string, host: string): Promise<HostEntry> {
-  const { placement, sure } = await adminStoresOf(connection, cluster);
+export async function releaseHostOf(store: BucketStore, cluster: string, host: string): Promise<HostEntry> {
+  const { placement, sure } = await adminStoresOf(store, cluster);
   let released: HostEntry | undefined;
   await placement.change(async (document) => {
     released = document.hosts[host];
@@ -38,25 +39,25 @@ export async function releaseHostOf(connection: NatsConnection, cluster: string,
 }
 
 /** Forgets the lost data of a member of etcd, so that it can start empty. @throws HostsError while the member runs */
-export async function forgetEtcdMember(connection: NatsConnection, cluster: string, index: number): Promise<void> {
-  const { placement, sure } = await adminStoresOf(connection, cluster);
+export async function forgetEtcdMember(store: BucketStore, cluster: string, index: number): Promise<void> {
+  const { placement, sure } = await adminStoresOf(store, cluster);
   await placement.change(async (document) => forgetMember(document, index, await sure(document)));
 }
 
 /** Deletes a whole cluster. @throws HostsError while one of its hosts is alive */
-export async function deleteCluster(connection: NatsConnection, cluster: string): Promise<void> {
-  const { placement, sure } = await adminStoresOf(connection, cluster);
+export async function deleteCluster(store: BucketStore, cluster: string): Promise<void> {
+  const { placement, sure } = await adminStoresOf(store, cluster);
   const { document } = await placement.read();
   const [living] = await sure(document);
   if (living !== undefined) {
     throw new HostsError('in-use', `cluster ${cluster}`, `has a host that lives: ${living}`, 'end all its hosts first');
   }
-  await removeBuckets(connection, cluster);
+  await store.remove(cluster);
 }
 
 /** Opens the stores that an administrator needs. */
-async function adminStoresOf(connection: NatsConnection, cluster: string) {
-  const buckets = await openBuckets(connection, cluster, { isFounding: false });
+async function adminStoresOf(store: BucketStore, cluster: string) {
+  const buckets = await store.open(cluster, { isFounding: false });
   const leases = new LeaseStore(buckets);
   const self = thisProcess();
   return {

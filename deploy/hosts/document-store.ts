@@ -1,10 +1,11 @@
 /** The store of a cluster's document in NATS. A change succeeds only against the latest revision. */
 
-import { JetStreamApiError } from '@nats-io/jetstream';
+import { sleep } from '../../engine/event-loop/clock.ts';
 import { limitPayload, payloadLimitOf } from '../../engine/nats/payload-limit.ts';
-import { bucketName, type ClusterBuckets, clusterNotFound, documentKey } from '../nats/cluster-buckets.ts';
+import type { ClusterBuckets } from '../nats/bucket-store.ts';
+import { clusterNotFound, documentKey } from '../nats/cluster-buckets.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { replaceOnlyKey, undefinedIfNotFound } from '../nats/kv-bucket.ts';
+import { undefinedIfNotFound } from '../nats/kv-bucket.ts';
 import { retryWhileElecting } from '../nats/leader-election.ts';
 import { type ClusterDocument, changesOf } from './cluster-document.ts';
 
@@ -15,8 +16,6 @@ export interface DocumentVersion {
   readonly revision: number;
 }
 
-/** NATS's error codes for a change that was based on an old revision. */
-const wrongRevisionCodes = [10071, 10164];
 /** How often a change is retried when others change the document too. In each round at least one of them succeeds. */
 const attemptsMax = 1000;
 /** The longest delay between two attempts, in ms. It is random, so that colliding writers separate. */
@@ -41,12 +40,12 @@ export class DocumentStore {
 
   /** Reads the document; undefined where there is none. @throws HostsError where NATS does not answer */
   async find(): Promise<DocumentVersion | undefined> {
-    const { placement, connection, cluster } = this.#buckets;
+    const { placement, store, cluster } = this.#buckets;
     const read = () => placement.get(documentKey).catch(undefinedIfNotFound);
     const activity = `reading the document of cluster ${cluster}`;
-    const entry = await retryWhileElecting(connection, activity, read, { isOpen: true });
-    if (entry === undefined || entry === null || entry.operation !== 'PUT') return undefined;
-    const document = entry.json<ClusterDocument>();
+    const entry = await retryWhileElecting(store.connection, activity, read, { isOpen: true, clock: store.clock });
+    if (entry === undefined) return undefined;
+    const document = JSON.parse(entry.value) as ClusterDocument;
     this.#keep(document);
     return { document, revision: entry.revision };
   }
@@ -62,7 +61,7 @@ export class DocumentStore {
   /** Reads the document. @throws HostsError where there is none, or NATS does not answer */
   async read(): Promise<DocumentVersion> {
     const version = await this.find();
-    if (version === undefined) throw clusterNotFound(this.#buckets.connection, this.#buckets.cluster);
+    if (version === undefined) throw clusterNotFound(this.#buckets.store.connection, this.#buckets.cluster);
     return version;
   }
 
@@ -79,9 +78,7 @@ export class DocumentStore {
 
   /** Replaces the document of a revision; undefined when that is not the latest any more. @throws HostsError */
   async replace(document: ClusterDocument, revision: number): Promise<DocumentVersion | undefined> {
-    const { connection, cluster } = this.#buckets;
-    const bucket = bucketName(cluster, 'placement');
-    return this.#write(document, revision, (text) => replaceOnlyKey(connection, bucket, documentKey, text, revision));
+    return this.#write(document, revision, (text) => this.#buckets.placement.replace(documentKey, text, revision));
   }
 
   /**
@@ -92,6 +89,7 @@ export class DocumentStore {
   async change(
     change: (document: ClusterDocument) => ClusterDocument | Promise<ClusterDocument>,
   ): Promise<DocumentVersion> {
+    const { store, cluster } = this.#buckets;
     let unanswered = 0;
     for (let attempts = 0; attempts < attemptsMax; attempts++) {
       const before = await this.read();
@@ -104,39 +102,32 @@ export class DocumentStore {
         // The write may have succeeded all the same, so the next attempt reads the document again.
         if (!isUnanswered(error) || ++unanswered >= unansweredMax) throw error;
       }
-      await new Promise((resolve) => setTimeout(resolve, Math.random() * retryDelayMaxMs));
+      await sleep(store.clock, store.random() * retryDelayMaxMs);
     }
-    const { cluster } = this.#buckets;
     throw new HostsError('nats', `cluster ${cluster}`, 'is changed by others all the time', 'try again');
   }
 
   #keep(document: ClusterDocument): void {
     this.#latest = document;
-    if (document.payloadMax !== undefined) limitPayload(this.#buckets.connection, document.payloadMax);
+    if (document.payloadMax !== undefined) limitPayload(this.#buckets.store.connection, document.payloadMax);
   }
 
   /** Writes a document with the next count of changes. That of Troupe 0.1 was NATS's own revision. */
   async #write(
     changed: ClusterDocument,
     revision: number,
-    write: (text: string) => Promise<number>,
+    write: (text: string) => Promise<number | undefined>,
   ): Promise<DocumentVersion | undefined> {
-    const { connection, cluster } = this.#buckets;
+    const { connection, clock } = this.#buckets.store;
     const payloadMax = Math.min(changed.payloadMax ?? Number.POSITIVE_INFINITY, payloadLimitOf(connection));
     const document = { ...changed, payloadMax, changes: Math.max(changesOf(changed), revision) + 1 };
-    const tryWrite = () => write(JSON.stringify(document)).catch(undefinedIfOutdated);
-    const activity = `writing the document of cluster ${cluster}`;
-    const written = await retryWhileElecting(connection, activity, tryWrite, { isWrite: true, isOpen: true });
+    const tryWrite = () => write(JSON.stringify(document));
+    const activity = `writing the document of cluster ${this.#buckets.cluster}`;
+    const written = await retryWhileElecting(connection, activity, tryWrite, { isWrite: true, isOpen: true, clock });
     if (written === undefined) return undefined;
     this.#keep(document);
     return { document, revision: written };
   }
-}
-
-/** Returns undefined for the error that another host has changed the document. @throws any other error */
-function undefinedIfOutdated(error: unknown): undefined {
-  if (error instanceof JetStreamApiError && wrongRevisionCodes.includes(error.code)) return undefined;
-  throw error;
 }
 
 function isUnanswered(error: unknown): boolean {

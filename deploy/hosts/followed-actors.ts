@@ -2,6 +2,7 @@
 
 import { FollowedActivities, type LoggedActivity } from '../../engine/activity-log.ts';
 import type { Engine } from '../../engine/engine.ts';
+import type { Clock } from '../../engine/event-loop/clock.ts';
 
 /** The syncs or requests of an actor. Their times are ms since the start of its host's run, as `nowMs` is. */
 export interface ActorActivities {
@@ -18,18 +19,21 @@ const keepMs = 10_000;
 /** The followed actors of a host. */
 export class FollowedActors {
   readonly #engine: FollowedEngine;
-  readonly #followed = new Map<string, { readonly source: FollowedActivities; readonly timer: NodeJS.Timeout }>();
+  readonly #clock: Clock;
+  readonly #followed = new Map<string, { readonly source: FollowedActivities; readonly cancel: () => void }>();
 
-  constructor(engine: FollowedEngine) {
+  constructor(engine: FollowedEngine, clock: Clock) {
     this.#engine = engine;
+    this.#clock = clock;
   }
 
   /** Returns what an actor works on, and what it has done since the first question; undefined if it is not here. */
   activitiesOf(address: string): ActorActivities | undefined {
     const engine = this.#engine;
     if (engine.summarizeActor(address) === undefined) return undefined;
-    const { source, timer } = this.#followed.get(address) ?? this.#follow(address);
-    timer.refresh();
+    const { source = new FollowedActivities(engine, address), cancel } = this.#followed.get(address) ?? {};
+    cancel?.();
+    this.#followed.set(address, { source, cancel: this.#clock.wait(keepMs, () => this.#forget(address), true) });
     return { nowMs: engine.now() - engine.epochMs, activities: source.recent };
   }
 
@@ -38,17 +42,9 @@ export class FollowedActors {
     for (const address of this.#followed.keys()) this.#forget(address);
   }
 
-  #follow(address: string) {
-    const timer = setTimeout(() => this.#forget(address), keepMs);
-    timer.unref();
-    const followed = { source: new FollowedActivities(this.#engine, address), timer };
-    this.#followed.set(address, followed);
-    return followed;
-  }
-
   #forget(address: string): void {
-    const { source, timer } = this.#followed.get(address) ?? {};
-    clearTimeout(timer);
+    const { source, cancel } = this.#followed.get(address) ?? {};
+    cancel?.();
     source?.stop();
     this.#followed.delete(address);
   }

@@ -1,5 +1,6 @@
 /** The health of a host, as the host reports it. */
 
+import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { MeasuredOffset } from './clock-monitor.ts';
 import type { Membership } from './membership.ts';
 
@@ -49,10 +50,12 @@ export const sampleEveryMs = 2_000;
 /** Samples the CPU time and the traffic of the process, and computes rates per second. */
 export class UsageSampler {
   readonly #traffic: () => EnvelopeCounts;
+  readonly #clock: Clock;
   #last: { atMs: number; cpuUs: number; traffic: EnvelopeCounts };
   #rates = { cpuCores: 0, inPerSecond: 0, outPerSecond: 0 };
 
-  constructor(traffic: () => EnvelopeCounts) {
+  constructor(traffic: () => EnvelopeCounts, clock: Clock) {
+    this.#clock = clock;
     this.#traffic = traffic;
     this.#last = this.#readUsage();
   }
@@ -76,7 +79,7 @@ export class UsageSampler {
 
   #readUsage(): { atMs: number; cpuUs: number; traffic: EnvelopeCounts } {
     const { user, system } = process.cpuUsage();
-    return { atMs: performance.now(), cpuUs: user + system, traffic: this.#traffic() };
+    return { atMs: this.#clock.now(), cpuUs: user + system, traffic: this.#traffic() };
   }
 }
 
@@ -105,7 +108,7 @@ export function healthOf(
     fingerprint,
     pid: entry.pid,
     machine: entry.machine,
-    now: Date.now(),
+    now: membership.clock.wall(),
     joinedAt: entry.joinedAt,
     uptimeMs: Math.round(process.uptime() * 1000),
     cpuCores,

@@ -11,12 +11,13 @@
 
 import type { Msg, NatsConnection, Subscription } from 'nats';
 import type { Engine } from '../../engine/engine.ts';
+import { every } from '../../engine/event-loop/clock.ts';
 import { payloadLimitOf } from '../../engine/nats/payload-limit.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { Histogram } from '../metrics/metric-family.ts';
 import { type ActorQuery, listActors } from './actor-list.ts';
 import { ClockMonitor } from './clock-monitor.ts';
-import { answerClockQuery } from './clock-offset.ts';
+import type { ClockAnswer } from './clock-offset.ts';
 import { FollowedActors, type FollowedEngine } from './followed-actors.ts';
 import { type EnvelopeCounts, type HostHealth, healthOf, sampleEveryMs, UsageSampler } from './health.ts';
 import type { Membership } from './membership.ts';
@@ -46,38 +47,39 @@ export class HostAgent {
   readonly #usage: UsageSampler;
   readonly #followed: FollowedActors;
   #subscriptions: Subscription[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #stopSampling = () => {};
   #roundTripMs = 0;
 
   constructor(options: AgentOptions) {
     this.#options = options;
-    this.#followed = new FollowedActors(options.engine);
     const { membership, connection, warn } = options;
-    const { cluster, host } = membership;
-    this.#usage = new UsageSampler(options.traffic);
+    const { cluster, host, clock } = membership;
+    this.#followed = new FollowedActors(options.engine, clock);
+    this.#usage = new UsageSampler(options.traffic, clock);
     this.clocks = new ClockMonitor(connection, {
       cluster,
       host,
+      clock,
       hosts: () => Object.keys(membership.document.hosts).filter((name) => !hasLeft(membership, name)),
       warn,
     });
   }
 
   start(): void {
+    const { clock } = this.#options.membership;
     this.#serve('health', () => this.health());
     this.#serve('actors', (asked) =>
       listActors(this.#options.engine, queryOf(asked), payloadLimitOf(this.#options.connection) / 2),
     );
     this.#serve('activities', (address) => this.#followed.activitiesOf(address) ?? {});
-    this.#serve('clock', (_, receivedAt) => answerClockQuery(receivedAt));
-    this.#timer = setInterval(() => this.#sample(), sampleEveryMs);
-    this.#timer.unref();
+    this.#serve('clock', (_, receivedAt): ClockAnswer => ({ receivedAt, sentAt: clock.wall() }));
+    this.#stopSampling = every(clock, sampleEveryMs, () => this.#sample());
     this.#sample();
     this.clocks.start();
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopSampling();
     this.clocks.stop();
     this.#followed.stop();
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
@@ -95,7 +97,7 @@ export class HostAgent {
   #serve(service: (typeof hostServices)[number], answer: (text: string, receivedAt: number) => unknown): void {
     const { connection, membership } = this.#options;
     const callback = (error: Error | null, message: Msg) => {
-      const receivedAt = Date.now();
+      const receivedAt = membership.clock.wall();
       if (error !== null || message.reply === undefined || message.reply === '') return;
       message.respond(JSON.stringify(answerOrError(() => answer(message.string(), receivedAt))));
     };

@@ -1,5 +1,6 @@
 /** The lease of this host: renewed at intervals, and only trusted while no other host can have taken it. */
 
+import type { Clock } from '../../engine/event-loop/clock.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { hasNoResponder } from '../nats/nats-error.ts';
 import type { HostProcess } from './cluster-document.ts';
@@ -36,15 +37,6 @@ export interface LeaseHolder {
   maintain?(): Promise<void>;
 }
 
-/** The clocks that a lease is measured by; tests replace them. */
-export interface LeaseClock {
-  /** ms of a clock that never goes back. The age of a lease is measured by both clocks. */
-  monotonic(): number;
-  wall(): number;
-}
-
-const processClock: LeaseClock = { monotonic: () => performance.now(), wall: () => Date.now() };
-
 /** The readings of both clocks at one time. */
 interface ClockReading {
   readonly monotonic: number;
@@ -55,7 +47,7 @@ interface ClockReading {
 export class HostLease {
   readonly #leases: LeaseStore;
   readonly #holder: LeaseHolder;
-  readonly #clock: LeaseClock;
+  readonly #clock: Clock;
   /** How long a confirmed renewal counts, in ms. */
   readonly #validMs: number;
   readonly #everyMs: number;
@@ -63,8 +55,8 @@ export class HostLease {
   /** When the last renewal that NATS confirmed was sent. */
   #renewedAt: ClockReading | undefined;
   #uncertainSince: number | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #expiry: NodeJS.Timeout | undefined;
+  #cancelRenewal = () => {};
+  #cancelExpiry = () => {};
   #state: 'new' | 'kept' | 'lost' | 'ended' = 'new';
   #lastError = '';
   #onRenewed: (() => void) | undefined;
@@ -72,19 +64,19 @@ export class HostLease {
   #maintainedAt: number;
   #changedServerAt = Number.NEGATIVE_INFINITY;
 
-  constructor(leases: LeaseStore, holder: LeaseHolder, clock: LeaseClock = processClock) {
+  constructor(leases: LeaseStore, holder: LeaseHolder) {
     this.#leases = leases;
     this.#holder = holder;
-    this.#clock = clock;
+    this.#clock = leases.clock;
     this.#validMs = leases.maxAgeMs * (1 - safetyMargin);
     this.#everyMs = Math.min(renewEveryMs, leases.maxAgeMs / 5);
-    this.#maintainedAt = clock.monotonic();
+    this.#maintainedAt = leases.clock.now();
   }
 
   /** Writes the lease for the first time. The host claims its part afterwards. @throws HostsError */
   async acquire(): Promise<void> {
     const sentAt = this.#readClocks();
-    await this.#leases.create(this.#holder.host, this.#holder.process, this.#clock.wall());
+    await this.#leases.create(this.#holder.host, this.#holder.process);
     this.#renewedAt = sentAt;
   }
 
@@ -123,8 +115,8 @@ export class HostLease {
   /** Stops the renewals; the lease expires by itself. */
   stop(): void {
     if (this.#state !== 'lost') this.#state = 'ended';
-    clearTimeout(this.#timer);
-    clearTimeout(this.#expiry);
+    this.#cancelRenewal();
+    this.#cancelExpiry();
   }
 
   /**
@@ -147,10 +139,10 @@ export class HostLease {
 
   #scheduleRenewal(): void {
     if (this.#state !== 'kept') return;
-    this.#timer = setTimeout(async () => {
+    this.#cancelRenewal = this.#clock.wait(this.#everyMs, async () => {
       await this.#renew();
       this.#scheduleRenewal();
-    }, this.#everyMs);
+    });
   }
 
   async #renew(): Promise<void> {
@@ -158,7 +150,7 @@ export class HostLease {
     const sentAt = this.#readClocks();
     const { host, process } = this.#holder;
     try {
-      await this.#leases.renew(host, process, sentAt.wall);
+      await this.#leases.renew(host, process);
       if (this.#state !== 'kept') return;
       // A renewal that is confirmed too late does not count: another host may have found no lease meanwhile.
       this.#checkValidity();
@@ -168,7 +160,7 @@ export class HostLease {
       this.#renewedAt = sentAt;
       this.#uncertainSince = undefined;
       this.#scheduleExpiry();
-      if (uncertainSince !== undefined) this.#observer?.confirmed(this.#clock.monotonic() - uncertainSince);
+      if (uncertainSince !== undefined) this.#observer?.confirmed(this.#clock.now() - uncertainSince);
       this.#onRenewed?.();
       this.#maintain();
     } catch (error) {
@@ -195,7 +187,7 @@ export class HostLease {
   }
 
   #maintain(): void {
-    const now = this.#clock.monotonic();
+    const now = this.#clock.now();
     if (now - this.#maintainedAt < maintainEveryMs) return;
     this.#maintainedAt = now;
     this.#holder.maintain?.().catch(() => {});
@@ -206,7 +198,7 @@ export class HostLease {
    * cut off from the others, which this host can still reach.
    */
   #changeServer(): void {
-    const now = this.#clock.monotonic();
+    const now = this.#clock.now();
     if (this.ageMs < this.#validMs / 2 || now - this.#changedServerAt < changeServerEveryMs) return;
     this.#changedServerAt = now;
     this.#leases.changeServer();
@@ -215,23 +207,23 @@ export class HostLease {
   /** Reports once that the lease may have expired. */
   #checkValidity(): void {
     if (this.#state !== 'kept' || this.#uncertainSince !== undefined || this.isCertainlyValid()) return;
-    this.#uncertainSince = this.#clock.monotonic() - Math.max(0, this.ageMs - this.#validMs);
+    this.#uncertainSince = this.#clock.now() - Math.max(0, this.ageMs - this.#validMs);
     const why = this.#lastError === '' ? 'this process did not run, or NATS did not answer in time' : this.#lastError;
     this.#observer?.uncertain(why);
   }
 
   #scheduleExpiry(): void {
-    clearTimeout(this.#expiry);
+    this.#cancelExpiry();
     this.#lastError = '';
-    this.#expiry = setTimeout(() => this.#checkValidity(), Math.max(0, this.#validMs - this.ageMs) + 1);
+    this.#cancelExpiry = this.#clock.wait(Math.max(0, this.#validMs - this.ageMs) + 1, () => this.#checkValidity());
   }
 
   #readClocks(): ClockReading {
-    return { monotonic: this.#clock.monotonic(), wall: this.#clock.wall() };
+    return { monotonic: this.#clock.now(), wall: this.#clock.wall() };
   }
 
   #ageMs({ monotonic, wall }: ClockReading): number {
-    return Math.max(this.#clock.monotonic() - monotonic, this.#clock.wall() - wall);
+    return Math.max(this.#clock.now() - monotonic, this.#clock.wall() - wall);
   }
 
   #renewalError(): HostsError {

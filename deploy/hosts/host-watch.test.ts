@@ -1,38 +1,37 @@
 /** Tests of the watch over other hosts: each of them joins, falls silent, answers again and leaves once. */
 
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
+import { VirtualTime } from '../../engine/testing/virtual-time.ts';
 import type { Log } from '../log/log.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { HostWatch } from './host-watch.ts';
-
-afterEach(() => void vi.useRealTimers());
 
 const entry = { id: 'b1', starts: 1, roles: { etcd: [1] }, nodes: [] } as unknown as HostEntry;
 const documentWith = (hosts: Record<string, HostEntry>) => ({ frame: { name: 'c' }, hosts }) as ClusterDocument;
 
 test('a host joins, falls silent, answers again, starts again, and leaves', async () => {
-  vi.useFakeTimers();
+  const clock = new VirtualTime();
   const lines: string[] = [];
   const log: Log = { isOn: () => true, write: (_level, line) => void lines.push(line), bind: () => {} };
   let isAlive = true;
   const request = () => (isAlive ? Promise.resolve() : Promise.reject(new Error('no responders')));
-  const client = { isConnected: true, nats: { request } } as unknown as NatsClient;
+  const client = { isConnected: true, clock, nats: { request } } as unknown as NatsClient;
   const watch = new HostWatch(client, 'a', documentWith({}), log);
   watch.start();
   watch.handleDocument(documentWith({ b: entry }));
-  await vi.advanceTimersByTimeAsync(60_000);
+  await clock.pass(60_000);
   isAlive = false;
-  await vi.advanceTimersByTimeAsync(60_000);
+  await clock.pass(60_000);
   Object.assign(client, { isConnected: false });
-  await vi.advanceTimersByTimeAsync(60_000);
+  await clock.pass(60_000);
   Object.assign(client, { isConnected: true });
   isAlive = true;
-  await vi.advanceTimersByTimeAsync(60_000);
+  await clock.pass(60_000);
   watch.handleDocument(documentWith({ b: { ...entry, id: 'b2', starts: 2 } }));
   watch.handleDocument(documentWith({ b: { ...entry, id: 'b2', starts: 2, leftAt: 1 } }));
   isAlive = false;
-  await vi.advanceTimersByTimeAsync(60_000);
+  await clock.pass(60_000);
   watch.stop();
   expect(lines).toEqual([
     'host b has joined with etcd 1',

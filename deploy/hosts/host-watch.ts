@@ -1,5 +1,6 @@
 /** Logs what the other hosts of a cluster do: they join, start again, fall silent and leave. */
 
+import { every } from '../../engine/event-loop/clock.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import type { Log } from '../log/log.ts';
@@ -19,7 +20,7 @@ export class HostWatch {
   #document: ClusterDocument;
   /** How many questions in a row a host has not answered. */
   readonly #missed = new Map<string, number>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopAsking = () => {};
 
   constructor(client: NatsClient, host: string, document: ClusterDocument, log: Log) {
     this.#client = client;
@@ -31,11 +32,11 @@ export class HostWatch {
   /** Asks the other hosts from now on, unless nobody reads the log. */
   start(): void {
     if (!this.#log.isOn('warn')) return;
-    this.#timer = setInterval(() => void this.#askAll(), askEveryMs).unref();
+    this.#stopAsking = every(this.#client.clock, askEveryMs, () => void this.#askAll());
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopAsking();
   }
 
   /** Logs how a new document differs from the last one. */

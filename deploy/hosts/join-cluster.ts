@@ -1,8 +1,9 @@
 /** The way a host joins a cluster: it takes a lease, then a claim that no other host can have, or it takes nothing. */
 
+import { sleep } from '../../engine/event-loop/clock.ts';
 import type { CodeVersion } from '../code-version.ts';
-import { addMissingReplicas, type ClusterBuckets, clusterNotFound, openBuckets } from '../nats/cluster-buckets.ts';
-import { publishCopies } from '../nats/cluster-keys.ts';
+import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
+import { clusterNotFound } from '../nats/cluster-buckets.ts';
 import { addHost, checkClusterSettings, hostInUseError, type JoinRequest, resumeHost } from './claims.ts';
 import {
   type ClusterDocument,
@@ -14,7 +15,7 @@ import {
 } from './cluster-document.ts';
 import { DocumentStore, type DocumentVersion } from './document-store.ts';
 import { HostLease } from './host-lease.ts';
-import { delay, LeaseStore } from './lease-store.ts';
+import { LeaseStore } from './lease-store.ts';
 import { addSavedDocument, restoreDocument, restoresCluster } from './saved-document.ts';
 import { hasEnded, thisProcess } from './this-process.ts';
 import { checkVersionSkew, exchangeFormats, hostsThatCannotMix } from './version-skew.ts';
@@ -25,8 +26,7 @@ export interface DocumentCopy {
   readonly path: string;
   readDocument(): ClusterDocument | undefined;
   storeDocument(document: ClusterDocument): void;
-  /** The copies of the keys of the API servers. */
-  readonly keys?: Parameters<typeof publishCopies>[2];
+  readonly keys?: KeyCopies;
 }
 
 /** The options for joining a cluster. */
@@ -70,17 +70,17 @@ export interface JoinResult {
  */
 export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions): Promise<JoinResult> {
   const { host, exchange = exchangeFormats } = options;
+  const { store, cluster, leaseMaxAgeMs } = buckets;
   const process = { ...thisProcess(), code: { ...options.code, exchange } };
   const leases = new LeaseStore(buckets);
   const placement = new DocumentStore(buckets);
   const restoreStore = async () => {
-    const { connection, cluster, leaseMaxAgeMs } = buckets;
     const known = placement.latest;
     if (!restoresCluster(known, host)) return;
-    await openBuckets(connection, cluster, { isFounding: true, isRestoring: true, isHost: true, leaseMaxAgeMs });
+    await store.open(cluster, { isFounding: true, isRestoring: true, isHost: true, leaseMaxAgeMs });
     // Each host learns of the loss when it reads the new document.
     await restore(placement, known);
-    if (options.copy?.keys !== undefined) await publishCopies(connection, cluster, options.copy.keys);
+    if (options.copy?.keys !== undefined) await store.restoreKeys(cluster, options.copy.keys);
   };
   const lease = new HostLease(leases, {
     host,
@@ -92,7 +92,7 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
     restore: restoreStore,
     // Hosts that only have nodes may not change what is in NATS.
     maintain: async () => {
-      if (restoresCluster(placement.latest, host)) await addMissingReplicas(buckets);
+      if (restoresCluster(placement.latest, host)) await store.addMissingReplicas(cluster);
     },
   });
   // The lease comes before the claim, so that other hosts never see the claim of a live host without a lease.
@@ -129,17 +129,17 @@ interface ClaimContext extends JoinOptions {
   readonly placement: DocumentStore;
 }
 
-async function claim(buckets: ClusterBuckets, context: ClaimContext): Promise<DocumentVersion> {
+async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext): Promise<DocumentVersion> {
   const { host, initialCluster, code, copy, placement, lease, leases, process } = context;
   const request: JoinRequest = { roles: [], nodes: [], takeOver: [], data: {}, ...context.request };
   const saved = copy?.readDocument();
   if (restoresCluster(saved, host)) await restore(placement, saved, context.onLoss);
   else if (!(await placement.exists())) {
-    if (initialCluster === undefined) throw clusterNotFound(buckets.connection, buckets.cluster);
+    if (initialCluster === undefined) throw clusterNotFound(store.connection, cluster);
     const created = createClusterDocument(initialCluster, code, host);
     // Troupe 0.1 kept no copy: data of etcd without one are from a cluster that NATS has lost.
     const first = Object.keys(request.data).length > 0 ? restoreDocument(created) : created;
-    const founded = await placement.create(addHost(first, host, process, request, new Set(), Date.now()));
+    const founded = await placement.create(addHost(first, host, process, request, new Set(), store.clock.wall()));
     if (founded !== undefined) return founded;
   }
   return placement.change(async (latest) => {
@@ -159,7 +159,7 @@ async function claim(buckets: ClusterBuckets, context: ClaimContext): Promise<Do
     const needsNoCheck = !takesFromLive && strangers.length === 0;
     const living = needsNoCheck ? new Set<string>() : await leases.certainlyAlive(document, host, process);
     checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
-    const joined = addHost({ ...document, code }, host, process, request, living, Date.now());
+    const joined = addHost({ ...document, code }, host, process, request, living, store.clock.wall());
     // Waiting for other hosts may have taken long.
     if (lease.ageMs > leases.maxAgeMs / 4) await lease.acquire();
     return joined;
@@ -191,15 +191,15 @@ async function awaitLeaseExpiry(
     await leases.remove(name, entry.id);
     return;
   }
-  const revision = await leases.revisionOf(name, entry.id);
-  if (revision === undefined) return;
-  const deadline = performance.now() + leases.maxAgeMs + removalMaxMs;
-  while (performance.now() < deadline) {
-    await delay(pollMs);
-    const current = await leases.revisionOf(name, entry.id);
+  const lease = await leases.find(name, entry.id);
+  if (lease === undefined) return;
+  const deadline = leases.clock.now() + leases.maxAgeMs + removalMaxMs;
+  while (leases.clock.now() < deadline) {
+    await sleep(leases.clock, pollMs);
+    const current = await leases.find(name, entry.id);
     if (current === undefined) return;
     // A takeover from a live host is refused by the change itself, with its own message.
-    if (current !== revision && name !== host) return;
-    if (current !== revision) throw hostInUseError(name, entry);
+    if (current.revision !== lease.revision && name !== host) return;
+    if (current.revision !== lease.revision) throw hostInUseError(name, entry);
   }
 }

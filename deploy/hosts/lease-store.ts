@@ -1,6 +1,8 @@
 /** The store of all hosts' leases in NATS, which shows the hosts that are alive. */
 
-import { type ClusterBuckets, escapeKey } from '../nats/cluster-buckets.ts';
+import { type Clock, sleep } from '../../engine/event-loop/clock.ts';
+import type { BucketEntry, ClusterBuckets, ServerConnection } from '../nats/bucket-store.ts';
+import { escapeKey } from '../nats/cluster-buckets.ts';
 import { retryWhileElecting } from '../nats/leader-election.ts';
 import { explainNatsError } from '../nats/nats-error.ts';
 import type { ClusterDocument, HostProcess } from './cluster-document.ts';
@@ -14,10 +16,14 @@ const readsMax = 20;
 
 /** Reads and writes the leases of a cluster. */
 export class LeaseStore {
+  readonly clock: Clock;
   readonly #buckets: ClusterBuckets;
+  readonly #connection: ServerConnection;
 
   constructor(buckets: ClusterBuckets) {
+    this.clock = buckets.store.clock;
     this.#buckets = buckets;
+    this.#connection = buckets.store.connection;
   }
 
   /** Returns how long a lease lasts without renewal, in ms. */
@@ -26,55 +32,34 @@ export class LeaseStore {
   }
 
   /** Renews a lease. Returns its revision once NATS has confirmed it. @throws HostsError */
-  async renew(host: string, process: HostProcess, atMs: number): Promise<number> {
-    const { connection } = this.#buckets;
-    try {
-      return await this.#put(host, process, atMs);
-    } catch (error) {
-      throw explainNatsError(error, connection, this.#renewing(host), { isOpen: true });
-    }
+  renew(host: string, process: HostProcess): Promise<number> {
+    return this.#once(this.#renewing(host), this.#put(host, process));
   }
 
   /** Writes a lease for the first time. The bucket may be so new that it has no leader yet. @throws HostsError */
-  async create(host: string, process: HostProcess, atMs: number): Promise<number> {
-    const put = () => this.#put(host, process, atMs);
-    return retryWhileElecting(this.#buckets.connection, this.#renewing(host), put, { isOpen: true });
+  create(host: string, process: HostProcess): Promise<number> {
+    return this.#retry(this.#renewing(host), () => this.#put(host, process));
   }
 
   /** Connects to another server of the cluster, if there is one. */
   changeServer(): void {
-    const { connection } = this.#buckets;
-    if (connection.info?.cluster !== undefined) connection.reconnect().catch(() => {});
+    if (this.#connection.info?.cluster !== undefined) this.#connection.reconnect().catch(() => {});
   }
 
   /** Removes a lease, so that other hosts can take the claim at once. @throws HostsError */
-  async remove(host: string, id: string): Promise<void> {
-    const { leases, connection } = this.#buckets;
-    try {
-      await leases.purge(keyOf(host, id));
-    } catch (error) {
-      throw explainNatsError(error, connection, `giving up the lease of host ${host}`, { isOpen: true });
-    }
+  remove(host: string, id: string): Promise<void> {
+    return this.#once(`releasing the lease of host ${host}`, this.#buckets.leases.purge(keyOf(host, id)));
   }
 
-  /**
-   * Returns the revision of a lease, which changes with each renewal; undefined where there is none.
-   *
-   * @throws HostsError
-   */
-  async revisionOf(host: string, id: string): Promise<number | undefined> {
-    const { leases, connection } = this.#buckets;
-    const read = () => leases.get(keyOf(host, id));
-    const entry = await retryWhileElecting(connection, `reading the lease of host ${host}`, read, { isOpen: true });
-    return entry === null || entry.operation !== 'PUT' ? undefined : entry.revision;
+  /** Returns a lease, whose revision changes with each renewal; undefined if there is none. @throws HostsError */
+  find(host: string, id: string): Promise<BucketEntry | undefined> {
+    return this.#retry(`reading the lease of host ${host}`, () => this.#buckets.leases.get(keyOf(host, id)));
   }
 
   /** Returns the hosts that have a lease. @throws HostsError */
   async liveHosts({ hosts }: ClusterDocument): Promise<Set<string>> {
     const found = await Promise.all(
-      Object.entries(hosts).map(async ([host, { id }]) =>
-        (await this.revisionOf(host, id)) === undefined ? undefined : host,
-      ),
+      Object.entries(hosts).map(async ([host, { id }]) => ((await this.find(host, id)) ? host : undefined)),
     );
     return new Set(found.filter((host) => host !== undefined));
   }
@@ -85,44 +70,40 @@ export class LeaseStore {
    * bucket must also have existed for as long as a lease lasts: before that, a missing lease proves nothing.
    */
   async certainlyAlive(document: ClusterDocument, host: string, process: HostProcess): Promise<Set<string>> {
+    const { clock } = this;
     for (let reads = 0; reads < readsMax; reads++) {
-      const startedAt = performance.now();
-      const revision = await this.create(host, process, Date.now());
+      const startedAt = clock.now();
+      const revision = await this.create(host, process);
       const living = await this.liveHosts(document);
-      const [readRevision, createdAt] = await this.#own(host, process.id);
-      const missingMs = this.maxAgeMs - (createdAt - this.#buckets.leasesSince);
-      if (missingMs > 0) await delay(missingMs);
-      else if (readRevision !== undefined && readRevision >= revision && performance.now() - startedAt < readMaxAgeMs)
-        return living;
+      const own = await this.find(host, process.id);
+      const missingMs = this.maxAgeMs - ((own?.writtenAt ?? 0) - this.#buckets.leasesSince);
+      if (missingMs > 0) await sleep(clock, missingMs);
+      else if (own !== undefined && own.revision >= revision && clock.now() - startedAt < readMaxAgeMs) return living;
     }
-    throw explainNatsError(
-      Object.assign(new Error('reads are old'), { name: 'TimeoutError' }),
-      this.#buckets.connection,
-      'looking which hosts live',
-    );
+    const timeout = Object.assign(new Error('reads are stale'), { name: 'TimeoutError' });
+    throw explainNatsError(timeout, this.#connection, 'checking which hosts are alive');
   }
 
-  #put(host: string, { id, machine, pid }: HostProcess, atMs: number): Promise<number> {
-    const lease = JSON.stringify({ host, machine, pid, at: atMs });
-    return this.#buckets.leases.put(keyOf(host, id), lease, { timeout: renewTimeoutMs });
+  #put(host: string, { id, machine, pid }: HostProcess): Promise<number> {
+    const lease = JSON.stringify({ host, machine, pid, at: this.clock.wall() });
+    return this.#buckets.leases.put(keyOf(host, id), lease, renewTimeoutMs);
   }
 
   #renewing(host: string): string {
     return `renewing the lease of host ${host} of cluster ${this.#buckets.cluster}`;
   }
 
-  /** Returns the revision of the own lease as it is read, and when it was written on the server's clock. */
-  async #own(host: string, id: string): Promise<[number | undefined, number]> {
-    const entry = await this.#buckets.leases.get(keyOf(host, id));
-    return entry === null ? [undefined, 0] : [entry.revision, entry.created.getTime()];
+  #once<Result>(activity: string, request: Promise<Result>): Promise<Result> {
+    return request.catch((error) =>
+      Promise.reject(explainNatsError(error, this.#connection, activity, { isOpen: true })),
+    );
+  }
+
+  #retry<Result>(activity: string, request: () => Promise<Result>): Promise<Result> {
+    return retryWhileElecting(this.#connection, activity, request, { isOpen: true, clock: this.clock });
   }
 }
 
 function keyOf(host: string, id: string): string {
   return `${escapeKey(host)}.${id}`;
-}
-
-/** Waits for `ms`. */
-export function delay(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -114,7 +114,7 @@ export class LiveHost {
       onLoss: (loss) => warn(describeLoss(loss)),
       isBehind: () => this.liveCluster.engine.lagMs() > lagMaxMs,
     });
-    const now = Date.now();
+    const now = membership.clock.wall();
     // Every start is a run of its own. With the random numbers of an earlier run, two objects would get the same UID.
     const start = membership.joinedAtChange;
     const seed = `${document.seed}/${host}/${start}`;
@@ -152,6 +152,7 @@ export class LiveHost {
       () => membership.refresh(),
     );
     this.#recorder = new HostRecorder(this.liveCluster.engine, connection, {
+      clock: membership.clock,
       cluster,
       host,
       version: options.version,

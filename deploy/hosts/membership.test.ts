@@ -1,243 +1,182 @@
-/** Tests of hosts that join, compete, return and leave, on a real nats-server. */
+/** Tests of hosts that join, compete, return and leave, in virtual time. */
 
-import { jetstream, jetstreamManager } from '@nats-io/jetstream';
-import { connect, type NatsConnection } from 'nats';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { hasNatsServer, NatsServer, startServerCluster } from '../../engine/nats/testing/server.ts';
-import { bucketName, clustersOn, escapeKey, openBuckets, unescapeKey } from '../nats/cluster-buckets.ts';
-import type { HostsError } from '../nats/hosts-error.ts';
-import { deleteCluster, forgetEtcdMember, liveHosts, readCluster, releaseHostOf } from './cluster-admin.ts';
-import { nodesOfHost } from './cluster-document.ts';
+import { expect, test } from 'vitest';
+import { bucketName, escapeKey, unescapeKey } from '../nats/cluster-buckets.ts';
+import { noResponderError } from '../nats/testing/memory-nats.ts';
+import { deleteCluster, forgetEtcdMember, releaseHostOf } from './cluster-admin.ts';
 import { DocumentStore } from './document-store.ts';
-import type { JoinOptions } from './join-cluster.ts';
-import { Membership, type MembershipObserver } from './membership.ts';
 import { code, initialCluster, joinRequest, refusalOf } from './testing/example.ts';
+import { VirtualHosts } from './testing/virtual-hosts.ts';
 
-/** How long a lease lasts in these tests, in ms. */
-const leaseMaxAgeMs = 1_200;
+const seeds = [1, 2, 3, 4, 5];
 
-/** Waits until a condition holds; the timeout of the test ends it otherwise. */
-async function waitUntil(holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 20));
+/** Returns the codes of the refusals, and `joined` for the others, sorted. */
+async function outcomesOf(hosts: VirtualHosts, joins: readonly Promise<unknown>[]): Promise<string[]> {
+  const ends = await hosts.time.run(Promise.allSettled(joins));
+  return ends.map((end) => (end.status === 'fulfilled' ? 'joined' : end.reason.code)).sort();
 }
 
-/** Returns an observer that records its calls. */
-function recordingObserver(): MembershipObserver & { told: string[] } {
-  const told: string[] = [];
-  return {
-    told,
-    uncertain: () => told.push('unsure'),
-    confirmed: () => told.push('sure'),
-    lost: ({ message }: HostsError) => told.push(`lost: ${message}`),
-    changed: () => told.push('changed'),
-  };
-}
+test('the first host creates the cluster, and the next ones find it', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found('control-plane');
+  const b = (await hosts.join('b', { request: joinRequest('etcd', 500) })).membership;
+  expect(b.document).toMatchObject({ code, seed: 7, foundedBy: 'a', frame: { name: 'c' } });
+  expect(b.entry.roles).toEqual({ etcd: [1] });
+  expect([b.nodes[0]?.name, b.nodes.length, b.spec.nodes.length]).toEqual(['node-4', 500, 503]);
+  await hosts.time.pass(2_100);
+  expect(Object.keys(a.membership.document.hosts)).toEqual(['a', 'b']);
+  const frame = { ...initialCluster.frame, images: [{ name: 'x' } as never] };
+  expect((await hosts.refusal('d', { initialCluster: { ...initialCluster, frame } })).code).toBe('differs');
+});
 
-describe.skipIf(!hasNatsServer)('on one server', () => {
-  let server: NatsServer;
-  let connection: NatsConnection;
-  const open: Membership[] = [];
-  let number = 0;
-  let cluster = '';
+test('joining a cluster that nobody created leaves nothing behind', async () => {
+  const hosts = new VirtualHosts();
+  expect(await hosts.refusal('a')).toMatchObject({ code: 'no-cluster', message: 'NATS at memory has no cluster c' });
+  expect(hosts.streams.size).toBe(0);
+});
 
-  beforeAll(async () => {
-    server = await NatsServer.start({ jetstream: true });
-    connection = await connect({ servers: server.url, maxReconnectAttempts: -1, reconnectTimeWait: 50 });
-  });
-  afterEach(() => {
-    for (const membership of open.splice(0)) membership.lease.stop();
-  });
-  afterAll(async () => {
-    await connection?.close();
-    await server?.dispose();
-  });
+test.each(seeds)('20 hosts that claim at once each get what no other has (seed %i)', async (seed) => {
+  const hosts = new VirtualHosts(seed);
+  await hosts.found();
+  const joinAll = (prefix: string, roles: string) =>
+    Array.from({ length: 20 }, (_, i) => hosts.start(`${prefix}${i}`).join({ request: joinRequest(roles, 10) }));
+  expect(await outcomesOf(hosts, joinAll('e', 'etcd'))).toEqual([...Array(17).fill('had'), ...Array(3).fill('joined')]);
+  const members = Object.values(hosts.document?.hosts ?? {}).flatMap(({ roles }) => roles.etcd ?? []);
+  expect(members.sort()).toEqual([0, 1, 2]);
+  // A refused host gives its lease back.
+  expect(hosts.streams.get(bucketName('c', 'leases'))?.entries.size).toBe(4);
+  const more = await hosts.time.run(Promise.all(joinAll('n', '')));
+  expect(new Set(more.flatMap(({ membership }) => membership.nodes.map(({ name }) => name))).size).toBe(200);
+});
 
-  /** Returns a new cluster for each test. */
-  function newCluster(): JoinOptions['initialCluster'] {
-    cluster = `c${++number}`;
-    return { ...initialCluster, frame: { ...initialCluster.frame, name: cluster } };
-  }
+test.each(seeds.flatMap((seed) => ['join', 'found'].map((what) => [what, seed] as const)))(
+  'one of 8 processes with the same name becomes the host when all %s at once (seed %i)',
+  async (what, seed) => {
+    const hosts = new VirtualHosts(seed);
+    if (what === 'join') await hosts.found();
+    const options = { request: joinRequest('etcd'), ...(what === 'found' && { initialCluster }) };
+    const joins = Array.from({ length: 8 }, () => hosts.start('b').join(options));
+    expect(await outcomesOf(hosts, joins)).toEqual([...Array(7).fill('in-use'), 'joined']);
+  },
+);
 
-  async function join(host: string, joining: Partial<JoinOptions> = {}): Promise<Membership> {
-    const membership = await Membership.join(connection, { cluster, host, code, leaseMaxAgeMs, ...joining });
-    open.push(membership);
-    return membership;
-  }
-
-  test('the first host creates the cluster, and the next ones find it', async () => {
-    const first = newCluster() as NonNullable<JoinOptions['initialCluster']>;
-    const a = await join('a', { initialCluster: first, request: joinRequest('control-plane', 3) });
-    await a.startRenewing(recordingObserver());
-    const b = await join('b', { request: joinRequest('etcd', 500) });
-    expect(b.document).toMatchObject({ code, seed: 7, foundedBy: 'a', frame: { name: cluster } });
-    expect(b.entry.roles).toEqual({ etcd: [1] });
-    expect([b.nodes[0]?.name, b.nodes.length, b.spec.nodes.length]).toEqual(['node-4', 500, 503]);
-    expect(b.replicas).toBe(1);
-    expect(await clustersOn(connection)).toContain(cluster);
-    // The first host learns of the others by itself.
-    await waitUntil(() => Object.keys(a.document.hosts).length === 2);
-    expect(
-      (
-        await refusalOf(() =>
-          join('c', { initialCluster: { ...first, frame: { ...first.frame, images: [{ name: 'x' } as never] } } }),
-        )
-      ).code,
-    ).toBe('differs');
-  });
-
-  test('a cluster that nobody created does not exist, and the attempt leaves nothing behind', async () => {
-    newCluster();
-    expect(await refusalOf(() => join('a'))).toMatchObject({
-      code: 'no-cluster',
-      message: `NATS at 127.0.0.1:${server.port} knows no cluster ${cluster}`,
-    });
-    expect(await clustersOn(connection)).not.toContain(cluster);
-  });
-
-  test('20 hosts that claim at once each get what no other has', async () => {
-    await join('first', { initialCluster: newCluster() as never });
-    const hosts = Array.from({ length: 20 }, (_, i) => `h${i}`);
-    const ends = await Promise.allSettled(hosts.map((host) => join(host, { request: joinRequest('etcd', 10) })));
-    const document = await readCluster(connection, cluster);
-    expect(ends.filter(({ status }) => status === 'fulfilled')).toHaveLength(3);
-    for (const end of ends) if (end.status === 'rejected') expect(end.reason).toMatchObject({ code: 'had' });
-    const members = Object.values(document.hosts).flatMap(({ roles }) => roles.etcd ?? []);
-    expect(members.sort()).toEqual([0, 1, 2]);
-    const more = await Promise.all(hosts.map((host) => join(`n-${host}`, { request: joinRequest('', 10) })));
-    const names = more.flatMap((one) => nodesOfHost(one.entry).map(({ name }) => name));
-    expect(new Set(names).size).toBe(200);
-  });
-
-  test.each(['join', 'found'])(
-    'one of 8 processes with the same name becomes the host when all %s at once',
-    async (what) => {
-      const first = newCluster() as NonNullable<JoinOptions['initialCluster']>;
-      if (what === 'join') await join('first', { initialCluster: first });
-      const ends = await Promise.allSettled(
-        Array.from({ length: 8 }, async () => {
-          const membership = await join('a', {
-            request: joinRequest('etcd'),
-            ...(what === 'found' && { initialCluster: first }),
-          });
-          await membership.startRenewing(recordingObserver());
-        }),
-      );
-      expect(ends.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
-      for (const end of ends) {
-        if (end.status === 'rejected') expect(end.reason).toMatchObject({ code: 'in-use', subject: 'host a' });
-      }
-    },
+test('a host that left returns to its claim at once, and has nothing after a release', async () => {
+  const hosts = new VirtualHosts();
+  await hosts.time.run(
+    (await hosts.join('a', { initialCluster, request: joinRequest('scheduler', 3) })).membership.leave(),
   );
+  expect(hosts.streams.get(bucketName('c', 'leases'))?.entries.size).toBe(0);
+  const again = (await hosts.join('a')).membership;
+  expect(hosts.time.now()).toBeLessThan(250);
+  expect(again.entry).toMatchObject({ roles: { scheduler: [0] }, starts: 2 });
+  expect(again.nodes).toHaveLength(3);
+  await hosts.time.run(again.leave({ release: true }));
+  expect(hosts.hostNames).toEqual([]);
+});
 
-  test('a host that left returns to its claim at once, and has nothing after a release', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never, request: joinRequest('scheduler', 3) });
-    await a.startRenewing(recordingObserver());
-    await a.leave();
-    expect(await liveHosts(connection, await readCluster(connection, cluster))).toEqual(new Set());
-    const again = await join('a');
-    expect(again.entry).toMatchObject({ roles: { scheduler: [0] }, starts: 2 });
-    expect(again.nodes).toHaveLength(3);
-    await again.startRenewing(recordingObserver());
-    await again.leave({ release: true });
-    expect((await readCluster(connection, cluster)).hosts).toEqual({});
-  });
+test('a host whose entry is removed ends at its next renewal', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found();
+  const placement = new DocumentStore(await hosts.time.run(hosts.connect().open('c', { isFounding: false })));
+  await hosts.time.run(placement.change((document) => ({ ...document, hosts: {} })));
+  await hosts.time.pass(2_100);
+  expect([a.events, a.isValid]).toEqual([['lost'], false]);
+  expect(a.reason).toMatch(/^host a is no longer in the cluster/);
+});
 
-  test('a host with an expired lease is waited for, and is taken over or released only by name', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never, request: joinRequest('scheduler', 3) });
-    const told = recordingObserver();
-    await a.startRenewing(told);
-    expect((await refusalOf(() => join('b', { request: joinRequest('scheduler') }))).code).toBe('had');
-    expect((await refusalOf(() => releaseHostOf(connection, cluster, 'a'))).code).toBe('in-use');
-    expect((await refusalOf(() => join('b', { request: joinRequest('', 0, { takeOver: ['a'] }) }))).code).toBe(
-      'in-use',
-    );
-    a.lease.stop(); // As after a crash.
-    const b = await join('b', { request: joinRequest('', 0, { takeOver: ['a'] }) });
-    expect(b.entry.roles).toEqual({ scheduler: [0] });
-    expect(b.nodes[0]?.name).toBe('node-1');
-    b.lease.stop();
-    await waitUntil(async () => (await liveHosts(connection, b.document)).size === 0);
-    expect((await releaseHostOf(connection, cluster, 'b')).nodes).toHaveLength(1);
-    await deleteCluster(connection, cluster);
-    expect(await clustersOn(connection)).not.toContain(cluster);
-  });
+test('an administrator can remove a host, a member or the cluster only after the lease has expired', async () => {
+  const hosts = new VirtualHosts();
+  const { time } = hosts;
+  const [a, admin] = [await hosts.found('etcd'), hosts.connect()];
+  await time.run(a.membership.startMember(0, 'd0'));
+  const actions = [
+    () => forgetEtcdMember(admin, 'c', 0),
+    () => releaseHostOf(admin, 'c', 'a'),
+    () => deleteCluster(admin, 'c'),
+  ];
+  a.clock.stop();
+  await time.pass(17_000);
+  for (const action of actions) expect((await time.run(refusalOf(action))).code).toBe('in-use');
+  await time.pass(3_000);
+  await time.run(forgetEtcdMember(admin, 'c', 0));
+  expect(hosts.document?.members).toEqual({});
+  expect((await time.run(releaseHostOf(admin, 'c', 'a'))).nodes).toHaveLength(1);
+  expect(hosts.hostNames).toEqual([]);
+  await time.run(deleteCluster(admin, 'c'));
+  expect(hosts.streams.size).toBe(0);
+});
 
-  test('a host whose claim is gone ends, however it learns of it', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never });
-    const told = recordingObserver();
-    await a.startRenewing(told);
-    const placement = new DocumentStore(await openBuckets(connection, cluster, { isFounding: false }));
-    await placement.change((document) => ({ ...document, hosts: {} }));
-    await waitUntil(() => told.told.some((line) => line.startsWith('lost')));
-    expect(told.told.at(-1)).toMatch(/lost: host a is not in the cluster any more/);
-    expect(a.isCertainlyValid()).toBe(false);
-  });
+test('a member of etcd that was started is bound to its data', async () => {
+  const hosts = new VirtualHosts();
+  const a = (await hosts.found('etcd')).membership;
+  await hosts.time.run(a.startMember(0, 'd0'));
+  expect(a.document.members).toMatchObject({ 0: { data: 'd0', host: 'a' } });
+  await hosts.time.run(a.leave());
+  expect((await hosts.refusal('a')).code).toBe('no-data');
+  const again = await hosts.join('a', { request: joinRequest('', 0, { data: { 0: 'd0' } }) });
+  expect(again.membership.entry.roles).toEqual({ etcd: [0] });
+});
 
-  test('a member of etcd that was started is bound to its data', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never, request: joinRequest('etcd') });
-    await a.startRenewing(recordingObserver());
-    await a.startMember(0, 'd0');
-    expect(a.document.members).toMatchObject({ 0: { data: 'd0', host: 'a' } });
-    await a.leave();
-    expect((await refusalOf(() => join('a'))).code).toBe('no-data');
-    const again = await join('a', { request: joinRequest('', 0, { data: { 0: 'd0' } }) });
-    again.lease.stop();
-    await waitUntil(async () => (await liveHosts(connection, again.document)).size === 0);
-    await forgetEtcdMember(connection, cluster, 0);
-    expect((await readCluster(connection, cluster)).members).toEqual({});
-  });
+test('hosts of two versions share a cluster only if each reads what the other writes', async () => {
+  const hosts = new VirtualHosts();
+  await hosts.found('', { exchange: { writes: 1, reads: [1, 2] } });
+  const next = { code: { version: '1.1.0', fingerprint: 'bbbbbbbbbbbb' } };
+  await hosts.join('b', { ...next, exchange: { writes: 2, reads: [1, 2] } });
+  expect(hosts.document?.hosts).toMatchObject({ a: { code }, b: next });
+  const last = { version: '1.2.0', fingerprint: 'cccccccccccc' };
+  expect((await hosts.refusal('d', { code: last, exchange: { writes: 3, reads: [2, 3] } })).code).toBe('other-code');
+  expect(hosts.hostNames).toEqual(['a', 'b']);
+});
 
-  test('hosts of two versions share a cluster if each reads what the other writes; otherwise the second claims nothing', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never, exchange: { writes: 1, reads: [1, 2] } });
-    await a.startRenewing(recordingObserver());
-    const next = { code: { version: '1.1.0', fingerprint: 'bbbbbbbbbbbb' } };
-    const b = await join('b', { ...next, exchange: { writes: 2, reads: [1, 2] } });
-    expect(b.document.hosts).toMatchObject({ a: { code }, b: next });
-    const last = {
-      code: { version: '1.2.0', fingerprint: 'cccccccccccc' },
-      exchange: { writes: 3, reads: [2, 3] },
-    } as const;
-    expect((await refusalOf(() => join('c', last))).code).toBe('other-code');
-    expect(Object.keys((await b.refresh()).hosts)).toEqual(['a', 'b']);
-  });
+test('a host waits for the lease of an incompatible host that has just died, which then cannot come back', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found('', { exchange: { writes: 1, reads: [1, 1] } });
+  a.clock.stop();
+  await hosts.join('b', { exchange: { writes: 2, reads: [1, 2] } });
+  expect([hosts.hostNames, a.isValid]).toEqual([['a', 'b'], false]);
+  a.clock.resume();
+  await hosts.time.pass(5_000);
+  expect(a.events).toEqual(['uncertain', 'lost']);
+});
 
-  test('a host waits for the leases of hosts of another version that have just died', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never });
-    await a.startRenewing(recordingObserver());
-    // Until the bucket is as old as a lease, every host waits anyway.
-    const renewedAfterMs = performance.now() + leaseMaxAgeMs;
-    await waitUntil(() => performance.now() > renewedAfterMs);
-    a.lease.stop();
-    const b = await join('b', { exchange: { writes: 2, reads: [1, 2] } });
-    expect(Object.keys(b.document.hosts)).toEqual(['a', 'b']);
-  });
+test.each(['create', 'replace'])('a host whose %s was applied but not confirmed joins once', async (lostVerb) => {
+  const hosts = new VirtualHosts();
+  if (lostVerb === 'replace') await hosts.found();
+  const b = hosts.start('b');
+  b.store.fate = ({ verb }) => (verb === lostVerb ? { lose: 'reply' } : undefined);
+  await hosts.time.run(b.join({ initialCluster, request: joinRequest('etcd', 2) }));
+  expect(hosts.document?.hosts.b).toMatchObject({ starts: 1, roles: { etcd: [0] }, nodes: [{ count: 2 }] });
+  expect(b.isValid).toBe(true);
+});
 
-  test('a lease bucket that is younger than a lease says nothing about which hosts are gone', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never });
-    await a.startRenewing(recordingObserver());
-    await (await jetstreamManager(connection)).streams.delete(`KV_${bucketName(cluster, 'leases')}`);
-    // The renewals of the host find no bucket, so it becomes uncertain. No other host may count it as gone before that.
-    const began = performance.now();
-    const again = await join('a').then(
-      () => 'joined',
-      (error: HostsError) => error.code,
-    );
-    if (again === 'joined') expect(performance.now() - began).toBeGreaterThan(leaseMaxAgeMs * 0.8);
-    else expect(again).toBe('in-use');
-  });
+test('a host gives up after three changes that NATS does not answer', async () => {
+  const hosts = new VirtualHosts();
+  await hosts.found();
+  const b = hosts.start('b');
+  let writes = 0;
+  b.store.fate = ({ verb }) => (verb === 'replace' && ++writes > 0 ? { lose: 'request' } : undefined);
+  expect((await hosts.time.run(refusalOf(() => b.join()))).code).toBe('nats');
+  expect([writes, hosts.hostNames]).toEqual([3, ['a']]);
+});
 
-  test('a host survives a restart of the server: its lease is uncertain, and then valid again', async () => {
-    const a = await join('a', { initialCluster: newCluster() as never });
-    const told = recordingObserver();
-    await a.startRenewing(told);
-    await server.kill();
-    await waitUntil(() => told.told.includes('unsure'));
-    expect(a.isCertainlyValid()).toBe(false);
-    await server.start();
-    await waitUntil(() => told.told.includes('sure'));
-    expect(a.isCertainlyValid()).toBe(true);
-    expect((await readCluster(connection, cluster)).hosts.a?.returns).toBe(1);
-  });
+test.each([
+  ['waits for an election of 9 s', true, 9_000, 'joined'],
+  ['gives up after 20 s without a leader', true, 30_000, 'nats'],
+  ['does not wait for a single server', false, 1_000, 'nats'],
+])('a joining host %s', async (_, isClustered, electionMs, outcome) => {
+  const hosts = Object.assign(new VirtualHosts(), { isClustered });
+  await hosts.found();
+  const [b, endMs] = [hosts.start('b'), hosts.time.now() + electionMs];
+  b.store.fate = ({ verb }) =>
+    verb !== 'open' && hosts.time.now() < endMs ? { error: noResponderError() } : undefined;
+  expect(await outcomesOf(hosts, [b.join()])).toEqual([outcome]);
+});
+
+test('hosts of the control plane add missing replicas once a minute, and the others never', async () => {
+  const hosts = new VirtualHosts();
+  const [a, b] = [await hosts.found(), await hosts.join('b', { request: joinRequest('', 1) })];
+  await hosts.time.pass(110_000);
+  expect([a.store.calls, b.store.calls]).toEqual([['addMissingReplicas', 'addMissingReplicas'], []]);
 });
 
 test('names of clusters and hosts can be converted to tokens of buckets and keys, and back', () => {
@@ -246,139 +185,4 @@ test('names of clusters and hosts can be converted to tokens of buckets and keys
     expect(unescapeKey(escapeKey(name))).toBe(name);
   }
   expect(bucketName('my.cluster', 'leases')).toBe('troupe-my_2Ecluster-leases');
-});
-
-describe.skipIf(!hasNatsServer)('JetStream', () => {
-  const servers: NatsServer[] = [];
-  const connections: NatsConnection[] = [];
-  afterEach(async () => {
-    for (const connection of connections.splice(0)) await connection.close();
-    for (const server of servers.splice(0)) await server.dispose();
-  });
-
-  async function joinOn(
-    server: NatsServer,
-    joining: Partial<JoinOptions> = {},
-    login: object = {},
-  ): Promise<Membership> {
-    servers.push(server);
-    const connection = await connect({ servers: server.url, ...login });
-    connections.push(connection);
-    return Membership.join(connection, {
-      cluster: 'c',
-      host: 'a',
-      code,
-      initialCluster,
-      request: joinRequest('etcd', 3),
-      ...joining,
-    });
-  }
-
-  test('that is disabled is named in the error with the fix', async () => {
-    const server = await NatsServer.start();
-    expect(await refusalOf(() => joinOn(server))).toMatchObject({
-      code: 'nats',
-      message: expect.stringMatching(/^NATS at 127\.0\.0\.1:\d+ has no JetStream for this account, while opening/),
-      fix: expect.stringContaining('--jetstream'),
-    });
-  });
-
-  test('that is full is named in the error with the fix', async () => {
-    const server = await NatsServer.start({
-      config: 'jetstream { store_dir: "$FOLDER/streams", max_file_store: 1MB }',
-    });
-    expect(await refusalOf(() => joinOn(server))).toMatchObject({
-      code: 'nats',
-      message: expect.stringMatching(/has no room left in JetStream: .*\(JetStream error \d+\), while opening/),
-      fix: expect.stringContaining('max_file_store'),
-    });
-  });
-
-  test('that others fill up later stops the hosts with the reason, and lets them continue when there is room', async () => {
-    const config = 'jetstream { store_dir: "$FOLDER/streams", max_file_store: 24MB }';
-    const a = await joinOn(await NatsServer.start({ config }), { leaseMaxAgeMs: 1_200 });
-    const [connection] = connections as [NatsConnection];
-    const told: string[] = [];
-    await a.startRenewing({
-      ...recordingObserver(),
-      uncertain: (why) => told.push(why),
-      confirmed: () => told.push('sure'),
-    });
-    const { streams } = await jetstreamManager(connection);
-    await streams.add({ name: 'others', subjects: ['others'] });
-    const fill = async () => {
-      for (;;) await jetstream(connection).publish('others', new Uint8Array(900_000));
-    };
-    await expect(fill()).rejects.toThrow(/resource|storage|maximum/);
-    await waitUntil(() => told.length > 0);
-    expect(told[0]).toMatch(/has no room left in JetStream: .*, while renewing the lease of host a/);
-    const joining = { cluster: 'c', host: 'b', code, request: joinRequest('etcd', 3) };
-    expect((await refusalOf(() => Membership.join(connection, joining))).code).toBe('nats');
-    expect(Object.keys((await readCluster(connection, 'c')).hosts)).toEqual(['a']);
-    await streams.delete('others');
-    await waitUntil(() => told.length > 1);
-    expect(told[1]).toBe('sure');
-    expect((await Membership.join(connection, joining)).nodes[0]?.name).toBe('node-4');
-    a.lease.stop();
-  });
-
-  test('that is not permitted is named in the error with the subject', async () => {
-    const server = await NatsServer.start({
-      jetstream: true,
-      config:
-        'authorization { users: [{user: u, password: p, permissions: {publish: {deny: "$JS.API.STREAM.CREATE.>"}}}] }',
-    });
-    expect(await refusalOf(() => joinOn(server, {}, { user: 'u', pass: 'p' }))).toMatchObject({
-      code: 'nats',
-      message: expect.stringMatching(
-        /does not let this user publish to \$JS\.API\.STREAM\.CREATE\.KV_troupe-c-placement/,
-      ),
-    });
-  });
-
-  test('of three servers keeps three copies of the document, and works without one of them', async () => {
-    const cluster = await startServerCluster(3, { jetstream: true });
-    servers.push(...cluster);
-    const all = cluster.map(({ url }) => url);
-    const connection = await connect({ servers: all, maxReconnectAttempts: -1, reconnectTimeWait: 50 });
-    connections.push(connection);
-    let a: Membership | undefined;
-    // The servers must first elect a leader of JetStream.
-    await waitUntil(async () => {
-      a = await Membership.join(connection, {
-        cluster: 'c',
-        host: 'a',
-        code,
-        initialCluster,
-        request: joinRequest('etcd', 3),
-        leaseMaxAgeMs: 4_000,
-      }).catch(() => undefined);
-      return a !== undefined;
-    });
-    const told = recordingObserver();
-    await a?.startRenewing(told);
-    expect(a?.replicas).toBe(3);
-    await cluster[0]?.kill();
-    const b = await new Promise<Membership>((resolve) => {
-      const attempt = (): Promise<void> =>
-        Membership.join(connection, { cluster: 'c', host: 'b', code, request: joinRequest('etcd', 3) }).then(
-          resolve,
-          attempt,
-        );
-      attempt();
-    });
-    expect(b.entry.roles).toEqual({ etcd: [1] });
-    await waitUntil(() => a?.isCertainlyValid() === true);
-    await cluster[1]?.kill();
-    await waitUntil(() => a?.isCertainlyValid() === false);
-    const trouble = await refusalOf(() => Membership.join(connection, { cluster: 'c', host: 'x', code }));
-    expect(trouble).toMatchObject({
-      code: 'nats',
-      message: expect.stringMatching(/quorum|does not answer|has no leader|connected/),
-    });
-    await cluster[0]?.start();
-    await waitUntil(() => a?.isCertainlyValid() === true);
-    a?.lease.stop();
-    b.lease.stop();
-  });
 });

@@ -1,9 +1,9 @@
 /** A host's membership in a cluster, from joining to leaving. */
 
-import type { NatsConnection } from 'nats';
+import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ClusterSpec } from '../cluster/cluster-spec.ts';
-import { type ClusterBuckets, openBuckets } from '../nats/cluster-buckets.ts';
+import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { hostLostError, leaveHost, releaseHost, startMember } from './claims.ts';
 import {
@@ -32,6 +32,7 @@ export class Membership {
   /** The identity of this process, as it is in the document. */
   readonly process: HostProcess;
   readonly lease: HostLease;
+  readonly clock: Clock;
   /** How many copies of the document NATS keeps. */
   readonly replicas: number;
   /**
@@ -49,6 +50,7 @@ export class Membership {
   private constructor(buckets: ClusterBuckets, { host, copy, onLoss }: JoinOptions, joinResult: JoinResult) {
     this.cluster = buckets.cluster;
     this.host = host;
+    this.clock = buckets.store.clock;
     this.#copy = copy;
     this.#onLoss = onLoss;
     this.replicas = buckets.replicas;
@@ -68,10 +70,10 @@ export class Membership {
    *
    * @throws HostsError; then nothing is claimed
    */
-  static async join(connection: NatsConnection, options: JoinOptions): Promise<Membership> {
+  static async join(store: BucketStore, options: JoinOptions): Promise<Membership> {
     const { cluster, host, copy, leaseMaxAgeMs } = options;
     const isRestoring = restoresCluster(copy?.readDocument(), host);
-    const buckets = await openBuckets(connection, cluster, {
+    const buckets = await store.open(cluster, {
       isFounding: options.initialCluster !== undefined || isRestoring,
       isRestoring,
       isHost: true,
@@ -139,7 +141,7 @@ export class Membership {
   async startMember(index: number, data: string): Promise<void> {
     const { host, process } = this;
     this.#handleVersion(
-      await this.#placement.change((to) => startMember(to, host, process.id, index, data, Date.now())),
+      await this.#placement.change((to) => startMember(to, host, process.id, index, data, this.clock.wall())),
     );
   }
 
@@ -155,7 +157,7 @@ export class Membership {
     const { document } = await this.#placement.change((document) => {
       if (document.hosts[host]?.id !== process.id) return document;
       if (options.release === true) return releaseHost(document, host, new Set());
-      return leaveHost(document, host, process.id, Date.now());
+      return leaveHost(document, host, process.id, this.clock.wall());
     });
     this.#copy?.storeDocument(document);
     await this.lease.release();

@@ -1,111 +1,88 @@
-/** Tests of hosts whose NATS server loses its data, on a real nats-server. */
+/** Tests of hosts whose NATS servers lose their data or go back to a backup, in virtual time. */
 
-import { rmSync } from 'node:fs';
-import { connect, type NatsConnection } from 'nats';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
-import { readCluster } from './cluster-admin.ts';
-import type { ClusterDocument } from './cluster-document.ts';
-import type { DocumentCopy, JoinOptions } from './join-cluster.ts';
-import { Membership } from './membership.ts';
-import { code, initialCluster, joinRequest, refusalOf } from './testing/example.ts';
+import { expect, test } from 'vitest';
+import { initialCluster, joinRequest } from './testing/example.ts';
+import { memoryCopy, VirtualHosts } from './testing/virtual-hosts.ts';
 
-const silent = { uncertain() {}, confirmed() {}, lost() {}, changed() {} };
+const nodes = (count: number) => ({ request: joinRequest('', count) });
 
-/** The copy of a host in memory, in the place of its folder. */
-function makeCopy(): DocumentCopy & { document: ClusterDocument | undefined } {
-  return {
-    path: '/data',
-    document: undefined,
-    readDocument() {
-      return this.document;
-    },
-    storeDocument(document) {
-      this.document = document;
-    },
-  };
-}
+test('a host that was down restores the cluster from its copy, without the options that founded it', async () => {
+  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  const a = (await hosts.found('etcd,scheduler', { copy })).membership;
+  await hosts.time.run(a.startMember(0, 'd0'));
+  await hosts.time.run(a.leave());
+  hosts.loseStore();
+  expect((await hosts.refusal('b')).code).toBe('no-cluster');
+  let losses = 0;
+  const request = joinRequest('', 0, { data: { 0: 'd0' } });
+  const again = (await hosts.join('a', { copy, request, onLoss: async () => void losses++ })).membership;
+  expect(again.entry).toMatchObject({ roles: { etcd: [0], scheduler: [0] }, starts: 2 });
+  expect(again.document.members).toMatchObject({ 0: { data: 'd0' } });
+  expect(again.joinedAtChange).toBeGreaterThan(a.joinedAtChange);
+  expect(losses).toBe(1);
+});
 
-describe.skipIf(!hasNatsServer)('a server that has lost everything', () => {
-  let server: NatsServer;
-  let connection: NatsConnection;
-  const open: Membership[] = [];
+test.each([1, 2, 3, 4, 5])('running hosts restore it, and each reports the loss (seed %i)', async (seed) => {
+  const hosts = new VirtualHosts(seed);
+  const losses: string[] = [];
+  const reports = (name: string) => ({ onLoss: async () => void losses.push(name) });
+  const a = await hosts.found('scheduler', { ...reports('a'), copy: memoryCopy() });
+  const b = await hosts.join('b', { ...reports('b'), request: joinRequest('apiserver', 1) });
+  const c = await hosts.join('c', { ...reports('c'), ...nodes(1) });
+  await hosts.time.pass(4_000 * hosts.random.next());
+  hosts.loseStore();
+  await hosts.time.pass(30_000);
+  expect(hosts.document?.restoredFrom).toBeGreaterThan(0);
+  expect([a, b, c].map(({ isValid, events }) => [isValid, events])).toEqual(Array(3).fill([true, []]));
+  expect([hosts.hostNames.sort(), [...new Set(losses)].sort()]).toEqual(Array(2).fill(['a', 'b', 'c']));
+  expect((await hosts.join('d', nodes(1))).claims).toEqual(['host d', 'node-6']);
+});
 
-  beforeAll(async () => {
-    server = await NatsServer.start({ jetstream: true });
-    connection = await connect({ servers: server.url, maxReconnectAttempts: -1, reconnectTimeWait: 50 });
-  });
-  afterEach(async () => {
-    for (const membership of open.splice(0)) membership.lease.stop();
-    await loseStore();
-  });
-  afterAll(async () => {
-    await connection?.close();
-    await server?.dispose();
-  });
+test('a host that only has nodes creates nothing, and continues when another one has restored the cluster and its keys', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found('apiserver', { copy: memoryCopy() });
+  a.clock.stop();
+  const b = await hosts.join('b', nodes(2));
+  hosts.loseStore();
+  await hosts.time.pass(60_000);
+  expect([hosts.streams.size, b.events]).toEqual([0, ['uncertain']]);
+  a.clock.resume();
+  await hosts.time.until(() => a.isValid && b.isValid, 10_000);
+  // The first host had never heard of the second one.
+  expect(hosts.document?.hosts.b?.nodes).toMatchObject([{ first: 4, count: 2 }]);
+  expect(a.store.calls).toContain('restoreKeys');
+});
 
-  async function join(host: string, joining: Partial<JoinOptions> = {}): Promise<Membership> {
-    const membership = await Membership.join(connection, {
-      cluster: 'c',
-      host,
-      code,
-      leaseMaxAgeMs: 1_200,
-      ...joining,
-    });
-    open.push(membership);
-    await membership.startRenewing(silent);
-    return membership;
-  }
+test('a host restores the document when only that is lost', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found();
+  hosts.streams.delete('troupe-c-placement');
+  await hosts.time.pass(2_100);
+  expect([hosts.hostNames, a.events]).toEqual([['a'], []]);
+});
 
-  async function loseStore(): Promise<void> {
-    await server.kill();
-    rmSync(`${server.folder}/streams`, { recursive: true, force: true });
-    await server.start();
-    const isConnected = () =>
-      connection.rtt().then(
-        () => true,
-        () => false,
-      );
-    await expect.poll(isConnected).toBe(true);
-  }
+test('a host that starts after NATS went back to a backup adds what it knows, and its start has a new number', async () => {
+  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  await hosts.found();
+  const backup = hosts.backup();
+  const b = (await hosts.join('b', { ...nodes(2), copy })).membership;
+  await hosts.time.run(b.leave());
+  hosts.streams = backup;
+  const again = (await hosts.join('b', { copy })).membership;
+  expect(again.entry).toMatchObject({ starts: 2, nodes: [{ first: 4, count: 2 }] });
+  expect(again.joinedAtChange).toBeGreaterThan(b.joinedAtChange);
+});
 
-  test('gets the cluster back from the copy of a host that was down, also without the options that founded it', async () => {
-    const copy = makeCopy();
-    const a = await join('a', { initialCluster, copy, request: joinRequest('etcd,scheduler', 3) });
-    await a.startMember(0, 'd0');
-    await a.leave();
-    await loseStore();
-    expect((await refusalOf(() => join('b'))).code).toBe('no-cluster');
-    const again = await join('a', { copy, request: joinRequest('', 0, { data: { 0: 'd0' } }) });
-    expect(again.entry).toMatchObject({ roles: { etcd: [0], scheduler: [0] }, starts: 2 });
-    expect(again.document.members).toMatchObject({ 0: { data: 'd0' } });
-    expect(again.joinedAtChange).toBeGreaterThan(a.joinedAtChange);
-  });
+test('the data of a lost cluster are not given to a new one of the same name', async () => {
+  const [hosts, copy] = [new VirtualHosts(), memoryCopy()];
+  await hosts.time.run((await hosts.found('scheduler', { copy })).membership.leave());
+  hosts.loseStore();
+  await hosts.join('b', { initialCluster: { ...initialCluster, foundedAt: initialCluster.foundedAt + 1 } });
+  expect(await hosts.refusal('a', { copy })).toMatchObject({ code: 'differs', subject: '/data' });
+});
 
-  test('gets it back from the hosts that run, and none of them ends', async () => {
-    const a = await join('a', { initialCluster, request: joinRequest('scheduler', 3) });
-    // It has only nodes: it waits for the first one.
-    const b = await join('b', { request: joinRequest('', 2) });
-    await loseStore();
-    await expect
-      .poll(async () => (await readCluster(connection, 'c').catch(() => undefined))?.restoredFrom)
-      .toBeGreaterThan(0);
-    await expect.poll(() => a.isCertainlyValid() && b.isCertainlyValid()).toBe(true);
-    // Each host enters itself again.
-    await expect.poll(async () => Object.keys((await readCluster(connection, 'c')).hosts)).toEqual(['a', 'b']);
-    expect((await join('d', { request: joinRequest('', 1) })).nodes[0]?.name).toBe('node-6');
-  });
-
-  test('does not give the data of a lost cluster to a new one of the same name', async () => {
-    const copy = makeCopy();
-    await (await join('a', { initialCluster, copy, request: joinRequest('scheduler') })).leave();
-    await loseStore();
-    await join('b', { initialCluster: { ...initialCluster, foundedAt: initialCluster.foundedAt + 1 } });
-    expect(await refusalOf(() => join('a', { copy }))).toMatchObject({ code: 'differs', subject: '/data' });
-  });
-
-  test('numbers the starts above those of a host that kept data of etcd and no copy, as Troupe 0.1 did', async () => {
-    const request = joinRequest('etcd', 0, { data: { 0: 'd0' } });
-    expect((await join('a', { initialCluster, request })).joinedAtChange).toBeGreaterThan(1_000);
-  });
+test('starts are numbered above those of a host that kept data of etcd and no copy, as Troupe 0.1 did', async () => {
+  const request = joinRequest('etcd', 0, { data: { 0: 'd0' } });
+  const a = await new VirtualHosts().join('a', { initialCluster, request });
+  expect(a.membership.joinedAtChange).toBeGreaterThan(1_000);
 });

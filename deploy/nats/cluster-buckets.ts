@@ -7,8 +7,8 @@
  * Both are read from the leaders of their streams, not from the nearest server, so that a read sees the last write.
  */
 
-import type { KV } from '@nats-io/kv';
 import type { NatsConnection } from 'nats';
+import type { ClusterBuckets, OpenOptions, ServerConnection } from './bucket-store.ts';
 import { HostsError } from './hosts-error.ts';
 import {
   addReplicas,
@@ -33,29 +33,6 @@ export const leaseMaxAgeMs = 20_000;
 const versionsKept = 16;
 /** Reserved bytes. A lack of space shows at once, and other streams with limits cannot take it. */
 const [placementBytes, leasesBytes] = [16 * 1024 * 1024, 1024 * 1024];
-
-/** The two buckets of a cluster. */
-export interface ClusterBuckets {
-  readonly connection: NatsConnection;
-  readonly cluster: string;
-  readonly placement: KV;
-  readonly leases: KV;
-  /** In ms, as the bucket is configured. */
-  readonly leaseMaxAgeMs: number;
-  /** When the lease bucket was created: ms since the Unix epoch, on the server's clock. */
-  readonly leasesSince: number;
-  /** How many copies of the document NATS keeps. */
-  readonly replicas: number;
-}
-
-/** The options for opening buckets. */
-export interface OpenOptions {
-  readonly isFounding: boolean;
-  /** Whether a host writes a cluster again that NATS has lost. Its other hosts may live. */
-  readonly isRestoring?: boolean;
-  readonly isHost?: boolean;
-  readonly leaseMaxAgeMs?: number;
-}
 
 /** Returns the name of a cluster's bucket. */
 export function bucketName(cluster: string, content: 'placement' | 'leases' | 'keys'): string {
@@ -93,23 +70,12 @@ export function clustersOn(connection: NatsConnection): Promise<string[]> {
   });
 }
 
-/**
- * Opens the buckets of a cluster, and creates them for a new one. A host also makes sure that there are as many copies
- * as the servers allow; other callers only read.
- *
- * @throws HostsError where there is no such cluster, or NATS has no JetStream
- */
-export function openBuckets(
+/** Opens the buckets of a cluster, as `BucketStore.open` does, without retries. */
+export async function openBuckets(
   connection: NatsConnection,
   cluster: string,
   options: OpenOptions,
-): Promise<ClusterBuckets> {
-  return retryWhileElecting(connection, `opening what it keeps of cluster ${cluster}`, () =>
-    open(connection, cluster, options),
-  );
-}
-
-async function open(connection: NatsConnection, cluster: string, options: OpenOptions): Promise<ClusterBuckets> {
+): Promise<Omit<ClusterBuckets, 'store'>> {
   const manager = await jetStreamManager(connection);
   const bucketOf = (bucket: string, creates: boolean, settings: BucketSettings) =>
     openBucket(manager, connection, bucket, { creates, replicates: options.isHost === true, settings });
@@ -130,12 +96,11 @@ async function open(connection: NatsConnection, cluster: string, options: OpenOp
     ttl: options.leaseMaxAgeMs ?? leaseMaxAgeMs,
     description: `Troupe's cluster ${cluster}: which hosts live`,
   });
-  const { info } = leases as OpenBucket;
+  const { bucket, info } = leases as OpenBucket;
   return {
-    connection,
     cluster,
-    placement: placement.kv,
-    leases: (leases as OpenBucket).kv,
+    placement: placement.bucket,
+    leases: bucket,
     leaseMaxAgeMs: info.config.max_age / 1e6,
     leasesSince: Date.parse(String(info.created)),
     replicas: placement.info.config.num_replicas,
@@ -143,7 +108,7 @@ async function open(connection: NatsConnection, cluster: string, options: OpenOp
 }
 
 /** Adds the missing replicas to a cluster's buckets, where there are enough servers by now. */
-export async function addMissingReplicas({ connection, cluster }: ClusterBuckets): Promise<void> {
+export async function addMissingReplicas(connection: NatsConnection, cluster: string): Promise<void> {
   const manager = await jetStreamManager(connection);
   for (const content of ['keys', 'leases', 'placement'] as const) {
     const info = await manager.streams.info(`KV_${bucketName(cluster, content)}`).catch(undefinedIfNotFound);
@@ -164,11 +129,11 @@ export async function removeBuckets(connection: NatsConnection, cluster: string)
 }
 
 /** Returns the error for a cluster that does not exist. */
-export function clusterNotFound(connection: NatsConnection, cluster: string): HostsError {
+export function clusterNotFound(connection: ServerConnection, cluster: string): HostsError {
   return new HostsError(
     'no-cluster',
     `NATS at ${connection.getServer()}`,
-    `knows no cluster ${cluster}`,
+    `has no cluster ${cluster}`,
     'start it first: troupe up --nats URL; or name the one you mean by --cluster NAME',
   );
 }

@@ -3,9 +3,10 @@
  * account tokens. They have a bucket of their own, so that only control-plane hosts need the permission to read it.
  */
 
-import type { KV } from '@nats-io/kv';
 import type { NatsConnection } from 'nats';
+import type { Bucket, KeyCopies } from './bucket-store.ts';
 import { bucketName } from './cluster-buckets.ts';
+import { HostsError } from './hosts-error.ts';
 import { jetStreamManager, type OpenBucket, openBucket } from './kv-bucket.ts';
 import { retryWhileElecting } from './leader-election.ts';
 
@@ -23,7 +24,7 @@ export type KeyFiles = Readonly<Record<string, string>>;
 export async function readKeys(connection: NatsConnection, cluster: string): Promise<KeyFiles | undefined> {
   const read = async () => (await bucketOf(connection, cluster)).get(pkiKey);
   const entry = await retryWhileElecting(connection, `reading the keys of cluster ${cluster}`, read);
-  return entry === null || entry.operation !== 'PUT' ? undefined : entry.json<KeyFiles>();
+  return entry && (JSON.parse(entry.value) as KeyFiles);
 }
 
 /**
@@ -34,8 +35,9 @@ export async function readKeys(connection: NatsConnection, cluster: string): Pro
 export async function publishKeys(connection: NatsConnection, cluster: string, keys: KeyFiles): Promise<KeyFiles> {
   const create = async () => (await bucketOf(connection, cluster)).create(pkiKey, JSON.stringify(keys));
   try {
-    await retryWhileElecting(connection, `keeping the keys of cluster ${cluster}`, create, { isWrite: true });
-    return keys;
+    const activity = `storing the keys of cluster ${cluster}`;
+    if ((await retryWhileElecting(connection, activity, create, { isWrite: true })) !== undefined) return keys;
+    throw new HostsError('nats', `cluster ${cluster}`, 'lost its keys while they were being stored', 'try again');
   } catch (error) {
     const existingKeys = await readKeys(connection, cluster);
     if (existingKeys !== undefined) return existingKeys;
@@ -44,11 +46,7 @@ export async function publishKeys(connection: NatsConnection, cluster: string, k
 }
 
 /** Stores the keys that a host has copies of, where NATS has none any more. @throws HostsError */
-export async function publishCopies(
-  connection: NatsConnection,
-  cluster: string,
-  copies: { readKey(name: string): string | undefined },
-): Promise<void> {
+export async function publishCopies(connection: NatsConnection, cluster: string, copies: KeyCopies): Promise<void> {
   const keys = ['ca.crt', 'ca.key', 'sa.key'].map((name) => [name, copies.readKey(name)] as const);
   if (keys.some(([, pem]) => pem === undefined)) return;
   await publishKeys(connection, cluster, Object.fromEntries(keys) as KeyFiles);
@@ -59,13 +57,13 @@ export function keysBucket(cluster: string): string {
   return bucketName(cluster, 'keys');
 }
 
-async function bucketOf(connection: NatsConnection, cluster: string): Promise<KV> {
+async function bucketOf(connection: NatsConnection, cluster: string): Promise<Bucket> {
   const settings = {
     history: 1,
     max_bytes: bucketBytes,
     description: `Troupe's cluster ${cluster}: the keys of its doors`,
   };
   const open = { creates: true, replicates: true, settings };
-  const bucket = await openBucket(await jetStreamManager(connection), connection, keysBucket(cluster), open);
-  return (bucket as OpenBucket).kv;
+  const opened = await openBucket(await jetStreamManager(connection), connection, keysBucket(cluster), open);
+  return (opened as OpenBucket).bucket;
 }

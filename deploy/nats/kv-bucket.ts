@@ -11,7 +11,9 @@ import {
 } from '@nats-io/jetstream';
 import { type KV, Kvm } from '@nats-io/kv';
 import type { NatsConnection } from 'nats';
+import { sleep, systemClock } from '../../engine/event-loop/clock.ts';
 import { apiPrefixOf, domainOptions } from '../../engine/nats/jetstream-domain.ts';
+import type { Bucket } from './bucket-store.ts';
 
 /** Timeout for an answer of NATS, in ms. */
 const timeoutMs = 5_000;
@@ -25,14 +27,16 @@ const [tooFewPeers, notClustered, noReplicasAllowed] = [10005, 10074, 10120];
 /** The codes for a lack of room in files. */
 const noFileSpaceCodes = [10002, 10023, 10047];
 const notFound = 10059;
+/** The codes for a write that was based on an old revision. */
+const wrongRevisionCodes = [10071, 10164];
 /** How often servers are asked that may have started only just now. */
 const attemptsMax = 4;
 /** Delay between two attempts, in ms. */
-const retryDelayMs = 1_000;
+export const retryDelayMs = 1_000;
 
 /** An open bucket. */
 export interface OpenBucket {
-  readonly kv: KV;
+  readonly bucket: Bucket;
   readonly info: StreamInfo;
 }
 
@@ -62,7 +66,7 @@ export async function openBucket(
   if (info === undefined) throw new Error(`the bucket ${bucket} is gone again`);
   if (replicates) info = await addReplicas(manager, info);
   // Opened without `allow_direct`, so that reads go to the leader.
-  return { kv: await kvm.open(bucket, { timeout: timeoutMs }), info };
+  return { bucket: toBucket(connection, bucket, await kvm.open(bucket, { timeout: timeoutMs })), info };
 }
 
 /** Creates a bucket with as many replicas as there are servers for. */
@@ -103,7 +107,7 @@ export async function withReplication<Created>(create: (replicas: number) => Pro
       const codes = [tooFewPeers, notClustered, noReplicasAllowed];
       if (!(error instanceof JetStreamApiError) || !codes.includes(error.code)) throw error;
       if (error.code !== tooFewPeers || attempt === attemptsMax) return await create(1);
-      await waitBeforeRetry();
+      await sleep(systemClock, retryDelayMs);
     }
   }
 }
@@ -122,30 +126,32 @@ export async function addReplicas(manager: JetStreamManager, info: StreamInfo): 
   }
 }
 
-/**
- * Replaces the value of a bucket's only key, unless the key has changed since `revision`. Returns the new revision.
- *
- * This is not `KV.update`, which expects a revision of the key. Clusters of NATS up to 2.9.20 check that before they
- * replicate, so that several writes at once all succeed. They check the revision of the whole stream when they
- * apply a write, so only one succeeds.
- *
- * @throws JetStreamApiError where the revision is another one
- */
-export async function replaceOnlyKey(
-  connection: NatsConnection,
-  bucket: string,
-  key: string,
-  value: string,
-  revision: number,
-): Promise<number> {
-  const inDomain = domainOptions(connection).domain === undefined ? '' : `${apiPrefixOf(connection)}.`;
-  const expect = { lastSubjectSequence: revision, lastSequence: revision };
-  return (await jetStreamClient(connection).publish(`${inDomain}$KV.${bucket}.${key}`, value, { expect })).seq;
+function toBucket(connection: NatsConnection, name: string, kv: KV): Bucket {
+  return {
+    async get(key) {
+      const entry = await kv.get(key);
+      if (entry?.operation !== 'PUT') return undefined;
+      return { value: entry.string(), revision: entry.revision, writtenAt: entry.created.getTime() };
+    },
+    put: (key, value, timeout) => kv.put(key, value, { timeout }),
+    create: (key, value) => kv.create(key, value).catch(undefinedIfOutdated),
+    // This is not `KV.update`, which expects a revision of the key. Clusters of NATS up to 2.9.20 check that before they
+    // replicate, so that several writes at once all succeed. They check the revision of the whole stream when they
+    // apply a write, so only one succeeds.
+    replace(key, value, revision) {
+      const inDomain = domainOptions(connection).domain === undefined ? '' : `${apiPrefixOf(connection)}.`;
+      const expect = { lastSubjectSequence: revision, lastSequence: revision };
+      const written = jetStreamClient(connection).publish(`${inDomain}$KV.${name}.${key}`, value, { expect });
+      return written.then(({ seq }) => seq, undefinedIfOutdated);
+    },
+    purge: (key) => kv.purge(key),
+  };
 }
 
-/** Waits before servers that may have just started are asked again. */
-export function waitBeforeRetry(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, retryDelayMs));
+/** Returns undefined for the error that somebody else has written first. @throws any other error */
+function undefinedIfOutdated(error: unknown): undefined {
+  if (error instanceof JetStreamApiError && wrongRevisionCodes.includes(error.code)) return undefined;
+  throw error;
 }
 
 /** Returns the manager of JetStream's streams, in the domain of the connection. @throws Error where there is no JetStream */

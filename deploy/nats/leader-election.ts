@@ -4,8 +4,9 @@
  */
 
 import { JetStreamApiError } from '@nats-io/jetstream';
-import type { NatsConnection } from 'nats';
-import { waitBeforeRetry } from './kv-bucket.ts';
+import { type Clock, sleep, systemClock } from '../../engine/event-loop/clock.ts';
+import type { ServerConnection } from './bucket-store.ts';
+import { retryDelayMs } from './kv-bucket.ts';
 import { explainNatsError, hasNoResponder } from './nats-error.ts';
 
 /** JetStream's error code for a missing leader. */
@@ -24,6 +25,7 @@ export interface RetryOptions {
   readonly isWrite?: boolean;
   /** Whether the bucket was there before. */
   readonly isOpen?: boolean;
+  readonly clock?: Clock;
 }
 
 /**
@@ -32,12 +34,12 @@ export interface RetryOptions {
  * @throws HostsError
  */
 export async function retryWhileElecting<Result>(
-  connection: NatsConnection,
+  connection: ServerConnection,
   activity: string,
   request: () => Promise<Result>,
-  { isWrite = false, isOpen = false }: RetryOptions = {},
+  { isWrite = false, isOpen = false, clock = systemClock }: RetryOptions = {},
 ): Promise<Result> {
-  const startedAt = performance.now();
+  const startedAt = clock.now();
   for (;;) {
     try {
       return await request();
@@ -45,9 +47,9 @@ export async function retryWhileElecting<Result>(
       const mayPass = isElecting(error) || (!isWrite && error instanceof Error && error.name === 'TimeoutError');
       const isClustered = connection.info?.cluster !== undefined;
       const maxMs = hasNoResponder(error) && !isOpen ? startMaxMs : electionMaxMs;
-      if (!isClustered || !mayPass || performance.now() - startedAt > maxMs)
+      if (!isClustered || !mayPass || clock.now() - startedAt > maxMs)
         throw explainNatsError(error, connection, activity, { isOpen });
-      await waitBeforeRetry();
+      await sleep(clock, retryDelayMs);
     }
   }
 }

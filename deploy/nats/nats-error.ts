@@ -1,7 +1,7 @@
 /** Explanations of NATS's errors for people: JetStream is disabled, full, without a quorum, or not permitted. */
 
 import { JetStreamApiError } from '@nats-io/jetstream';
-import type { NatsConnection } from 'nats';
+import type { ServerConnection } from './bucket-store.ts';
 import { HostsError } from './hosts-error.ts';
 import { explainRefusal, noJetStreamExplanation } from './jetstream-refusals.ts';
 
@@ -11,7 +11,7 @@ import { explainRefusal, noJetStreamExplanation } from './jetstream-refusals.ts'
  */
 export function explainNatsError(
   error: unknown,
-  connection: NatsConnection,
+  connection: ServerConnection,
   activity: string,
   { isOpen = false } = {},
 ): unknown {
@@ -36,7 +36,7 @@ export function hasNoResponder(error: unknown): boolean {
 }
 
 /** Returns the server's name for people. */
-export function serverOf(connection: NatsConnection): string {
+export function serverOf(connection: ServerConnection): string {
   return `NATS at ${connection.getServer()}`;
 }
 

@@ -4,15 +4,12 @@
  */
 
 import type { EngineCore } from '../core/engine-core.ts';
+import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { callInNextTurn } from './next-turn.ts';
 
 /** The source of real time; tests use their own. */
-export interface TimeSource {
-  /** ms; never decreases. */
-  now(): number;
-  /** Calls a function once after a number of ms. Returns a function that cancels it. */
-  wait(ms: number, call: () => void): () => void;
+export interface TimeSource extends Pick<Clock, 'now' | 'wait'> {
   /** Calls a function once after other pending work of the process. Returns a function that cancels it. */
   yield(call: () => void): () => void;
 }
@@ -41,14 +38,7 @@ export interface StepLimits {
 }
 
 /** The time of this process. */
-const processTime: TimeSource = {
-  now: () => performance.now(),
-  wait: (ms, call) => {
-    const timeout = setTimeout(call, ms);
-    return () => clearTimeout(timeout);
-  },
-  yield: callInNextTurn,
-};
+const processTime: TimeSource = { ...systemClock, yield: callInNextTurn };
 
 /** ms of real time that the run may use before it yields to the rest of the process, such as sockets. */
 const sliceMs = 20;

@@ -36,6 +36,7 @@ test('losses of an outage are reported in one sum when it is over, or taken by s
   const losses = new LossCounter(
     (loss) => reports.push(loss),
     () => isCutOff,
+    () => 0,
   );
   for (const reason of ['fenced off', 'disconnected', 'fenced off'] as const) losses.add(reason, 2, 'to c.x');
   losses.reportDue();

@@ -53,11 +53,7 @@ export class LossCounter {
   readonly #tallies = new Map<LossReason, Tally>();
 
   /** Reasons for which `isHeld` returns true are not reported yet. */
-  constructor(
-    report: (loss: LossReport) => void,
-    isHeld: (reason: LossReason) => boolean = () => false,
-    now: () => number = () => performance.now(),
-  ) {
+  constructor(report: (loss: LossReport) => void, isHeld: (reason: LossReason) => boolean, now: () => number) {
     this.#report = report;
     this.#isHeld = isHeld;
     this.#now = now;

@@ -4,6 +4,7 @@
  */
 
 import { connect, errors, type NatsConnection, type Status } from 'nats';
+import { type Clock, every, sleep, systemClock } from '../event-loop/clock.ts';
 import { NatsConnectionError } from './connection-error.ts';
 import { type NatsCredentials, type NatsOptions, readCredentials } from './credentials.ts';
 import { toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
@@ -54,6 +55,7 @@ export interface ConnectOptions extends NatsOptions {
   onEvent?: (event: NatsEvent) => void;
   /** Aborts the first connection. */
   signal?: AbortSignal;
+  clock?: Clock;
 }
 
 const defaultConnectTimeoutMs = 30_000;
@@ -72,12 +74,14 @@ const suspensionRelevantMs = 5_000;
 /** A connection to NATS that reconnects by itself. */
 export class NatsClient {
   readonly nats: NatsConnection;
-  readonly #heartbeat: NodeJS.Timeout;
-  #lastHeartbeatAt = performance.now();
+  /** The time of everything that uses this connection. */
+  readonly clock: Clock;
+  readonly #stopHeartbeat: () => void;
+  #lastHeartbeatAt: number;
   /** When this process was last suspended, and for how many ms. */
   #suspension = { at: Number.NEGATIVE_INFINITY, ms: 0 };
   readonly #listeners = new Set<(event: NatsEvent) => void>();
-  readonly #refusals = new RefusalSummary();
+  readonly #refusals: RefusalSummary;
   /** Returns how many messages were lost with the last connection, and until there was another one. */
   takeLosses: () => number = () => 0;
   #isConnected = true;
@@ -85,10 +89,12 @@ export class NatsClient {
   #isLeaving = false;
   #reconnects = 0;
 
-  constructor(nats: NatsConnection) {
+  constructor(nats: NatsConnection, clock: Clock) {
     this.nats = nats;
-    this.#heartbeat = setInterval(() => this.#checkSuspension(), heartbeatMs);
-    this.#heartbeat.unref();
+    this.clock = clock;
+    this.#refusals = new RefusalSummary(clock);
+    this.#lastHeartbeatAt = clock.now();
+    this.#stopHeartbeat = every(clock, heartbeatMs, () => this.#checkSuspension());
     void this.#watch();
   }
 
@@ -117,7 +123,7 @@ export class NatsClient {
     if (this.nats.isClosed()) return;
     // This also lets the library notice a socket that has just broken: closing one at that moment would end the
     // process.
-    if (this.#isConnected) await Promise.race([this.nats.flush().catch(() => {}), sleep(retryMs)]);
+    if (this.#isConnected) await Promise.race([this.nats.flush().catch(() => {}), sleep(this.clock, retryMs)]);
     await this.nats.close();
   }
 
@@ -134,7 +140,7 @@ export class NatsClient {
       if (event === undefined) continue;
       this.#emit(event.what === 'disconnected' ? this.#explain(event) : this.#addLosses(event));
     }
-    clearInterval(this.#heartbeat);
+    this.#stopHeartbeat();
     this.#refusals.close();
   }
 
@@ -156,7 +162,7 @@ export class NatsClient {
   }
 
   #checkSuspension(): void {
-    const now = performance.now();
+    const now = this.clock.now();
     const gapMs = now - this.#lastHeartbeatAt;
     if (gapMs > suspendedMsMin) this.#suspension = { at: now, ms: gapMs };
     this.#lastHeartbeatAt = now;
@@ -173,7 +179,7 @@ export class NatsClient {
     }
     this.#checkSuspension();
     const { at, ms } = this.#suspension;
-    if (performance.now() - at > suspensionRelevantMs) return event;
+    if (this.clock.now() - at > suspensionRelevantMs) return event;
     const reason = `this process had not read for ${(ms / 1000).toFixed(1)} s, and what came meanwhile may be lost`;
     return { ...event, text: `${event.text}; ${reason}`, suspendedMs: Math.round(ms) };
   }
@@ -185,16 +191,16 @@ export class NatsClient {
  * @throws NatsConnectionError that says what is wrong and how to fix it, at once when retrying cannot help
  */
 export async function connectNats(options: ConnectOptions): Promise<NatsClient> {
-  const { onEvent = () => {}, signal, connectTimeoutMs = defaultConnectTimeoutMs } = options;
+  const { onEvent = () => {}, signal, clock = systemClock, connectTimeoutMs = defaultConnectTimeoutMs } = options;
   const credentials = readCredentials(options);
-  const until = performance.now() + connectTimeoutMs;
+  const until = clock.now() + connectTimeoutMs;
   let lastMessage = '';
   for (;;) {
     signal?.throwIfAborted();
     const greeting = credentials.tls && (await readGreeting(credentials.servers));
     try {
       checkCertificate(credentials, greeting);
-      const client = new NatsClient(await attemptConnection(credentials, options, greeting?.isSilent === true));
+      const client = new NatsClient(await attemptConnection(credentials, options, greeting?.isSilent === true), clock);
       setJetStreamDomain(client.nats, options.domain);
       client.onEvent(onEvent);
       const server = client.nats.getServer();
@@ -203,10 +209,10 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
     } catch (error) {
       const problem = await explainFailure(error, credentials, greeting);
       if (!problem.isTransient) throw problem;
-      if (performance.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
+      if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
       if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; trying again` });
       lastMessage = problem.message;
-      await sleep(retryMs, signal);
+      await sleep(clock, retryMs, signal);
     }
   }
 }
@@ -300,18 +306,4 @@ function describeRefusal(message: string, count: number): string {
   if (!/maximum subscriptions/.test(message)) return `the NATS server says: ${message}${times}`;
   const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`;
   return `the NATS server refuses ${subscriptions} of this host, whose actors there hear nothing (${message}): raise max_subscriptions, of the server or of the account, and start the host again`;
-}
-
-/** Waits. @throws the signal's reason when it aborts */
-function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const end = (settle: () => void) => {
-      clearTimeout(timeout);
-      signal?.removeEventListener('abort', abort);
-      settle();
-    };
-    const abort = () => end(() => reject(signal?.reason));
-    const timeout = setTimeout(() => end(resolve), ms);
-    signal?.addEventListener('abort', abort);
-  });
 }

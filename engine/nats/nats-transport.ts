@@ -10,6 +10,7 @@ import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
 import { isAddress } from '../../protocol/subjects.ts';
 import type { Transport } from '../core/transport.ts';
+import { every } from '../event-loop/clock.ts';
 import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
@@ -111,7 +112,7 @@ export class NatsTransport implements Transport {
    */
   readonly #replyPrefix: string;
   readonly #fragmentSubject: string;
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopMaintaining: () => void;
   readonly #removeListener: () => void;
   readonly #received = { frames: 0, envelopes: 0, bytes: 0 };
   #isFlushing = false;
@@ -128,15 +129,22 @@ export class NatsTransport implements Transport {
     this.#losses = new LossCounter(
       onLoss,
       (reason) => reportedByClient.includes(reason) || (reason === 'fenced off' && !options.fence.isOpen()),
+      () => client.clock.now(),
     );
     client.takeLosses = () => this.#losses.take(disconnectedReasons);
     this.#batch = new FlushBatch(isShared);
     this.#window = new SendWindow(
-      { ping: () => client.nats.flush(), onPressure, onTaken: (mark) => this.#sendQueue.confirmSent(mark) },
+      {
+        clock: client.clock,
+        ping: () => client.nats.flush(),
+        onPressure,
+        onTaken: (mark) => this.#sendQueue.confirmSent(mark),
+      },
       { ...defaultLimits, ...limits },
     );
     this.#sendQueue = new SendQueue({
       nats: client.nats,
+      clock: client.clock,
       window: this.#window,
       losses: this.#losses,
       inbox,
@@ -159,8 +167,7 @@ export class NatsTransport implements Transport {
     this.#fragmentSubject = `${inbox}.pieces`;
     for (const pattern of [...options.ownSubjects, `${inbox}.*`]) this.addLocalPattern(pattern);
     this.#removeListener = client.onEvent((event) => this.#handleEvent(event));
-    this.#timer = setInterval(() => this.#maintain(), maintenanceMs);
-    this.#timer.unref();
+    this.#stopMaintaining = every(client.clock, maintenanceMs, () => this.#maintain());
   }
 
   get statistics(): NatsTransportStatistics {
@@ -239,7 +246,7 @@ export class NatsTransport implements Transport {
     if (this.#isClosed) return;
     this.flush();
     this.#isClosed = true;
-    clearInterval(this.#timer);
+    this.#stopMaintaining();
     this.#removeListener();
     if (!this.#client.nats.isClosed()) this.#subscriptions.close();
     this.#window.close();
@@ -277,7 +284,7 @@ export class NatsTransport implements Transport {
     if (!isFirst(kind === BROADCAST || kind === BROADCAST_FRAGMENT)) return;
     if (kind === LOCATE) message.respond(new TextEncoder().encode(this.#fragmentSubject));
     else if (kind === FRAGMENT || kind === BROADCAST_FRAGMENT) {
-      const { frame, lost } = this.#reassembly.add(readFragment(content), performance.now());
+      const { frame, lost } = this.#reassembly.add(readFragment(content), this.#client.clock.now());
       this.#losses.add('incomplete', lost, `a large frame to ${message.subject}`);
       if (frame !== undefined) this.#receiveQueue.add(frame);
     } else this.#receiveQueue.add(content);
@@ -310,7 +317,7 @@ export class NatsTransport implements Transport {
   }
 
   #maintain(): void {
-    const now = performance.now();
+    const now = this.#client.clock.now();
     // A host that may not answer must not receive requests: the group's other members do.
     this.#subscriptions.setGroupMember(this.#options.fence.isOpen() && !this.#hasLeftGroups);
     this.#sendQueue.sweep(now);

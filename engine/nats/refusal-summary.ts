@@ -3,33 +3,40 @@
  * host by itself.
  */
 
+import type { Clock } from '../event-loop/clock.ts';
+
 /** How long refusals of one kind are collected, and how long no more of the kind are reported, in ms. */
 const [collectMs, repeatMs] = [500, 60_000];
 
 interface Refusals {
   count: number;
-  timer: NodeJS.Timeout | undefined;
+  cancel: (() => void) | undefined;
   reportedAt: number;
 }
 
 /** Counts refusals by kind, and reports them in sums. */
 export class RefusalSummary {
   readonly #refusals = new Map<string, Refusals>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   /** Adds a refusal. `report` of the first one is called with the number of those that were collected. */
   add(kind: string, report: (count: number) => void): void {
-    const refusals = this.#refusals.get(kind) ?? { count: 0, timer: undefined, reportedAt: Number.NEGATIVE_INFINITY };
+    const refusals = this.#refusals.get(kind) ?? { count: 0, cancel: undefined, reportedAt: Number.NEGATIVE_INFINITY };
     this.#refusals.set(kind, refusals);
     refusals.count++;
-    const waitMs = Math.max(collectMs, refusals.reportedAt + repeatMs - performance.now());
-    refusals.timer ??= setTimeout(() => {
+    const waitMs = Math.max(collectMs, refusals.reportedAt + repeatMs - this.#clock.now());
+    refusals.cancel ??= this.#clock.wait(waitMs, () => {
       const { count } = refusals;
-      Object.assign(refusals, { count: 0, timer: undefined, reportedAt: performance.now() });
+      Object.assign(refusals, { count: 0, cancel: undefined, reportedAt: this.#clock.now() });
       report(count);
-    }, waitMs).unref();
+    });
   }
 
   close(): void {
-    for (const { timer } of this.#refusals.values()) clearTimeout(timer);
+    for (const { cancel } of this.#refusals.values()) cancel?.();
   }
 }

@@ -7,6 +7,7 @@ import type { NatsConnection } from 'nats';
 import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
 import { REQUEST, STREAM_OPEN } from '../core/envelope.ts';
+import type { Clock } from '../event-loop/clock.ts';
 import type { OutgoingFrame } from './flush-batch.ts';
 import {
   BROADCAST,
@@ -45,6 +46,7 @@ interface LargeEnvelope {
 /** What the queue needs from its transport. */
 export interface SendQueueOptions {
   readonly nats: NatsConnection;
+  readonly clock: Clock;
   readonly window: SendWindow;
   readonly losses: LossCounter;
   /** The prefix of the subjects for replies. */
@@ -198,7 +200,7 @@ export class SendQueue {
     }
     // All fragments must go to one member, but the server would choose one for each.
     const number = ++this.#number;
-    this.#large.set(number, { envelope, content, sinceMs: performance.now() });
+    this.#large.set(number, { envelope, content, sinceMs: this.#options.clock.now() });
     this.#held.set(envelope.from, []);
     this.#publish(
       subject,

@@ -3,6 +3,8 @@
  * order.
  */
 
+import { type Clock, every } from '../event-loop/clock.ts';
+
 /** The limits for unconfirmed data. */
 export interface SendWindowLimits {
   /** Bytes from which on the engine must wait. */
@@ -27,6 +29,7 @@ const idlePingMs = 250;
 
 /** What the window needs from its transport. */
 export interface SendWindowOptions {
+  readonly clock: Clock;
   /** Pings the server. The promise resolves when it has accepted everything that was sent before. */
   ping(): Promise<void>;
   /** Called when too much is unconfirmed, and again when it no longer is. */
@@ -39,7 +42,7 @@ export interface SendWindowOptions {
 export class SendWindow {
   readonly #options: SendWindowOptions;
   readonly #limits: SendWindowLimits;
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopPinging: () => void;
   #sent = 0;
   #confirmed = 0;
   /** Envelopes, counted like the bytes. */
@@ -57,8 +60,7 @@ export class SendWindow {
   constructor(options: SendWindowOptions, limits: SendWindowLimits) {
     this.#options = options;
     this.#limits = limits;
-    this.#timer = setInterval(() => this.#pingIfIdle(), idlePingMs);
-    this.#timer.unref();
+    this.#stopPinging = every(options.clock, idlePingMs, () => this.#pingIfIdle());
   }
 
   /** The number of bytes sent so far, which marks the position of what is sent next. */
@@ -96,7 +98,7 @@ export class SendWindow {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopPinging();
     this.reset();
   }
 
@@ -105,12 +107,8 @@ export class SendWindow {
   }
 
   #ping(): void {
-    const [mark, envelopes, connection, startedAt] = [
-      this.#sent,
-      this.#sentEnvelopes,
-      this.#connection,
-      performance.now(),
-    ];
+    const [mark, envelopes, connection] = [this.#sent, this.#sentEnvelopes, this.#connection];
+    const startedAt = this.#options.clock.now();
     this.#bytesAtPing = mark;
     this.#pings++;
     const handlePong = (): void => {
@@ -118,7 +116,7 @@ export class SendWindow {
       this.#pings--;
       this.#confirmed = mark;
       this.#confirmedEnvelopes = envelopes;
-      this.roundTripMs = performance.now() - startedAt;
+      this.roundTripMs = this.#options.clock.now() - startedAt;
       this.#options.onTaken(mark);
       if (this.#isHigh && this.unconfirmedBytes <= this.#limits.lowBytes) this.#setHigh(false);
       if (this.#sent - this.#bytesAtPing >= pingAfterBytes || (this.#isHigh && this.#sent > this.#bytesAtPing))

@@ -30,6 +30,9 @@ export const initialCluster: InitialCluster = {
 /** The document of that cluster before any host has joined. */
 export const emptyDocument: ClusterDocument = createClusterDocument(initialCluster, code, 'a');
 
+/** An observer of a membership that ignores everything. */
+export const silentObserver = { uncertain() {}, confirmed() {}, lost() {}, changed() {} };
+
 /** Returns a process with this ID. */
 export function processOf(id: string): HostProcess {
   return { id, machine: `machine-${id}`, pid: 100, pidSpace: '' };

@@ -2,6 +2,7 @@
 
 import { connect } from 'nats';
 import { HostsError } from '../../nats/hosts-error.ts';
+import { natsStore } from '../../nats/nats-store.ts';
 import { Membership } from '../membership.ts';
 import type { RoleRequest } from '../role-claims.ts';
 
@@ -12,7 +13,7 @@ const printEvent = (event: string, more: object = {}) =>
 
 const connection = await connect({ servers: url, maxReconnectAttempts: -1, reconnectTimeWait: 50 });
 try {
-  const membership = await Membership.join(connection, {
+  const membership = await Membership.join(natsStore(connection), {
     cluster: 'c',
     host,
     code: { version: '1.0.0', fingerprint: 'aaaaaaaaaaaa' },
@@ -37,11 +38,6 @@ try {
       process.exit(1);
     },
     changed: () => {},
-  });
-  process.on('SIGTERM', async () => {
-    await membership.leave();
-    printEvent('left');
-    process.exit(0);
   });
   printEvent('joined', { entry: membership.entry });
 } catch (error) {

@@ -3,9 +3,9 @@
  * and retried under the same message ID, so that it has each of them once.
  */
 
-import { setTimeout as pause } from 'node:timers/promises';
 import { JetStreamApiError, type JetStreamClient } from '@nats-io/jetstream';
 import { headers as makeHeaders, type NatsConnection } from 'nats';
+import { type Clock, sleep } from '../../../engine/event-loop/clock.ts';
 import { payloadLimitOf } from '../../../engine/nats/payload-limit.ts';
 import { jetStreamClient } from '../../nats/kv-bucket.ts';
 import { nameOfPart, partsOf } from './block-parts.ts';
@@ -36,6 +36,7 @@ interface WaitingBlock extends QueuedBlock {
 /** The options of a queue. */
 export interface BlockQueueOptions {
   readonly connection: NatsConnection;
+  readonly clock: Clock;
   readonly subject: string;
   /** Called once when storing begins to fail, once when blocks begin to be dropped, and once when it works again. */
   readonly warn: (line: string) => void;
@@ -65,11 +66,11 @@ export class BlockQueue {
 
   /** Returns for how long the queue has waited for NATS without a success, in ms. */
   get blockedMs(): number {
-    return this.isEmpty ? 0 : performance.now() - this.#waitsSinceMs;
+    return this.isEmpty ? 0 : this.#options.clock.now() - this.#waitsSinceMs;
   }
 
   add(block: QueuedBlock): void {
-    const addedMs = performance.now();
+    const addedMs = this.#options.clock.now();
     this.#blocks.push({ ...block, addedMs });
     this.#bytes += block.bytes.length;
     while (this.#bytes > (this.#options.bytesMax ?? defaultBytesMax) && this.#blocks.length > 2)
@@ -95,11 +96,11 @@ export class BlockQueue {
 
   /** Waits for NATS at most `timeoutMs`, and drops what is left. No block may be added afterwards. */
   async close(timeoutMs: number): Promise<void> {
-    const timer = setTimeout(() => {
+    const cancel = this.#options.clock.wait(timeoutMs, () => {
       while (!this.isEmpty) this.#drop(0, 'the host ended before NATS stored them');
-    }, timeoutMs);
+    });
     await this.settle();
-    clearTimeout(timer);
+    cancel();
   }
 
   async #sendAll(): Promise<void> {
@@ -112,7 +113,7 @@ export class BlockQueue {
       }
       if (this.#health !== 'storing') this.#options.warn('NATS stores the records again');
       this.#health = 'storing';
-      this.#waitsSinceMs = performance.now();
+      this.#waitsSinceMs = this.#options.clock.now();
       block.onStored();
       this.#remove(0);
     }
@@ -124,7 +125,7 @@ export class BlockQueue {
     const parts = partsOf(block.bytes, payloadLimitOf(connection));
     const headers = block.headers();
     for (let i = 0; i < parts.length && block === this.#blocks[0]; ) {
-      const waitedMs = Math.round(performance.now() - block.addedMs);
+      const waitedMs = Math.round(this.#options.clock.now() - block.addedMs);
       if (connection.isClosed()) return 'the connection to NATS is closed';
       if (waitedMs > retryForMs) return `NATS has not stored them for ${retryForMs / 60_000} minutes`;
       try {
@@ -141,7 +142,7 @@ export class BlockQueue {
           this.#health = 'retrying';
           this.#options.warn(`${reasonOf(error)}; the records are buffered and retried`);
         }
-        await pause(retryDelayMs);
+        await sleep(this.#options.clock, retryDelayMs);
       }
     }
     return undefined;

@@ -11,6 +11,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection, Subscription } from 'nats';
 import type { Engine } from '../../../engine/engine.ts';
+import { type Clock, every } from '../../../engine/event-loop/clock.ts';
 import { type TraceLevel, traceLevels } from '../../../protocol/trace/records.ts';
 import type { BlockLimits } from '../format/block-writer.ts';
 import { TraceRecorder } from '../trace-recorder.ts';
@@ -42,6 +43,7 @@ export interface HostRecorderOptions {
   readonly flushEveryMs?: number;
   /** How many bytes may wait for NATS; 64 MB by default. */
   readonly bufferBytesMax?: number;
+  readonly clock: Clock;
 }
 
 /** The part of the engine that a recorder needs. */
@@ -119,7 +121,7 @@ export class HostRecorder {
   #lastPublisher: BlockPublisher | undefined;
   #name = '';
   #subscription: Subscription | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #stopFlushing = () => {};
 
   constructor(engine: RecordedEngine, connection: NatsConnection, options: HostRecorderOptions) {
     this.#engine = engine;
@@ -127,6 +129,7 @@ export class HostRecorder {
     this.#options = options;
     this.#queue = new BlockQueue({
       connection,
+      clock: options.clock,
       subject: blockSubject(options.cluster, options.host),
       warn: (line) => options.warn(`recording: ${line}`),
       bytesMax: options.bufferBytesMax,
@@ -227,14 +230,13 @@ export class HostRecorder {
     trace.begin({ version, code, seed, epochMs, level, actors }, this.#engine.now());
     this.#recording = { level, publisher, trace, off: this.#engine.record(trace) };
     this.#lastPublisher = publisher;
-    this.#timer = setInterval(() => this.#tick(flushEveryMs), flushEveryMs);
-    this.#timer.unref();
+    this.#stopFlushing = every(this.#options.clock, flushEveryMs, () => this.#tick(flushEveryMs));
   }
 
   #end(why: string): void {
     const recording = this.#recording;
     if (recording === undefined) return;
-    clearInterval(this.#timer);
+    this.#stopFlushing();
     recording.off();
     recording.trace.end(why, this.#engine.now());
     recording.trace.flush();

@@ -4,8 +4,8 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
+import { type Clock, sleep, systemClock } from '../../../engine/event-loop/clock.ts';
 import type { TraceHeader } from '../header.ts';
 import { ClockEstimate } from './clock-estimate.ts';
 import { type MergedCounts, MergedTrace } from './merged-trace.ts';
@@ -23,6 +23,7 @@ export interface SessionOptions {
   /** Returns the names of the present hosts; called again and again. */
   readonly hosts: () => Promise<readonly string[]>;
   readonly streamLimits?: StreamLimits;
+  readonly clock?: Clock;
   /** Called with what happens, in words for people. */
   readonly log: (line: string) => void;
   readonly warn: (line: string) => void;
@@ -42,6 +43,7 @@ const retryDelayMs = 1_000;
 /** One recording of a cluster. */
 export class RecordingSession {
   readonly #options: SessionOptions;
+  readonly #clock: Clock;
   readonly #name = `record-${randomBytes(6).toString('hex')}`;
   readonly #trace: MergedTrace;
   /** All hosts so far: whether each has a lease, has ever confirmed that it records, and answered the last command. */
@@ -52,6 +54,7 @@ export class RecordingSession {
   /** Creates the file. @throws Error of the system */
   constructor(options: SessionOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? systemClock;
     this.#trace = new MergedTrace(options.path, options.header, options.warn);
   }
 
@@ -77,13 +80,16 @@ export class RecordingSession {
       reader = new StreamReader({
         connection,
         cluster,
+        clock: this.#clock,
         after: (await openStream()).state.last_seq,
         onBlock: (block, storedMs) => this.#trace.add(block, storedMs),
         onMissing: openStream,
       });
       // After NATS has lost a server, the list of hosts may be late. Known hosts get their repeated commands in the
       // meantime.
-      const loops = [() => this.#updateHosts(), () => this.#renew()].map((task) => repeat(task, ended.signal));
+      const loops = [() => this.#updateHosts(), () => this.#renew()].map((task) =>
+        repeat(this.#clock, task, ended.signal),
+      );
       await Promise.all([reader.follow(ended.signal).finally(end), ...loops]);
       if (!signal.aborted) this.#options.warn('the connection to NATS is closed: the recording ends here');
       await this.#end(reader);
@@ -145,14 +151,15 @@ export class RecordingSession {
       !ends.every(([, status]) => status === undefined || this.#trace.received.hasReceived(status))
     ) {
       // A host of 0.2.0 also counts the blocks that are still on their way to the stream.
-      await pause(retryDelayMs);
+      await sleep(this.#clock, retryDelayMs);
       this.#isAllRead = await reader.catchUp();
     }
     for (const [name, status] of ends) {
       // A host that was restarted at the last moment answers, but not for the recording that it had.
       if (status?.recording) this.#trace.end(name, status, this.#isAllRead);
       else this.#trace.handleLostHost(name, this.#isAllRead ? lossReasons.gone : lossReasons.unread);
-      if (status === undefined && this.#hosts.get(name)?.isPresent) this.#trace.handleSilentHost(name, Date.now());
+      if (status === undefined && this.#hosts.get(name)?.isPresent)
+        this.#trace.handleSilentHost(name, this.#clock.wall());
     }
   }
 
@@ -162,7 +169,7 @@ export class RecordingSession {
     const command = { do: 'stop', session: this.#name } as const;
     if (this.#hosts.get(name)?.isPresent !== true) return this.#sendCommand(name, command);
     for (let attempt = 1; attempt <= stopAttempts && !connection.isClosed(); attempt++) {
-      if (attempt > 1) await pause(retryDelayMs);
+      if (attempt > 1) await sleep(this.#clock, retryDelayMs);
       const status = await this.#sendCommand(name, command, stopTimeoutMs);
       if (status !== undefined) return status;
     }
@@ -184,12 +191,12 @@ export class RecordingSession {
   ): Promise<RecordingStatus | undefined> {
     const { connection, cluster, warn } = this.#options;
     try {
-      const [askedAt, startedAt] = [Date.now(), performance.now()];
+      const [askedAt, startedAt] = [this.#clock.wall(), this.#clock.now()];
       const answer = await connection.request(traceSubject(cluster, host), encodeCommand(command), { timeout });
       const status = answer.json<RecordingStatus & { readonly error?: string }>();
       if (status.error === undefined) {
         // The answer to `stop` comes when all is stored, so it says nothing about the clock.
-        if (command.do === 'start') this.#compareClocks(host, status.atMs, askedAt, performance.now() - startedAt);
+        if (command.do === 'start') this.#compareClocks(host, status.atMs, askedAt, this.#clock.now() - startedAt);
         return status;
       }
       warn(`host ${host}: ${status.error}`);
@@ -201,9 +208,9 @@ export class RecordingSession {
 }
 
 /** Repeats a task every few seconds until the signal. */
-async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
+async function repeat(clock: Clock, task: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await task();
-    await pause(renewEveryMs, undefined, { signal }).catch(() => {});
+    await sleep(clock, renewEveryMs, signal);
   }
 }

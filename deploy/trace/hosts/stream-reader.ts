@@ -5,9 +5,9 @@
  * replaces a consumer that does not get there.
  */
 
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Consumer, ConsumerMessages, JsMsg, StreamState } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
+import { type Clock, sleep, systemClock } from '../../../engine/event-loop/clock.ts';
 import { jetStreamClient, jetStreamManager, undefinedIfNotFound } from '../../nats/kv-bucket.ts';
 import { BlockParts } from './block-parts.ts';
 import type { PublishedBlock } from './received-blocks.ts';
@@ -26,6 +26,7 @@ const giveUpMs = 60_000;
 export interface StreamReaderOptions {
   readonly connection: NatsConnection;
   readonly cluster: string;
+  readonly clock?: Clock;
   /** The sequence number after which to begin; 0 for the oldest message. */
   readonly after: number;
   /** Leaves out what was stored before this time, in ms since the Unix epoch. */
@@ -39,6 +40,7 @@ export interface StreamReaderOptions {
 /** A reader, which delivers blocks from the first `follow` or `catchUp` until `close`. */
 export class StreamReader {
   readonly #options: StreamReaderOptions;
+  readonly #clock: Clock;
   readonly #parts = new BlockParts();
   /** The sequence number of the last message that was read. */
   #position: number;
@@ -51,6 +53,7 @@ export class StreamReader {
 
   constructor(options: StreamReaderOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? systemClock;
     this.#position = options.after;
   }
 
@@ -65,10 +68,10 @@ export class StreamReader {
   /** Reads what the stream has now. Returns false if NATS does not deliver all of it. @throws the error of `onBlock` */
   async catchUp(signal?: AbortSignal): Promise<boolean> {
     let last = Number.POSITIVE_INFINITY;
-    let [position, progressMs] = [this.#position, performance.now()];
+    let [position, progressMs] = [this.#position, this.#clock.now()];
     while (!this.#hasEnded(signal) && this.#position < last) {
-      if (this.#position !== position) [position, progressMs] = [this.#position, performance.now()];
-      if (performance.now() - progressMs > giveUpMs) break;
+      if (this.#position !== position) [position, progressMs] = [this.#position, this.#clock.now()];
+      if (this.#clock.now() - progressMs > giveUpMs) break;
       last = Math.min(last, (await this.#supervise()) ?? last);
       await this.#wait(() => this.#hasEnded(signal) || this.#position >= last);
     }
@@ -88,8 +91,8 @@ export class StreamReader {
   }
 
   async #wait(isDone: () => boolean): Promise<void> {
-    const endMs = performance.now() + askEveryMs;
-    while (!isDone() && performance.now() < endMs) await pause(pollMs);
+    const endMs = this.#clock.now() + askEveryMs;
+    while (!isDone() && this.#clock.now() < endMs) await sleep(this.#clock, pollMs);
   }
 
   /** Makes sure that there is a working consumer. Returns the stream's last sequence number, if NATS has told it. */
@@ -118,9 +121,9 @@ export class StreamReader {
       this.#position = last_seq < this.#options.after ? 0 : this.#options.after;
     }
     this.#position = Math.max(this.#position, Math.min(first_seq - 1, last_seq));
-    if (this.#position >= last_seq) this.#movedMs = performance.now();
+    if (this.#position >= last_seq) this.#movedMs = this.#clock.now();
     if (this.#open !== undefined) {
-      if (performance.now() - this.#movedMs < this.#stallMs) return;
+      if (this.#clock.now() - this.#movedMs < this.#stallMs) return;
       this.#stallMs = Math.min(2 * this.#stallMs, stallMsMax);
       this.close();
     }
@@ -141,12 +144,12 @@ export class StreamReader {
       },
     });
     this.#open = { consumer, messages };
-    this.#movedMs = performance.now();
+    this.#movedMs = this.#clock.now();
   }
 
   #take({ seq, time, headers, data }: JsMsg): void {
     if (seq <= this.#position || this.#failure !== undefined) return;
-    [this.#position, this.#movedMs, this.#stallMs, this.#hasRead] = [seq, performance.now(), stallMsMin, true];
+    [this.#position, this.#movedMs, this.#stallMs, this.#hasRead] = [seq, this.#clock.now(), stallMsMin, true];
     try {
       const block = this.#parts.take(headers, data);
       if (block !== undefined) this.#options.onBlock(block, time.getTime());

@@ -20,6 +20,12 @@ export const hasNatsServer = spawnSync(program, ['--version']).status === 0;
 /** How long a server may take to start or stop before the test fails. */
 const timeoutMs = 15_000;
 
+/** A test run that is interrupted leaves no server behind. */
+const runningServers = new Set<ChildProcess>();
+process.once('exit', () => {
+  for (const server of runningServers) server.kill('SIGKILL');
+});
+
 /** The options of a server. */
 export interface ServerOptions {
   /**
@@ -100,11 +106,9 @@ export class NatsServer {
     started.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#said += text;
     });
-    // A test run that is interrupted leaves no server behind.
-    const takeAlong = () => started.kill('SIGKILL');
-    process.once('exit', takeAlong);
+    runningServers.add(started);
     started.once('exit', () => {
-      process.off('exit', takeAlong);
+      runningServers.delete(started);
       if (this.#process === started) this.#process = undefined;
     });
     const until = Date.now() + timeoutMs;
@@ -119,6 +123,12 @@ export class NatsServer {
     const response = await fetch(`http://127.0.0.1:${this.#monitorPort}/healthz`);
     const { status, error } = (await response.json()) as { status: string; error?: string };
     return error ?? status;
+  }
+
+  /** Returns the name of the server that leads JetStream as a whole, as this one knows it. */
+  async metaLeader(): Promise<string | undefined> {
+    const response = await fetch(`http://127.0.0.1:${this.#monitorPort}/jsz`);
+    return ((await response.json()) as { meta_cluster?: { leader?: string } }).meta_cluster?.leader;
   }
 
   /** Stops it in the regular way, and waits until it has ended. */
@@ -180,6 +190,19 @@ ${options.config ?? ''}`,
   );
   await Promise.all(servers.map((server) => waitForLog(server, /Route connection created|- rid:\d+ - Route/)));
   return servers;
+}
+
+/** Waits until all servers have caught up. One that has not delays an election, by minutes at worst. */
+export async function waitUntilHealthy(servers: readonly NatsServer[]): Promise<void> {
+  for (const server of servers)
+    while ((await server.health()) !== 'ok') await new Promise((resolve) => setTimeout(resolve, 50));
+}
+
+/** Returns the server of a cluster by its name. @throws Error if there is none */
+export function serverNamed(servers: readonly NatsServer[], name = ''): NatsServer {
+  const server = servers.find((_, index) => name === `s${index}`);
+  if (server === undefined) throw new Error(`no server is named "${name}"`);
+  return server;
 }
 
 /** Waits until a server's log matches. @throws Error with the log when it does not in time */

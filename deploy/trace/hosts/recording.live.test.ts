@@ -4,98 +4,49 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { errors } from 'nats';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { connectNats, type NatsClient } from '../../../engine/nats/nats-client.ts';
 import { TestHost, until } from '../../../engine/nats/testing/hosts.ts';
-import { hasNatsServer, NatsServer, startServerCluster } from '../../../engine/nats/testing/server.ts';
-import type { MessageSent, TraceLevel, TraceRecord } from '../../../protocol/trace/records.ts';
+import { hasNatsServer, NatsServer } from '../../../engine/nats/testing/server.ts';
+import type { MessageSent, TraceRecord } from '../../../protocol/trace/records.ts';
 import { hostsHeader } from '../testing/hosts-header.ts';
-import { TraceReader } from '../trace-reader.ts';
-import { HostRecorder, type HostRecorderOptions } from './host-recorder.ts';
 import { traceSubject } from './recording-protocol.ts';
-import { RecordingSession, type SessionOptions } from './recording-session.ts';
 import { fetchRecording } from './stored-recording.ts';
+import { keepSending, numbersIn, readAll, recordedHosts, upTo } from './testing/recorded-hosts.ts';
 import { openTraceStream, traceStreamName } from './trace-stream.ts';
 
 describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   let server: NatsServer;
-  let folder: string;
   /** The connection of the session, which is no host of the cluster. */
   let client: NatsClient;
-  const hosts: { host: TestHost; recorder: HostRecorder }[] = [];
-  const warnings: string[] = [];
+  let hosts: ReturnType<typeof recordedHosts>;
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'troupe-recording-'));
     server = await NatsServer.start({ jetstream: true });
     client = await connectNats({ servers: [server.url], name: 'commander' });
   });
+  beforeEach(() => {
+    hosts = recordedHosts([server.url], client.nats);
+  });
   afterEach(async () => {
-    await Promise.all(
-      hosts.splice(0).map(async ({ host, recorder }) => {
-        await recorder.close();
-        await host.stop();
-      }),
-    );
-    warnings.length = 0;
+    await hosts.dispose();
     await (await jetstreamManager(client.nats)).streams.delete(traceStreamName('c')).catch(() => {});
   });
   afterAll(async () => {
     await client.close();
     await server.dispose();
-    rmSync(folder, { recursive: true, force: true });
   });
 
-  async function startHost(name: string, more: Partial<HostRecorderOptions> = {}, urls = [server.url]) {
-    const epochMs = Date.now();
-    const host = await TestHost.start(name, urls, { engine: { epochMs } });
-    const facts = { cluster: 'c', host: name, version: '0.1.0', code: 'x', seed: name, epochMs, flushEveryMs: 20 };
-    const recorder = new HostRecorder(host.engine, host.link.nats, {
-      ...facts,
-      ...more,
-      warn: (line) => warnings.push(line),
-    });
-    recorder.listen();
-    await host.settle();
-    hosts.push({ host, recorder });
-    return { host, recorder };
-  }
-
-  function session(name: string, level: TraceLevel, names: () => string[], more: Partial<SessionOptions> = {}) {
-    const path = join(folder, name);
-    const stop = new AbortController();
-    const said: string[] = [];
-    const recording = new RecordingSession({
-      connection: client.nats,
-      cluster: 'c',
-      path,
-      header: { ...hostsHeader, level, epochMs: Date.now() },
-      hosts: async () => names(),
-      log: (line) => said.push(line),
-      warn: (line) => said.push(line),
-      ...more,
-    });
-    const running = recording.run(stop.signal);
-    const end = async () => {
-      stop.abort();
-      const counts = await running;
-      return { counts, records: readAll(path) };
-    };
-    return { recording, said, end, running };
-  }
-
   test('the messages of two hosts are in one file, each sent before it is received', async () => {
-    const a = (await startHost('a')).host;
-    const b = (await startHost('b')).host;
+    const a = (await hosts.startHost('a')).host;
+    const b = (await hosts.startHost('b')).host;
     b.addExternalActor('server', (message, externalActor) => externalActor.reply(message, 'sum.given', message.body));
     const requester = a.addExternalActor('asker');
     await b.settle();
-    const { said, end } = session('two', 'messages', () => ['a', 'b']);
+    const { said, end } = hosts.session('two', 'messages', () => ['a', 'b']);
     await until(() => said.length === 2, 'both hosts record');
     for (let n = 0; n < 50; n++) requester.request('c.node.b.server', 'sum.ask', { n });
     await until(() => requester.received.length === 50, 'all answers');
@@ -121,11 +72,11 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('a host that joins later is recorded too, and no host records after the end', async () => {
-    const first = await startHost('a');
+    const first = await hosts.startHost('a');
     const names = ['a'];
-    const { said, end } = session('joins', 'messages', () => names);
+    const { said, end } = hosts.session('joins', 'messages', () => names);
     await until(() => said.length === 1, 'the first one records');
-    const second = await startHost('b');
+    const second = await hosts.startHost('b');
     names.push('b');
     await until(() => said.includes('host b records'), 'the second one records');
     const externalActor = second.host.addExternalActor('here');
@@ -138,7 +89,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('a host stops by itself when no session repeats its command', async () => {
-    const { recorder } = await startHost('a');
+    const { recorder } = await hosts.startHost('a');
     await openTraceStream(client.nats, 'c');
     const ask = async (text: string) => (await client.nats.request(traceSubject('c', 'a'), text)).json();
     expect(await ask('status')).toMatchObject({ sessions: [] });
@@ -152,8 +103,8 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('records that NATS does not store are counted and reported, and appear as a gap', async () => {
-    const { host, recorder } = await startHost('a');
-    const { said, end } = session('gap', 'messages', () => ['a']);
+    const { host, recorder } = await hosts.startHost('a');
+    const { said, end } = hosts.session('gap', 'messages', () => ['a']);
     await until(() => said.length === 1, 'it records');
     const externalActor = host.addExternalActor('here');
     const { streams } = await jetstreamManager(client.nats);
@@ -163,7 +114,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await until(() => recorder.status().lostRecords >= 60, 'its records are refused');
     await streams.update(traceStreamName('c'), { ...before, max_msg_size: -1 });
     externalActor.send('c.node.a.here', 'self.told', 'last');
-    const isThere = () => warnings.includes('recording: NATS stores the records again');
+    const isThere = () => hosts.warnings.includes('recording: NATS stores the records again');
     await until(isThere, 'it is stored again');
     const { counts, records } = await end();
     const { lostRecords, trouble } = recorder.status();
@@ -174,20 +125,8 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     expect(said.at(-1)).toMatch(/records of host a are lost: the host could not store them/);
   });
 
-  /** Lets a host send itself numbered messages, until the returned function is called. That returns how many. */
-  function keepSending(host: TestHost): () => Promise<number> {
-    const externalActor = host.addExternalActor('here');
-    let count = 0;
-    const timer = setInterval(() => externalActor.send(`c.node.${host.name}.here`, 'self.told', count++), 10);
-    return async () => {
-      clearInterval(timer);
-      await until(() => externalActor.received.length === count, 'all messages have arrived');
-      return count;
-    };
-  }
-
   test('a block whose acknowledgement is lost is sent again, and stored once', async () => {
-    const { host, recorder } = await startHost('a', { flushEveryMs: 60_000 });
+    const { host, recorder } = await hosts.startHost('a', { flushEveryMs: 60_000 });
     await openTraceStream(client.nats, 'c');
     const request = host.link.nats.request.bind(host.link.nats);
     const requests = vi.spyOn(host.link.nats, 'request').mockImplementationOnce(async (...all) => {
@@ -201,7 +140,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('a host that cannot reach the stream buffers its records, and its request does not expire meanwhile', async () => {
-    const { host, recorder } = await startHost('a');
+    const { host, recorder } = await hosts.startHost('a');
     const sinceMs = Date.now();
     recorder.start('messages', 'x', 1_500);
     const sent = keepSending(host);
@@ -211,14 +150,14 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await openTraceStream(client.nats, 'c');
     await recorder.stop('x');
     expect(numbersIn((await fetched(sinceMs)).records)).toEqual(upTo(count));
-    expect(warnings).toEqual([
+    expect(hosts.warnings).toEqual([
       'recording: the stream for recordings has no leader, or does not exist; the records are buffered and retried',
       'recording: NATS stores the records again',
     ]);
   });
 
   test('a full buffer drops its oldest blocks, and the trace counts their records', async () => {
-    const { host, recorder } = await startHost('a', { bufferBytesMax: 2_000 });
+    const { host, recorder } = await hosts.startHost('a', { bufferBytesMax: 2_000 });
     const sinceMs = Date.now();
     recorder.start('messages');
     const sent = keepSending(host);
@@ -232,19 +171,19 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   async function fetched(sinceMs: number, untilMs = Date.now()) {
-    const path = join(folder, 'fetched');
+    const path = join(hosts.folder, 'fetched');
     const options = { connection: client.nats, cluster: 'c', path, header: hostsHeader, sinceMs, untilMs };
     const { counts } = await fetchRecording({ ...options, warn: () => {} }, new AbortController().signal);
     return { counts, records: readAll(path) };
   }
 
   test('what NATS holds is fetched later, from a time on and up to a time', async () => {
-    const { host } = await startHost('a');
+    const { host } = await hosts.startHost('a');
     await expect(fetched(0)).rejects.toThrow(/has no records of cluster c/);
     const externalActor = host.addExternalActor('here');
     const [times, traces] = [[] as number[], [] as TraceRecord[][]];
     for (const n of [0, 1]) {
-      const { said, end } = session('first', 'messages', () => ['a']);
+      const { said, end } = hosts.session('first', 'messages', () => ['a']);
       await until(() => said.includes('host a records'), 'it records');
       externalActor.send('c.node.a.here', 'self.told', n);
       await until(() => externalActor.received.length > n, 'its message');
@@ -260,8 +199,8 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('a host that never answers is marked in the trace', async () => {
-    await startHost('a');
-    const { said, end } = session('silent', 'messages', () => ['a', 'b']);
+    await hosts.startHost('a');
+    const { said, end } = hosts.session('silent', 'messages', () => ['a', 'b']);
     await until(() => said.length === 2, 'both hosts were asked');
     const { counts, records } = await end();
     expect(counts.uncountedGaps).toBe(1);
@@ -274,46 +213,9 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     expect((await openTraceStream(client.nats, 'c')).config).toMatchObject({ max_bytes: 1e6, max_age: 60e9 });
   });
 
-  test('nothing is lost when the leader of the stream dies, or the server that the reader reads from freezes', async () => {
-    const servers = await startServerCluster(3, { jetstream: true });
-    const urls = servers.map(({ url }) => url);
-    const own = await connectNats({ servers: urls, name: 'recorder' });
-    onTestFinished(async () => {
-      await own.close();
-      await Promise.all(servers.map((one) => one.dispose()));
-    });
-    const allAreHealthy = async () =>
-      expect(await Promise.all(servers.map((one) => one.health()))).toEqual(['ok', 'ok', 'ok']);
-    await vi.waitFor(allAreHealthy, 60_000);
-    const serverNamed = (name = '') => servers[Number(name.slice(1))] as NatsServer;
-    const { streams, consumers } = await jetstreamManager(own.nats);
-    const { host } = await startHost('a', {}, urls);
-    const { recording, said, end } = session('outage', 'messages', () => ['a'], { connection: own.nats });
-    await until(() => recording.counts.records > 0, 'something is recorded', 60_000);
-    const sent = keepSending(host);
-
-    const leader = serverNamed((await streams.info(traceStreamName('c'))).cluster?.leader);
-    await leader.kill();
-    await until(() => warnings.includes('recording: NATS stores the records again'), 'there is a new leader', 60_000);
-    await leader.start();
-    await vi.waitFor(allAreHealthy, 60_000);
-    const { records } = recording.counts;
-    await until(() => recording.counts.records > records, 'the reader goes on', 60_000);
-
-    const readers = await vi.waitFor(() => consumers.list(traceStreamName('c')).next(), 60_000);
-    const newest = readers.toSorted((a, b) => a.created.localeCompare(b.created)).at(-1);
-    serverNamed(newest?.cluster?.leader).pause();
-    const before = recording.counts.records + 500;
-    await until(() => recording.counts.records > before, 'the reader has another server', 90_000);
-    const count = await sent();
-    const trace = await end();
-    expect(said.filter((line) => line.includes('lost'))).toEqual([]);
-    expect(numbersIn(trace.records)).toEqual(upTo(count));
-  }, 300_000);
-
   test('a block that is larger than a message is sent in parts', async () => {
-    const { host, recorder } = await startHost('a');
-    const { said, end } = session('large', 'messages', () => ['a']);
+    const { host, recorder } = await hosts.startHost('a');
+    const { said, end } = hosts.session('large', 'messages', () => ['a']);
     await until(() => said.length === 1, 'it records');
     const externalActor = host.addExternalActor('here');
     const payloadMax = client.nats.info?.max_payload ?? 0;
@@ -328,14 +230,14 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
   });
 
   test('a recording ends with an error when its connection is closed', async () => {
-    await startHost('a');
+    await hosts.startHost('a');
     const own = await connectNats({ servers: [server.url], name: 'recorder' });
-    const { recording, said, running } = session('closed', 'messages', () => ['a'], { connection: own.nats });
+    const { recording, said, running } = hosts.session('closed', 'messages', () => ['a'], { connection: own.nats });
     await until(() => recording.counts.records > 0, 'something is recorded');
     await own.close();
     await running;
     expect(said).toContain('the connection to NATS is closed: the recording ends here');
-    expect(readAll(join(folder, 'closed')).some(({ what }) => what === 'host.begun')).toBe(true);
+    expect(readAll(join(hosts.folder, 'closed')).some(({ what }) => what === 'host.begun')).toBe(true);
   });
 
   test('without JetStream the recording fails at once, with the fix', async () => {
@@ -346,21 +248,3 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await plain.dispose();
   });
 });
-
-function numbersIn(records: readonly TraceRecord[]): unknown[] {
-  return records.flatMap((one) => (one.what === 'message.sent' ? [one.message.body] : []));
-}
-
-function upTo(count: number): number[] {
-  return Array.from({ length: count }, (_, n) => n);
-}
-
-function readAll(path: string): TraceRecord[] {
-  const reader = new TraceReader(path);
-  try {
-    expect(reader.isComplete).toBe(true);
-    return [...reader.records()];
-  } finally {
-    reader.close();
-  }
-}

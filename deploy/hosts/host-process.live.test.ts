@@ -9,9 +9,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect } from 'nats';
 import { rolldown } from 'rolldown';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
+import { liveHosts, readCluster } from './cluster-admin.ts';
 
 interface PrintedEvent {
   readonly event: string;
@@ -54,80 +56,80 @@ class HostProcess {
   }
 }
 
-describe.skipIf(!hasNatsServer)('a host', () => {
-  let server: NatsServer;
+describe.skipIf(!hasNatsServer).concurrent('a host', () => {
   let program: BuiltProgram;
+  const servers: NatsServer[] = [];
   const running: HostProcess[] = [];
 
   beforeAll(async () => {
     program = await buildProgram('deploy/hosts/testing/host-process.ts');
   }, 60_000);
-  afterEach(async () => {
-    for (const { child } of running.splice(0)) child.kill('SIGKILL');
-    await server.dispose();
+  afterAll(async () => {
+    for (const { child } of running) child.kill('SIGKILL');
+    await Promise.all(servers.map((server) => server.dispose()));
+    program?.dispose();
   });
-  afterAll(() => program?.dispose());
 
-  async function start(host: string, roles = 'etcd', ...more: string[]): Promise<HostProcess> {
-    if (server?.isRunning !== true) server = await NatsServer.start({ jetstream: true });
-    const started = new HostProcess(program.path, [server.url, host, roles, ...more]);
-    running.push(started);
-    return started;
+  /** Starts a server. Returns it, and a function that starts a process of host `a` on it. */
+  async function serve(leaseMaxAgeMs = 1_500) {
+    const server = await NatsServer.start({ jetstream: true });
+    servers.push(server);
+    const start = () => {
+      const started = new HostProcess(program.path, [server.url, 'a', 'etcd,scheduler', String(leaseMaxAgeMs)]);
+      running.push(started);
+      return started;
+    };
+    return { server, start };
   }
 
-  test('that was killed returns with its claim, at once on the same machine', async () => {
-    // The leases last for a minute, which is longer than the test could wait.
-    const first = await start('a', 'etcd,scheduler', '60000');
+  test('that was killed returns with its claim, at once on the same machine', async ({ expect }) => {
+    // The leases last for longer than the test could wait.
+    const { start } = await serve(600_000);
+    const first = start();
     const before = (await first.says('joined')).entry as Record<string, unknown>;
     first.signal('SIGKILL');
-    const second = await start('a', 'etcd,scheduler', '60000');
+    const second = start();
     expect((await second.says('joined')).entry).toMatchObject({ roles: before.roles, starts: 2 });
   });
 
-  test('with the name of a live host is refused, and the error names the first process', async () => {
-    const first = await start('a');
-    await first.says('joined');
-    const second = await start('a');
-    expect(await second.says('refused')).toMatchObject({
-      code: 'in-use',
-      message: expect.stringContaining(`process ${first.child.pid} on machine`),
-      fix: expect.stringContaining('--name a-2'),
-    });
-    expect(first.told.map(({ event }) => event)).toEqual(['joined']);
-  });
-
-  test('that was stopped continues when it wakes if nobody took its claim, after it was uncertain', async () => {
-    const host = await start('a');
+  test('that was stopped continues when it wakes if nobody took its claim, after it was uncertain', async ({
+    expect,
+  }) => {
+    const { server, start } = await serve();
+    const host = start();
     await host.says('joined');
     host.signal('SIGSTOP');
-    await new Promise((resolve) => setTimeout(resolve, 2_500));
+    const connection = await connect({ servers: server.url });
+    const document = await readCluster(connection, 'c');
+    await expect.poll(() => liveHosts(connection, document)).toEqual(new Set());
+    await connection.close();
     host.signal('SIGCONT');
     expect(await host.says('sure', 'lost')).toMatchObject({ event: 'sure', isValid: true });
     expect(host.told.map(({ event }) => event)).toEqual(['joined', 'unsure', 'sure']);
   });
 
-  test('that was stopped while another took its name ends when it wakes, and is never valid in between', async () => {
-    const stopped = await start('a');
+  test('keeps its name while it runs, and ends when it wakes after another process has taken it', async ({
+    expect,
+  }) => {
+    const { start } = await serve();
+    const stopped = start();
     await stopped.says('joined');
+    expect(await start().says('refused')).toMatchObject({
+      code: 'in-use',
+      message: expect.stringContaining(`process ${stopped.child.pid} on machine`),
+      fix: expect.stringContaining('--name a-2'),
+    });
     stopped.signal('SIGSTOP');
     // The first process may still be alive, so its lease has to expire first.
-    const next = await start('a');
+    const next = start();
     expect((await next.says('joined', 'refused')).event).toBe('joined');
     stopped.signal('SIGCONT');
     expect(await stopped.says('lost')).toMatchObject({
-      message: expect.stringContaining(`host a is another process now: ${next.child.pid} on machine`),
+      message: expect.stringContaining(`host a now runs as another process: ${next.child.pid} on machine`),
       isValid: false,
     });
     expect(stopped.told.map(({ event }) => event)).toEqual(['joined', 'unsure', 'lost']);
     expect(next.told.map(({ event }) => event)).toEqual(['joined']);
-  });
-
-  test('that leaves in good order can be replaced without waiting', async () => {
-    const first = await start('a', 'etcd', '60000');
-    await first.says('joined');
-    first.signal('SIGTERM');
-    await first.says('left');
-    expect((await (await start('a', 'etcd', '60000')).says('joined')).entry).toMatchObject({ starts: 2 });
   });
 });
 

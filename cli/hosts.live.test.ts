@@ -6,6 +6,7 @@ import { HostAgent } from '../deploy/hosts/host-agent.ts';
 import { Membership } from '../deploy/hosts/membership.ts';
 import { parseRoles } from '../deploy/hosts/role-claims.ts';
 import { code, initialCluster } from '../deploy/hosts/testing/example.ts';
+import { natsStore } from '../deploy/nats/nats-store.ts';
 import { Engine } from '../engine/engine.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
@@ -26,11 +27,13 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     nats = ['--nats', server.url];
     connection = await connect({ servers: server.url });
     const join = (host: string, role: string, count: number) =>
-      Membership.join(connection, {
+      Membership.join(natsStore(connection), {
         cluster: 'c',
         host,
         code,
         initialCluster,
+        // Nobody is released until the cluster is as old as a lease.
+        leaseMaxAgeMs: 5_000,
         request: { roles: parseRoles(role), nodes: [{ count }] },
       });
     a = await join('a', 'etcd,apiserver', 3);
@@ -120,7 +123,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
 
   test('troupe hosts exits with 1 when the cluster does not exist', async () => {
     expect(await runTroupe(['hosts', '--cluster', 'x', ...nats])).toBe(1);
-    expect(output.err).toMatch(/knows no cluster x\n {4}fix: start it first: troupe up --nats URL/);
+    expect(output.err).toMatch(/has no cluster x\n {4}fix: start it first: troupe up --nats URL/);
   });
 
   test('both commands refuse bad usage and print their help', async () => {

@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { Worker } from 'node:worker_threads';
 import { nkeys } from 'nats';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { issueClientCertificate, issueServerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
+import { ProcessClock, VirtualTime } from '../testing/virtual-time.ts';
 import { NatsConnectionError } from './connection-error.ts';
 import { type ConnectOptions, connectNats, type NatsClient, type NatsEvent } from './nats-client.ts';
 import { until } from './testing/hosts.ts';
@@ -45,50 +46,30 @@ async function connectionError(url: string, options: Partial<ConnectOptions> = {
 }
 
 function file(name: string, text: string): string {
-  const path = join(folder, name);
+  const path = join(mkdtempSync(join(folder, 'file-')), name);
   writeFileSync(path, text);
   return path;
 }
 
-afterEach(async () => {
-  await Promise.all(clients.splice(0).map((link) => link.close()));
-  await Promise.all(servers.splice(0).map((server) => server.dispose()));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-describe('invalid options are reported before any connection attempt', () => {
-  it.each([
-    [{ servers: [] }, 'no NATS server is named: give its URL, such as nats://127.0.0.1:4222'],
-    [
-      { servers: ['http://x:1'] },
-      '"http://x:1" is no URL of a NATS server: write nats://HOST:PORT, or tls://HOST:PORT for TLS',
-    ],
-    [
-      { servers: ['ws://me:secret@x:1'] },
-      '"ws://x:1" is no URL of a NATS server: write nats://HOST:PORT, or tls://HOST:PORT for TLS',
-    ],
-    [{ token: 'a', user: 'b' }, 'two ways to say who this host is (user and token): give one of them'],
-    [{ certFile: '/no/cert' }, 'a certificate and its key go together: give the file of the key too'],
-  ])('%j', async (options, words) => {
-    expect((await connectionError('nats://127.0.0.1:1', options)).message).toBe(words);
-  });
-
-  it('files that are missing or of another kind are reported', async () => {
-    expect((await connectionError('nats://x', { caFile: join(folder, 'none') })).message).toMatch(
-      /^the CA file for NATS cannot be read \(ENOENT.*\): look at its path and rights$/,
-    );
-    const nkeyFile = file('no.nk', 'no seed');
-    expect((await connectionError('nats://x', { nkeyFile })).message).toBe(
-      `${nkeyFile} is no nkey file: it must hold a user's seed, SU...`,
-    );
-    const credsFile = file('no.creds', 'nothing');
-    expect((await connectionError('nats://x', { credsFile })).message).toBe(
-      `${credsFile} is no creds file: it must hold a JWT and a seed, as nsc writes them`,
-    );
-  });
+afterAll(async () => {
+  await Promise.all(clients.map((link) => link.close()));
+  await Promise.all(servers.map((server) => server.dispose()));
+  rmSync(folder, { recursive: true, force: true });
 });
 
-describe.skipIf(!hasNatsServer)('a connection', () => {
+// These run at the same time, since some wait for timeouts of the client library.
+describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
+  it('to a server that stops answering is given up, and restored when it answers again', async () => {
+    const server = await serve();
+    const events: NatsEvent[] = [];
+    const link = await connect(server.url, { onEvent: (event) => events.push(event) });
+    server.pause();
+    await until(() => !link.isConnected, 'that the silence is noticed');
+    server.resume();
+    await until(() => link.isConnected, 'the connection again');
+    expect(events.map(({ what }) => what)).toContain('stale');
+  });
+
   it('works with user and password, as options or in the URL', async () => {
     const server = await serve({ config: 'authorization { user: me, password: "s:cret" }' });
     await connect(server.url, { user: 'me', password: 's:cret' });
@@ -201,15 +182,21 @@ describe.skipIf(!hasNatsServer)('a connection', () => {
   it('reports in one event how many subscriptions were refused, also after a reconnection', async () => {
     const server = await serve({ config: 'max_subscriptions: 3' });
     const events: NatsEvent[] = [];
-    const link = await connect(server.url, { onEvent: (event) => events.push(event) });
+    const clock = new VirtualTime();
+    const link = await connect(server.url, { clock, onEvent: (event) => events.push(event) });
+    const refusal = expect.stringMatching(/refuses 60 subscriptions of this host, .*: raise max_subscriptions/);
     for (let i = 0; i < 63; i++) link.nats.subscribe(`c.${i}`, { callback: () => {} });
-    await until(() => events.length === 2, 'the refusal');
-    expect(events[1]?.text).toMatch(/refuses 60 subscriptions of this host, .*: raise max_subscriptions/);
+    await link.nats.flush();
+    await clock.pass(500);
+    expect(events.slice(1)).toMatchObject([{ text: refusal }]);
     await server.kill();
     await server.start();
     await until(() => link.reconnects === 1, 'the connection again');
-    await new Promise((resolve) => setTimeout(resolve, 700));
+    await link.nats.flush();
+    await clock.pass(59_000);
     expect(events.slice(2).map(({ what }) => what)).toEqual(['disconnected', 'reconnected']);
+    await clock.pass(1_001);
+    expect(events.slice(4)).toMatchObject([{ text: refusal }]);
   });
 
   it('fails with TLS to a server without TLS', async () => {
@@ -276,44 +263,6 @@ describe.skipIf(!hasNatsServer)('a connection', () => {
     expect(events.map(({ what }) => what)).toEqual(['connected', 'disconnected', 'reconnected']);
   });
 
-  it('to a server that stops answering is given up, and restored when it answers again', async () => {
-    const server = await serve();
-    const events: NatsEvent[] = [];
-    const link = await connect(server.url, { onEvent: (event) => events.push(event) });
-    server.pause();
-    await until(() => !link.isConnected, 'that the silence is noticed');
-    server.resume();
-    await until(() => link.isConnected, 'the connection again');
-    expect(events.map(({ what }) => what)).toContain('stale');
-  });
-
-  it('of a process that does not read is closed by the server, then reconnects and reports why', async () => {
-    const server = await serve({ config: 'write_deadline: "300ms"' });
-    const events: NatsEvent[] = [];
-    const link = await connect(server.url, { onEvent: (event) => events.push(event) });
-    link.nats.subscribe('flood', { callback: () => {} });
-    await link.nats.flush();
-    // Another thread sends more than all buffers can hold, while this one is blocked.
-    const publisher = new Worker(
-      `const { connect } = require('nats');
-       const { workerData } = require('node:worker_threads');
-       connect({ servers: workerData }).then(async (nats) => {
-         for (let i = 0; i < 400; i++) { nats.publish('flood', new Uint8Array(100_000)); await nats.flush(); }
-         await nats.close();
-       });`,
-      { eval: true, workerData: server.url },
-    );
-    const ended = once(publisher, 'exit');
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_000);
-    await ended;
-    await until(() => link.reconnects > 0 && link.isConnected, 'the connection again');
-    const lost = events.find(({ what }) => what === 'disconnected');
-    expect(lost?.text).toMatch(
-      /^lost the connection to NATS at .*; this process had not read for \d+\.\d s, and what came meanwhile may be lost$/,
-    );
-    expect(lost?.suspendedMs).toBeGreaterThan(1_500);
-  });
-
   it('reports what it is not permitted to do', async () => {
     const server = await serve({
       config:
@@ -349,3 +298,41 @@ describe.skipIf(!hasNatsServer)('a connection', () => {
     expect(link.nats.getServer()).not.toContain(`:${own?.port}`);
   });
 });
+
+it.skipIf(!hasNatsServer)(
+  'a connection of a process that does not read is closed by the server, then reconnects and reports why',
+  async () => {
+    const server = await serve({ config: 'write_deadline: "300ms"' });
+    const events: NatsEvent[] = [];
+    const time = new VirtualTime();
+    const clock = new ProcessClock(time);
+    const link = await connect(server.url, { clock, onEvent: (event) => events.push(event) });
+    link.nats.subscribe('flood', { callback: () => {} });
+    await link.nats.flush();
+    clock.stop();
+    await time.pass(4_000);
+    // This thread is blocked while another one floods it, until the server has dropped the subscriber.
+    const dropped = new Int32Array(new SharedArrayBuffer(4));
+    const publisher = new Worker(
+      `const { connect } = require('nats');
+     const { url, dropped } = require('node:worker_threads').workerData;
+     connect({ servers: url }).then(async (nats) => {
+       const flood = () => nats.request('flood', new Uint8Array(1_000_000), { timeout: 20 });
+       while (!(await flood().catch((error) => error.isNoResponders?.())));
+       Atomics.store(dropped, 0, 1);
+       Atomics.notify(dropped, 0);
+       await nats.close();
+     });`,
+      { eval: true, workerData: { url: server.url, dropped } },
+    );
+    const ended = once(publisher, 'exit');
+    expect(Atomics.wait(dropped, 0, 0, 60_000)).not.toBe('timed-out');
+    await ended;
+    await until(() => link.reconnects > 0 && link.isConnected, 'the connection again');
+    const lost = events.find(({ what }) => what === 'disconnected');
+    expect(lost?.text).toMatch(
+      /^lost the connection to NATS at .*; this process had not read for \d+\.\d s, and what came meanwhile may be lost$/,
+    );
+    expect(lost?.suspendedMs).toBe(4_000);
+  },
+);

@@ -5,17 +5,16 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Engine } from '../../engine/engine.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { pinger } from '../../engine/testing/actors.ts';
-import { type ActorPage, listActors } from './actor-list.ts';
+import { natsStore } from '../nats/nats-store.ts';
+import type { ActorPage } from './actor-list.ts';
 import { ClockMonitor } from './clock-monitor.ts';
 import { measureClock } from './clock-offset.ts';
 import { liveHosts } from './cluster-admin.ts';
 import type { HostHealth } from './health.ts';
 import { HostAgent } from './host-agent.ts';
 import { Membership } from './membership.ts';
-import { queryActors, queryHosts, relativeClocks } from './query-hosts.ts';
-import { code, initialCluster, joinRequest } from './testing/example.ts';
-
-const silent = { uncertain: () => {}, confirmed: () => {}, lost: () => {}, changed: () => {} };
+import { queryActors, queryHosts } from './query-hosts.ts';
+import { code, initialCluster, joinRequest, silentObserver } from './testing/example.ts';
 
 /** Returns an engine with external actors at these addresses, and one other actor. */
 function engineWith(...addresses: string[]): Engine {
@@ -35,14 +34,14 @@ describe.skipIf(!hasNatsServer)('a host', () => {
   beforeAll(async () => {
     server = await NatsServer.start({ jetstream: true });
     connection = await connect({ servers: server.url });
-    membership = await Membership.join(connection, {
+    membership = await Membership.join(natsStore(connection), {
       cluster: 'c',
       host: 'a',
       code,
       initialCluster,
       request: joinRequest('etcd', 3),
     });
-    await membership.startRenewing(silent);
+    await membership.startRenewing(silentObserver);
     const engine = engineWith('c.node.node-1.pod.x', 'c.master.etcd.0');
     agent = new HostAgent({ connection, membership, engine, traffic: () => traffic, warn: () => {} });
     agent.start();
@@ -118,11 +117,12 @@ describe.skipIf(!hasNatsServer)('a host', () => {
     const watch = new ClockMonitor(connection, {
       cluster: 'c',
       host: 'a',
+      clock: membership.clock,
       hosts: () => ['a', 'late', 'nobody'],
       warn: (line) => warnings.push(line),
     });
     watch.start();
-    while (!watch.offsets.has('late')) await new Promise((resolve) => setTimeout(resolve, 10));
+    await expect.poll(() => watch.offsets.has('late')).toBe(true);
     watch.stop();
     late.unsubscribe();
     expect(warnings).toEqual([
@@ -131,8 +131,13 @@ describe.skipIf(!hasNatsServer)('a host', () => {
   });
 
   test('is queried with all others: joined, silent and gone ones', async () => {
-    const quiet = await Membership.join(connection, { cluster: 'c', host: 'b', code, request: joinRequest('etcd') });
-    const gone = await Membership.join(connection, { cluster: 'c', host: 'd', code });
+    const quiet = await Membership.join(natsStore(connection), {
+      cluster: 'c',
+      host: 'b',
+      code,
+      request: joinRequest('etcd'),
+    });
+    const gone = await Membership.join(natsStore(connection), { cluster: 'c', host: 'd', code });
     await gone.leave();
     const document = await membership.refresh();
     const called = await queryHosts(connection, document, await liveHosts(connection, document));
@@ -147,53 +152,4 @@ describe.skipIf(!hasNatsServer)('a host', () => {
     expect(actors).toMatchObject([{ host: 'a', address: 'c.master.etcd.0' }]);
     expect(silent).toEqual(['b']);
   });
-});
-
-test("clock offsets are relative to the common median, whatever the caller's clock says", () => {
-  const called = [100, 101, 900].map((offsetMs, i) => ({
-    name: `h${i}`,
-    clock: { offsetMs, uncertaintyMs: 1, roundTripMs: 1 },
-  }));
-  expect([...relativeClocks(called as never)].map(([name, { offsetMs }]) => [name, offsetMs])).toEqual([
-    ['h0', -1],
-    ['h1', 0],
-    ['h2', 799],
-  ]);
-});
-
-test('thousands of actors are listed in pages that fit into a message, each actor once', () => {
-  const addresses = Array.from({ length: 12_345 }, (_, i) => `c.node.node-${i}.kubelet`).sort();
-  const source = {
-    actors: () => addresses,
-    summarizeActor: (address: string) => ({
-      address,
-      kind: 'kubelet',
-      incarnation: 1,
-      machine: 'm',
-      stateValue: 'running',
-      activities: [],
-    }),
-  };
-  const found: string[] = [];
-  for (let after: string | undefined = ''; after !== undefined; ) {
-    const page: ActorPage = listActors(source, { after });
-    expect(JSON.stringify(page).length).toBeLessThan(600_000);
-    found.push(...page.actors.map(({ address }) => address));
-    after = page.next;
-  }
-  expect(found).toEqual(addresses);
-});
-
-test('an API server is listed with its oldest requests', () => {
-  const activities = Array.from({ length: 300 }, (_, i) => {
-    return { about: `get pods default/web-${i}`, table: 'get', stage: 'reading', source: {} };
-  });
-  const summary = { kind: 'kube-apiserver', incarnation: 1, machine: 'm', stateValue: 'serving', activities };
-  const source = {
-    actors: () => ['c.master.apiserver.0'],
-    summarizeActor: (address: string) => ({ address, ...summary }),
-  };
-  const [server] = listActors(source, {}).actors;
-  expect(server?.activities).toHaveLength(100);
-  expect(server?.activities?.[0]).toEqual({ about: 'get pods default/web-0', stage: 'reading' });
 });

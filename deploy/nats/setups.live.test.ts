@@ -1,23 +1,16 @@
-/** Tests of the NATS set-ups that operators have: three servers, leaf nodes with domains, and accounts with limits. */
+/** Tests of the NATS set-ups that operators have: leaf nodes with domains, and accounts with limits. */
 
 import type { NatsConnection } from 'nats';
 import { afterEach, describe, expect, test } from 'vitest';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
-import { hasNatsServer, NatsServer, startServerCluster } from '../../engine/nats/testing/server.ts';
+import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { openTraceStream } from '../trace/hosts/trace-stream.ts';
-import {
-  addMissingReplicas,
-  bucketName,
-  clustersOn,
-  documentKey,
-  openBuckets,
-  removeBuckets,
-} from './cluster-buckets.ts';
+import { bucketName, clustersOn, documentKey, removeBuckets } from './cluster-buckets.ts';
 import { publishKeys } from './cluster-keys.ts';
 import type { HostsError } from './hosts-error.ts';
 import { jetStreamManager } from './kv-bucket.ts';
-import { retryWhileElecting } from './leader-election.ts';
+import { natsStore } from './nats-store.ts';
 
 const servers: NatsServer[] = [];
 const clients: NatsClient[] = [];
@@ -40,7 +33,7 @@ async function connect(urls: readonly string[], options: { user?: string; domain
 }
 
 const found = (connection: NatsConnection, cluster = 'c') =>
-  openBuckets(connection, cluster, { isFounding: true, isHost: true });
+  natsStore(connection).open(cluster, { isFounding: true, isHost: true });
 
 async function refusalOf(opening: Promise<unknown>): Promise<HostsError> {
   return opening.then(
@@ -50,30 +43,6 @@ async function refusalOf(opening: Promise<unknown>): Promise<HostsError> {
 }
 
 describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
-  test('of three servers keeps three copies, also of what one server began, and outlasts the death of each', async () => {
-    const cluster = await startServerCluster(3, { jetstream: true });
-    servers.push(...cluster);
-    const connection = await connect(cluster.map(({ url }) => url));
-    const buckets = await found(connection);
-    expect(buckets.replicas).toBe(3);
-    const { streams } = await jetStreamManager(connection);
-    const replicasOf = async (content: 'placement' | 'leases') =>
-      (await streams.info(`KV_${bucketName('c', content)}`)).config.num_replicas;
-    await streams.update(`KV_${bucketName('c', 'leases')}`, { num_replicas: 1 });
-    await addMissingReplicas(buckets);
-    expect([await replicasOf('placement'), await replicasOf('leases')]).toEqual([3, 3]);
-    for (const [i, server] of cluster.entries()) {
-      // As docs/reference/nats.md tells operators. A server that has not caught up delays the election, by minutes at worst.
-      for (const one of cluster) await expect.poll(() => one.health()).toBe('ok');
-      await server.kill();
-      const write = () => buckets.placement.put(documentKey, `without ${i}`);
-      await retryWhileElecting(connection, 'writing', write, { isOpen: true });
-      await server.start();
-      const entry = await retryWhileElecting(connection, 'reading', () => buckets.placement.get(documentKey));
-      expect(entry?.string()).toBe(`without ${i}`);
-    }
-  }, 180_000);
-
   test('is found from a leaf node by the JetStream domain, and not founded there a second time', async () => {
     const port = await reservePort();
     const leafnodes = `leafnodes { listen: "127.0.0.1:${port}" }`;
@@ -82,14 +51,15 @@ describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
     const leaf = await serve(`jetstream { store_dir: "$FOLDER/streams", domain: leaf }\n${remotes}`);
     const atHub = await connect([hub.url]);
     const buckets = await found(atHub);
-    await buckets.placement.put(documentKey, 'the document');
+    await buckets.placement.put(documentKey, 'the document', 5_000);
 
     const atLeaf = await connect([leaf.url], { domain: 'hub' });
     await expect.poll(() => clustersOn(atLeaf).catch(() => []), { timeout: 20_000 }).toEqual(['c']);
-    const same = await openBuckets(atLeaf, 'c', { isFounding: false });
-    expect((await same.placement.get(documentKey))?.string()).toBe('the document');
-    await same.leases.put('a.1', 'here');
-    expect((await buckets.leases.get('a.1'))?.string()).toBe('here');
+    const same = await natsStore(atLeaf).open('c', { isFounding: false });
+    expect((await same.placement.get(documentKey))?.value).toBe('the document');
+    expect(await same.placement.replace(documentKey, 'changed', 1)).toBe(2);
+    await same.leases.put('a.1', 'here', 5_000);
+    expect((await buckets.leases.get('a.1'))?.value).toBe('here');
 
     const local = await connect([leaf.url]);
     // A host with an API server says where it receives fragments.
@@ -104,7 +74,7 @@ describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
     expect((await refusalOf(found(local))).fix).toMatch(/--nats-domain NAME/);
     expect(await clustersOn(local)).toEqual([]);
     // A host that writes a lost cluster again is not refused for the others.
-    await openBuckets(local, 'c', { isFounding: true, isRestoring: true, isHost: true });
+    await natsStore(local).open('c', { isFounding: true, isRestoring: true, isHost: true });
   }, 60_000);
 
   test('works in an account that requires a size limit for every stream', async () => {

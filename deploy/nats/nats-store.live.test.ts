@@ -1,0 +1,36 @@
+/** Runs the conformance suite of buckets on a real nats-server. */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type NatsConnection } from 'nats';
+import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
+import { natsStore } from './nats-store.ts';
+import { type StoreUnderTest, testBucketStore } from './testing/conformance.ts';
+
+describe.skipIf(!hasNatsServer)('on a real server', () => {
+  let server: NatsServer;
+  let connections: NatsConnection[] = [];
+
+  beforeAll(async () => {
+    server = await NatsServer.start({ jetstream: true });
+    const options = { servers: server.url, maxReconnectAttempts: -1, reconnectTimeWait: 50 };
+    connections = await Promise.all([1, 2, 3].map(() => connect(options)));
+  });
+  afterAll(async () => {
+    for (const connection of connections) await connection.close();
+    await server?.dispose();
+  });
+
+  testBucketStore(() => ({
+    stores: connections.map((connection) => natsStore(connection)) as unknown as StoreUnderTest['stores'],
+    run: (test) => test,
+    async restart(data) {
+      await server.kill();
+      if (data === 'lost') rmSync(join(server.folder, 'streams'), { recursive: true });
+      await server.start();
+      await expect.poll(() => Promise.all(connections.map((connection) => connection.rtt()))).toBeDefined();
+    },
+    setPaused: (isPaused) => (isPaused ? server.pause() : server.resume()),
+  }));
+});

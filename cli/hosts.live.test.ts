@@ -113,12 +113,12 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
   test('troupe hosts --release refuses a running host, and releases one that has left', async () => {
     expect(await runTroupe(['hosts', '--release', 'a', ...nats])).toBe(1);
     expect(output.err).toMatch(
-      /^host a: lives as process \d+ on machine .*, and has etcd 0, apiserver 0, node-1\.\.node-3 \(3\)\n {4}fix: /,
+      /^host a: is running as process \d+ on machine .*, and has etcd 0, apiserver 0, node-1\.\.node-3 \(3\)\n {4}fix: /,
     );
     expect(await runTroupe(['hosts', '--release', 'b', ...nats])).toBe(0);
     expect(output.out).toBe('host b is released: others can have etcd 1, node-4..node-503 (500)\n');
     expect(await runTroupe(['hosts', '--cluster', 'c', '--remove', ...nats])).toBe(1);
-    expect(output.err).toContain('cluster c: has a host that lives: a');
+    expect(output.err).toContain('cluster c: still has a running host: a');
   });
 
   test('troupe hosts exits with 1 when the cluster does not exist', async () => {

@@ -34,7 +34,7 @@ test('a key is for its owner alone, and outlives all changes of the users', asyn
 });
 
 test.each([
-  ['hosts: { a: { node: a-1 } }', ': hosts.a.node: is not known\n    fix: write control, nodes\n'],
+  ['hosts: { a: { node: a-1 } }', ': hosts.a.node: is not a known field\n    fix: write control, nodes\n'],
   ['hosts: [a', /: is no valid YAML: .* at line 1, column \d+\n {4}fix: /],
   ['', ': hosts: names nobody\n    fix: write hosts: { control-1: { control: true } }\n'],
 ])('a file with %j is refused, with the field and the fix', async (text, message) => {

@@ -125,7 +125,7 @@ describe.concurrent('a fault that a command holds', () => {
       expect(frozen.said).toMatch(/a: nobody there\n {2}b: in force: .*\n {2}late: nobody there\n$/);
       const unknownCluster = await run('fault', 'list', ...to, '--cluster', 'other');
       expect(unknownCluster.code).toBe(1);
-      expect(unknownCluster.said).toContain('knows no cluster other\n    fix: start it first: troupe up --nats URL');
+      expect(unknownCluster.said).toContain('has no cluster other\n    fix: start it first: troupe up --nats URL');
       await Promise.all(
         [a, b, lateHost].map((one) => one.until(/fault ends: crash node-2 .*: its commander is silent/)),
       );

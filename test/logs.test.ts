@@ -95,11 +95,11 @@ test.skipIf(!hasNatsServer)('each host logs once that NATS is lost, and once tha
   await expect.poll(() => matchesIn('a.log', /lost the connection to NATS/).length).toBe(1);
   await server.start();
   for (const name of ['a.log', 'b.log']) {
-    await expect.poll(() => matchesIn(name, /^connected again to NATS/)).toHaveLength(1);
+    await expect.poll(() => matchesIn(name, /^reconnected to NATS/)).toHaveLength(1);
     expect(matchesIn(name, /lost the connection to NATS/)).toHaveLength(1);
   }
   await end(second);
-  await expect.poll(() => matchesIn('a.log', /^host b has left in good order/)).toHaveLength(1);
+  await expect.poll(() => matchesIn('a.log', /^host b has left cleanly/)).toHaveLength(1);
   await end(first);
   await server.dispose();
   expect(readFileSync(join(folder, 'a.log'), 'utf8')).not.toContain(password);

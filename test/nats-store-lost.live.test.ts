@@ -45,7 +45,7 @@ async function startHost(command: string, name: string, ...more: string[]) {
 }
 
 // With an election, the controller manager would wait for the Lease of its predecessor after the restart.
-const noElection = ['--set', 'cluster.settings.controller-manager.leader-elect=false'];
+const noElection = ['--set', 'kube-controller-manager.leader-elect=false'];
 const startCluster = () => startHost('up', 'a', '--port', '0', '--kubeconfig', kubeconfig, ...noElection);
 
 async function end(child: ChildProcess): Promise<void> {

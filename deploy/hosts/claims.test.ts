@@ -66,15 +66,15 @@ describe('roles', () => {
     const a = withJoinedHost(emptyDocument, 'a', joinRequest('scheduler,etcd'));
     expect(await refusalOf(() => withJoinedHost(a, 'b', joinRequest('scheduler')))).toMatchObject({
       code: 'had',
-      message: 'scheduler has none left: the only replica is had (scheduler 0 on a)',
+      message: 'scheduler has no free replica: the only replica is taken (scheduler 0 on a)',
       fix: expect.stringContaining('--take-over'),
     });
     expect(await refusalOf(() => withJoinedHost(a, 'b', joinRequest('etcd=0')))).toMatchObject({
-      message: 'etcd 0 is had by host a',
+      message: 'etcd 0 belongs to host a',
       fix: expect.stringContaining('--take-over a'),
     });
     expect((await refusalOf(() => withJoinedHost(a, 'b', joinRequest('etcd=3')))).message).toBe(
-      'cluster c has 3 of etcd: 0 to 2',
+      'cluster c has only the etcd replicas 0 to 2',
     );
     expect((await refusalOf(() => withJoinedHost(a, 'b', joinRequest('metrics-server')))).message).toBe(
       'cluster c has no metrics-server',
@@ -125,7 +125,7 @@ describe('nodes', () => {
     const a = withJoinedHost(emptyDocument, 'a', joinRequest('', 3));
     expect(await refusalOf(() => withJoinedHost(a, 'a', joinRequest('', 2)))).toMatchObject({
       code: 'differs',
-      message: 'host a has node-1..node-3 (3) already, and only 2 were asked for',
+      message: 'host a already has node-1..node-3 (3), and only 2 were requested',
       fix: expect.stringContaining('--release a'),
     });
     const large = joinRequest('', 0, { nodes: [{ count: 3, capacity: { cpu: '64' } }] });
@@ -143,7 +143,7 @@ describe('nodes', () => {
   test('cannot have a prefix that ends in a digit, since two nodes would get one name', async () => {
     const asked = joinRequest('', 0, { nodes: [{ count: 1, prefix: 'node-1' }] });
     expect((await refusalOf(() => withJoinedHost(emptyDocument, 'a', asked))).fix).toBe(
-      'write one that does not: "node-1-"',
+      'use one that does not, such as "node-1-"',
     );
   });
 });
@@ -184,12 +184,13 @@ describe('a host', () => {
     const takeOver = joinRequest('', 0, { takeOver: ['a'] });
     expect(await refusalOf(() => withJoinedHost(two, 'c', takeOver, ['a']))).toMatchObject({
       code: 'in-use',
-      message: 'host a lives as process 100 on machine machine-a-id, and has etcd 0, scheduler 0, node-1..node-3 (3)',
+      message:
+        'host a is running as process 100 on machine machine-a-id, and has etcd 0, scheduler 0, node-1..node-3 (3)',
     });
     expect((await refusalOf(() => releaseHost(two, 'a', new Set(['a'])))).code).toBe('in-use');
     expect(await refusalOf(() => withJoinedHost(two, 'a', joinRequest(''), ['a']))).toMatchObject({
       code: 'in-use',
-      message: 'host a runs already as process 100 on machine machine-a-id, since 2026-01-02T00:00:00.000Z',
+      message: 'host a is already running as process 100 on machine machine-a-id, since 2026-01-02T00:00:00.000Z',
       fix: expect.stringContaining('--name a-2'),
     });
   });
@@ -207,7 +208,7 @@ describe('a host', () => {
   test('continues after a gap if the claim is still its own, but not when another process has it', async () => {
     expect(resumeHost(two, 'a', 'a-id').hosts.a).toMatchObject({ id: 'a-id', returns: 1 });
     expect((await refusalOf(() => resumeHost(two, 'a', 'older'))).message).toMatch(
-      /^host a is another process now: 100/,
+      /^host a now runs as another process: 100/,
     );
     const c = withJoinedHost(two, 'c', joinRequest('', 0, { takeOver: ['a'] }));
     expect(await refusalOf(() => resumeHost(c, 'a', 'a-id'))).toMatchObject({ code: 'lost' });
@@ -234,8 +235,8 @@ describe('a member of etcd', () => {
   test('that was started can only be claimed with its data', async () => {
     expect(await refusalOf(() => withJoinedHost(started, 'b', joinRequest('etcd')))).toMatchObject({
       code: 'no-data',
-      message: 'etcd 1 has data on host b, written since 2026-01-03T00:00:00.000Z (d1), and this host has none of them',
-      fix: expect.stringMatching(/--data-dir that host b had.*--forget-etcd 1/),
+      message: 'etcd 1 has data on host b, written since 2026-01-03T00:00:00.000Z (d1), and this host does not have it',
+      fix: expect.stringMatching(/--data-dir of host b.*--forget-etcd 1/),
     });
     expect(
       (await refusalOf(() => withJoinedHost(started, 'b', joinRequest('', 0, { data: { 1: 'other' } })))).message,
@@ -280,7 +281,7 @@ describe('a cluster', () => {
     expect(() => checkClusterSettings(emptyDocument, { ...frame, controlPlane: { ...rest, etcd } })).not.toThrow();
     const asked = { ...frame, controlPlane: { ...frame.controlPlane, etcd: 5 }, masterZones: ['x'] };
     expect((await refusalOf(() => checkClusterSettings(emptyDocument, asked))).message).toBe(
-      'cluster c is there already, and was founded with other controlPlane, masterZones',
+      'cluster c already exists, and was created with different controlPlane, masterZones',
     );
   });
 });

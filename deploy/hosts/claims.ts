@@ -71,8 +71,8 @@ export function hostInUseError(host: string, { machine, pid, joinedAt }: HostEnt
   return new HostsError(
     'in-use',
     `host ${host}`,
-    `runs already as process ${pid} on machine ${machine}, since ${new Date(joinedAt).toISOString()}`,
-    `end that one first, or give this one a name of its own: --name ${host}-2`,
+    `is already running as process ${pid} on machine ${machine}, since ${new Date(joinedAt).toISOString()}`,
+    `stop that process first, or give this host another name: --name ${host}-2`,
   );
 }
 
@@ -88,8 +88,8 @@ function takeOver(
     throw new HostsError(
       'bad-ask',
       `host ${host}`,
-      'cannot take itself over',
-      'leave --take-over away: it comes back by itself',
+      'cannot take over itself',
+      'omit --take-over: a host that restarts gets its roles and nodes back',
     );
   }
   if (otherEntry === undefined) {
@@ -102,8 +102,8 @@ function takeOver(
     throw new HostsError(
       'in-use',
       `host ${other}`,
-      `lives as process ${otherEntry.pid} on machine ${otherEntry.machine}, and has ${describeClaims(otherEntry)}`,
-      `end that one first: what a living host has, nobody else can have`,
+      `is running as process ${otherEntry.pid} on machine ${otherEntry.machine}, and has ${describeClaims(otherEntry)}`,
+      `stop it first: a running host cannot be taken over`,
     );
   }
   const ownEntry = document.hosts[host];
@@ -134,8 +134,8 @@ export function resumeHost(document: ClusterDocument, host: string, id: string):
   if (entry?.id !== id) throw hostLostError(document, host);
   const newer = entry.code && unreadableVersion(document, entry.code);
   if (newer !== undefined) {
-    const what = `was silent, and the cluster runs Troupe ${newer} now, which ${entry.code?.version} cannot read`;
-    throw new HostsError('lost', `host ${host}`, what, `this process ends; start it again with Troupe ${newer}`);
+    const what = `was unreachable, and the cluster now runs Troupe ${newer}, which ${entry.code?.version} cannot read`;
+    throw new HostsError('lost', `host ${host}`, what, `this process is exiting; restart it with Troupe ${newer}`);
   }
   return withHost(document, host, { ...entry, returns: entry.returns + 1 });
 }
@@ -147,7 +147,7 @@ export function hostLostError(document: ClusterDocument, host: string): HostsErr
     entry === undefined
       ? 'is no longer in the cluster: it was released, or another host took it over'
       : `now runs as another process: ${entry.pid} on machine ${entry.machine}, since ${new Date(entry.joinedAt).toISOString()}`;
-  return new HostsError('lost', `host ${host}`, what, 'this process ends; start it again when it is to be the host');
+  return new HostsError('lost', `host ${host}`, what, 'this process is exiting; restart it if it should be this host');
 }
 
 /** Records that a process has left in good order. The host keeps its claim for its return. */
@@ -168,12 +168,12 @@ export function releaseHost(document: ClusterDocument, host: string, living: Rea
     throw new HostsError('bad-ask', `host ${host}`, 'is not in the cluster', `its hosts are: ${names}`);
   }
   if (living.has(host)) {
-    const what = `lives as process ${entry.pid} on machine ${entry.machine}, and has ${describeClaims(entry)}`;
+    const what = `is running as process ${entry.pid} on machine ${entry.machine}, and has ${describeClaims(entry)}`;
     throw new HostsError(
       'in-use',
       `host ${host}`,
       what,
-      'end it first, or let it give back what it has as it ends: --release',
+      'stop it first, or start it with --release, so that it releases its roles and nodes when it stops',
     );
   }
   return withoutHost(document, host);
@@ -199,7 +199,7 @@ export function startMember(
       'had',
       `etcd ${index}`,
       `is not on host ${host}`,
-      `ask for it when it joins: --role etcd=${index}`,
+      `request it when the host joins: --role etcd=${index}`,
     );
   }
   if (document.members[index]?.data === data) return document;
@@ -218,7 +218,7 @@ export function forgetMember(document: ClusterDocument, index: number, living: R
   }
   const owner = Object.keys(document.hosts).find((name) => document.hosts[name]?.roles.etcd?.includes(index));
   if (owner !== undefined && living.has(owner)) {
-    throw new HostsError('in-use', `etcd ${index}`, `runs on host ${owner}`, 'end that host first');
+    throw new HostsError('in-use', `etcd ${index}`, `runs on host ${owner}`, 'stop that host first');
   }
   const members = Object.fromEntries(Object.entries(document.members).filter(([number]) => number !== String(index)));
   return { ...document, members };
@@ -232,8 +232,8 @@ export function checkClusterSettings({ frame }: ClusterDocument, settings: Clust
   throw new HostsError(
     'differs',
     `cluster ${frame.name}`,
-    `is there already, and was founded with other ${differing.join(', ')}`,
-    'use the options of its first start, or join it as it is: troupe host --name NAME; for a second cluster, add --set cluster.name=NAME',
+    `already exists, and was created with different ${differing.join(', ')}`,
+    'use the options it was created with, or join it as it is: troupe cluster join --name NAME; for a second cluster, add --set cluster.name=NAME',
   );
 }
 

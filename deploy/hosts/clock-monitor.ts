@@ -76,7 +76,7 @@ export class ClockMonitor {
     const isOff = Math.abs(offset.offsetMs) - offset.uncertaintyMs > clockOffsetMaxMs;
     if (isOff && !this.#warned.has(name)) {
       warn(
-        `the clock of host ${name} differs by ${describeOffset(offset)} from this one's: etcd's members may not differ by a second, and ages, tokens and the order of events are wrong by it; set both by NTP`,
+        `the clock of host ${name} differs by ${describeOffset(offset)} from this one's: etcd tolerates less than a second, and ages, token lifetimes and the order of events are off by that much; sync both with NTP`,
       );
     }
     if (isOff) this.#warned.add(name);

@@ -50,7 +50,12 @@ export async function deleteCluster(store: BucketStore, cluster: string): Promis
   const { document } = await placement.read();
   const [living] = await sure(document);
   if (living !== undefined) {
-    throw new HostsError('in-use', `cluster ${cluster}`, `has a host that lives: ${living}`, 'end all its hosts first');
+    throw new HostsError(
+      'in-use',
+      `cluster ${cluster}`,
+      `still has a running host: ${living}`,
+      'stop all its hosts first',
+    );
   }
   await store.remove(cluster);
 }

@@ -104,7 +104,7 @@ export class DocumentStore {
       }
       await sleep(store.clock, store.random() * retryDelayMaxMs);
     }
-    throw new HostsError('nats', `cluster ${cluster}`, 'is changed by others all the time', 'try again');
+    throw new HostsError('nats', `cluster ${cluster}`, 'keeps being changed by other hosts', 'try again');
   }
 
   #keep(document: ClusterDocument): void {

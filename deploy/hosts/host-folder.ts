@@ -43,7 +43,7 @@ export class HostFolder {
       throw new DataError(
         path,
         `has the data of ${owner}`,
-        `name another folder, or --cluster and --name as it has them`,
+        `use another folder, or set --cluster and --name to match it`,
       );
     }
     this.version = existing?.version ?? version;

@@ -208,7 +208,7 @@ export class HostLease {
   #checkValidity(): void {
     if (this.#state !== 'kept' || this.#uncertainSince !== undefined || this.isCertainlyValid()) return;
     this.#uncertainSince = this.#clock.now() - Math.max(0, this.ageMs - this.#validMs);
-    const why = this.#lastError === '' ? 'this process did not run, or NATS did not answer in time' : this.#lastError;
+    const why = this.#lastError === '' ? 'this process was suspended, or NATS did not answer in time' : this.#lastError;
     this.#observer?.uncertain(why);
   }
 
@@ -228,6 +228,6 @@ export class HostLease {
 
   #renewalError(): HostsError {
     const what = `could not renew its lease in time: ${this.#lastError || 'NATS did not answer'}`;
-    return new HostsError('nats', `host ${this.#holder.host}`, what, 'see how NATS is, and start the host again');
+    return new HostsError('nats', `host ${this.#holder.host}`, what, 'check NATS, and restart the host');
   }
 }

@@ -35,9 +35,9 @@ test('a host joins, falls silent, answers again, starts again, and leaves', asyn
   watch.stop();
   expect(lines).toEqual([
     'host b has joined with etcd 1',
-    'host b does not answer any more: its process has ended or does not run, or it is cut off',
-    'host b answers again',
-    'host b has started again (start 2) with etcd 1',
-    'host b has left in good order',
+    'host b has stopped responding: its process has exited or is suspended, or it is cut off',
+    'host b is responding again',
+    'host b has restarted (start 2) with etcd 1',
+    'host b has left cleanly',
   ]);
 });

@@ -69,20 +69,20 @@ export class HostWatch {
     const missed = this.#missed.get(name) ?? 0;
     this.#missed.set(name, isAnswered ? 0 : missed + 1);
     const fields = { otherHost: name };
-    if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} answers again`, fields);
+    if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} is responding again`, fields);
     if (isAnswered || missed + 1 !== missedMax) return;
-    const why = 'its process has ended or does not run, or it is cut off';
-    this.#log.write('warn', `host ${name} does not answer any more: ${why}`, fields);
+    const why = 'its process has exited or is suspended, or it is cut off';
+    this.#log.write('warn', `host ${name} has stopped responding: ${why}`, fields);
   }
 }
 
 function describeChange(before: HostEntry | undefined, now: HostEntry | undefined): string | undefined {
   if (now === undefined)
-    return 'is no part of the cluster any more: its nodes and replicas are free, or another host has them';
+    return 'is no longer in the cluster: its nodes and replicas are free, or another host has them';
   if (before?.id !== now.id) {
     const parts = [describeRoles(now.roles), now.nodes.length === 0 ? '' : describeNodes(now.nodes)];
     const what = parts.filter((part) => part !== '').join(', ') || 'nothing yet';
-    return `${before === undefined ? 'has joined' : `has started again (start ${now.starts})`} with ${what}`;
+    return `${before === undefined ? 'has joined' : `has restarted (start ${now.starts})`} with ${what}`;
   }
-  return before.leftAt === undefined && now.leftAt !== undefined ? 'has left in good order' : undefined;
+  return before.leftAt === undefined && now.leftAt !== undefined ? 'has left cleanly' : undefined;
 }

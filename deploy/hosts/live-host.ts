@@ -75,7 +75,7 @@ export class LiveHost {
     await membership.startRenewing({
       uncertain: (why) => warn(`cut off from the other hosts: ${why}`),
       confirmed: (gapMs) => {
-        warn(`joined to the other hosts again, after ${(gapMs / 1000).toFixed(1)} s`);
+        warn(`reconnected to the other hosts after ${(gapMs / 1000).toFixed(1)} s`);
         if (host !== undefined) void host.#servedFaults.catchUp();
       },
       lost: (error) => lost.abort(error),

@@ -57,7 +57,7 @@ describe.skipIf(!hasNatsServer)('JetStream', () => {
     });
     expect(await refusalOf(() => joinOn(server))).toMatchObject({
       code: 'nats',
-      message: expect.stringMatching(/has no room left in JetStream: .*\(JetStream error \d+\), while opening/),
+      message: expect.stringMatching(/is out of JetStream storage: .*\(JetStream error \d+\), while opening/),
       fix: expect.stringContaining('max_file_store'),
     });
   });
@@ -79,7 +79,7 @@ describe.skipIf(!hasNatsServer)('JetStream', () => {
     };
     await expect(fill()).rejects.toThrow(/resource|storage|maximum/);
     await expect.poll(() => told.length).toBeGreaterThan(0);
-    expect(told[0]).toMatch(/has no room left in JetStream: .*, while renewing the lease of host a/);
+    expect(told[0]).toMatch(/is out of JetStream storage: .*, while renewing the lease of host a/);
     const joining = { cluster: 'c', host: 'b', code, request: joinRequest('etcd', 3) };
     expect((await refusalOf(() => Membership.join(natsStore(connection), joining))).code).toBe('nats');
     expect(Object.keys((await readCluster(connection, 'c')).hosts)).toEqual(['a']);

@@ -29,7 +29,7 @@ export function claimNodes(
     if (!requestedByKind.has(kind))
       throw differsError(host, ownRanges, 'with other options (capacity, labels, zones or names)');
     if (total(ranges) > total(requestedByKind.get(kind) ?? [])) {
-      throw differsError(host, ownRanges, `and only ${total(requestedByKind.get(kind) ?? [])} were asked for`);
+      throw differsError(host, ownRanges, `and only ${total(requestedByKind.get(kind) ?? [])} were requested`);
     }
   }
   const taken = Object.values(document.hosts).flatMap(({ nodes }) => nodes);
@@ -59,7 +59,7 @@ function freeRange(taken: readonly NodeRange[], group: NodeGroup, count: number)
       'bad-ask',
       `the prefix "${prefix}"`,
       'ends in a digit',
-      `write one that does not: "${prefix}-"`,
+      `use one that does not, such as "${prefix}-"`,
     );
   }
   const from = lowestGap(
@@ -73,7 +73,7 @@ function freeRange(taken: readonly NodeRange[], group: NodeGroup, count: number)
       'had',
       `${count} more nodes`,
       `do not fit: there are addresses for ${room} more`,
-      'ask for fewer',
+      'request fewer nodes',
     );
   }
   const samePrefix = taken.filter((range) => range.prefix === prefix);
@@ -126,7 +126,7 @@ function differsError(host: string, had: readonly NodeRange[], reason: string): 
   return new HostsError(
     'differs',
     `host ${host}`,
-    `has ${describeNodes(had)} already, ${reason}`,
-    `ask for the same again, or for none to have them as they are; to give them back first: troupe hosts --release ${host}`,
+    `already has ${describeNodes(had)}, ${reason}`,
+    `request the same nodes again, or none to keep them as they are; to release them first: troupe cluster hosts --release ${host}`,
   );
 }

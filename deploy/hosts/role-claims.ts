@@ -51,11 +51,11 @@ function parseRole(word: string): RoleRequest | typeof allRoles {
     const close = closestWord(name, [...components, allRoles]);
     const fix =
       close === undefined ? `the roles are ${components.join(', ')}, ${allRoles}` : `did you mean "${close}"?`;
-    throw new HostsError('bad-ask', `"${word}"`, 'is no role', fix);
+    throw new HostsError('bad-ask', `"${word}"`, 'is not a role', fix);
   }
   if (number === undefined) return { component };
   if (/^\d+$/.test(number)) return { component, index: Number(number) };
-  throw new HostsError('bad-ask', `"${word}"`, 'is no role', `write ${component}=1 for replica 1, counted from 0`);
+  throw new HostsError('bad-ask', `"${word}"`, 'is not a role', `write ${component}=1 for replica 1, counted from 0`);
 }
 
 /**
@@ -122,27 +122,27 @@ function freeReplica(
 
 function checkFree(document: ClusterDocument, component: ControlPlaneComponent, index: number, count: number): void {
   if (index >= count) {
-    const what = count === 0 ? `has no ${component}` : `has ${count} of ${component}: 0 to ${count - 1}`;
-    const fix = count === 0 ? 'leave that role away' : `ask for one of them, such as ${component}=${count - 1}`;
+    const what = count === 0 ? `has no ${component}` : `has only the ${component} replicas 0 to ${count - 1}`;
+    const fix = count === 0 ? 'omit that role' : `request one of them, such as ${component}=${count - 1}`;
     throw new HostsError('bad-ask', `cluster ${document.frame.name}`, what, fix);
   }
   const owner = hostOfReplica(document, component, index);
   if (owner === undefined) return;
-  const fix = `ask for ${component} without a number, or, when ${owner} is gone for good, for all it had: --take-over ${owner}`;
-  throw new HostsError('had', `${component} ${index}`, `is had by host ${owner}`, fix);
+  const fix = `request ${component} without a number, or take over ${owner} if it is gone for good: --take-over ${owner}`;
+  throw new HostsError('had', `${component} ${index}`, `belongs to host ${owner}`, fix);
 }
 
 function noReplicaLeftError(document: ClusterDocument, component: ControlPlaneComponent, count: number): HostsError {
   if (count === 0) {
-    return new HostsError('bad-ask', `cluster ${document.frame.name}`, `has no ${component}`, 'leave that role away');
+    return new HostsError('bad-ask', `cluster ${document.frame.name}`, `has no ${component}`, 'omit that role');
   }
   const owners = Array.from(
     { length: count },
     (_, i) => `${component} ${i} on ${hostOfReplica(document, component, i)}`,
   );
-  const fix = 'leave that role away, or name the host that is gone for good: --take-over HOST';
+  const fix = 'omit that role, or take over a host that is gone for good: --take-over HOST';
   const all = count === 1 ? 'the only replica is' : `all ${count} replicas are`;
-  return new HostsError('had', component, `has none left: ${all} had (${owners.join(', ')})`, fix);
+  return new HostsError('had', component, `has no free replica: ${all} taken (${owners.join(', ')})`, fix);
 }
 
 function hasData({ members }: ClusterDocument, index: number, data: MemberData): boolean {
@@ -158,11 +158,11 @@ function checkData(document: ClusterDocument, index: number, data: MemberData): 
   if (hasData(document, index, data)) return;
   const member = document.members[index] as { host: string; at: number; data: string };
   const localData =
-    data[index] === undefined ? 'this host has none of them' : `what lies here are others (${data[index]})`;
+    data[index] === undefined ? 'this host does not have it' : `this host has different data (${data[index]})`;
   throw new HostsError(
     'no-data',
     `etcd ${index}`,
     `has data on host ${member.host}, written since ${new Date(member.at).toISOString()} (${member.data}), and ${localData}`,
-    `bring the --data-dir that host ${member.host} had, or, when it is lost, give the member up: troupe hosts --forget-etcd ${index}`,
+    `use the --data-dir of host ${member.host}, or reset the member if that is lost: troupe cluster hosts --forget-etcd ${index}`,
   );
 }

@@ -53,7 +53,7 @@ test('data of another cluster with the same name are never mixed with this one',
   const other = { ...early, foundedAt: early.foundedAt + 1 };
   expect(await refusalOf(() => addSavedDocument(other, late, '/data'))).toMatchObject({
     code: 'differs',
-    message: expect.stringMatching(/^\/data has data of a cluster c that was founded by host a at 2026-/),
-    fix: expect.stringContaining('troupe hosts --cluster c --remove'),
+    message: expect.stringMatching(/^\/data has data of a cluster c that was created by host a at 2026-/),
+    fix: expect.stringContaining('troupe cluster hosts --cluster c --remove'),
   });
 });

@@ -76,11 +76,11 @@ function overlap(a: NodeRange, b: NodeRange): boolean {
 function otherClusterError(document: ClusterDocument, saved: ClusterDocument, place: string): HostsError {
   const { name } = document.frame;
   const describe = ({ foundedAt, foundedBy }: ClusterDocument) =>
-    `founded by host ${foundedBy} at ${new Date(foundedAt).toISOString()}`;
+    `created by host ${foundedBy} at ${new Date(foundedAt).toISOString()}`;
   return new HostsError(
     'differs',
     place,
     `has data of a cluster ${name} that was ${describe(saved)}, and NATS has another one, ${describe(document)}`,
-    `to go on with these data, end the hosts of the other one, remove it (troupe hosts --cluster ${name} --remove), and start this host first; to join the other one, name another folder: --data-dir DIR`,
+    `to keep this data, stop the hosts of the other cluster, remove it (troupe cluster hosts --cluster ${name} --remove), and start this host first; to join the other cluster, use another folder: --data-dir DIR`,
   );
 }

@@ -39,7 +39,7 @@ test.each([
 test('versions that are further apart are refused while the other one runs, with the next step', async () => {
   expect(await refusalOf(() => checkVersionSkew(clusterOf(first), 'b', third, living))).toMatchObject({
     message: 'host a runs Troupe 0.3.0, which cannot share a cluster with 0.5.0',
-    fix: 'upgrade one minor version at a time, all hosts to 0.4 first; or end all hosts, and start them again with 0.5.0',
+    fix: 'upgrade one minor version at a time, all hosts to 0.4 first; or stop all hosts, and restart them with 0.5.0',
   });
   checkVersionSkew(clusterOf(first), 'b', fourth, new Set());
   checkVersionSkew(clusterOf(first), 'a', fourth, new Set());
@@ -64,7 +64,7 @@ test('a host that was taken for dead does not return into a cluster that it cann
 test('Troupe 0.1 shares a cluster with no other version', async () => {
   expect(await refusalOf(() => checkVersionSkew(clusterOf(), 'b', first, living))).toMatchObject({
     message: 'host a runs Troupe 1.0.0, which cannot share a cluster with 0.3.0',
-    fix: 'end all hosts, and start them again with 0.3.0',
+    fix: 'stop all hosts, and restart them with 0.3.0',
   });
   checkVersionSkew(clusterOf(), 'b', first, new Set());
 });

@@ -37,7 +37,7 @@ export function checkVersionSkew(
 ): void {
   const { format, code, frame, hosts } = document;
   if (format !== documentFormat) {
-    const what = `was founded by Troupe ${code.version}, which writes format ${format}; this is ${own.version}, which writes format ${documentFormat}`;
+    const what = `was created by Troupe ${code.version}, which writes format ${format}; this is ${own.version}, which writes format ${documentFormat}`;
     throw new HostsError('other-code', `cluster ${frame.name}`, what, `run Troupe ${code.version} on all hosts`);
   }
   const newer = unreadableVersion(document, own);
@@ -108,7 +108,7 @@ function cannotMixError(host: string, other: Partial<HostCode> & CodeVersion, ow
   const what = `runs Troupe ${other.version}, which cannot share a cluster with ${own.version}`;
   const between = other.exchange && nextMinor(other.version);
   const steps = between === undefined ? '' : `upgrade one minor version at a time, all hosts to ${between} first; or `;
-  const fix = `${steps}end all hosts, and start them again with ${own.version}`;
+  const fix = `${steps}stop all hosts, and restart them with ${own.version}`;
   return new HostsError('other-code', `host ${host}`, what, fix);
 }
 

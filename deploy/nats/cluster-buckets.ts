@@ -124,7 +124,7 @@ export async function removeBuckets(connection: NatsConnection, cluster: string)
       await manager.streams.delete(`KV_${bucketName(cluster, content)}`).catch(undefinedIfNotFound);
     }
   } catch (error) {
-    throw explainNatsError(error, connection, `removing what it keeps of cluster ${cluster}`);
+    throw explainNatsError(error, connection, `removing the buckets of cluster ${cluster}`);
   }
 }
 
@@ -134,6 +134,6 @@ export function clusterNotFound(connection: ServerConnection, cluster: string): 
     'no-cluster',
     `NATS at ${connection.getServer()}`,
     `has no cluster ${cluster}`,
-    'start it first: troupe up --nats URL; or name the one you mean by --cluster NAME',
+    'start it first: troupe up --nats URL; or choose another one with --cluster NAME',
   );
 }

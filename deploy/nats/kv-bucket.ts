@@ -63,7 +63,7 @@ export async function openBucket(
     await createBucket(manager, kvm, bucket, settings);
     info = await find();
   }
-  if (info === undefined) throw new Error(`the bucket ${bucket} is gone again`);
+  if (info === undefined) throw new Error(`the bucket ${bucket} was deleted right after it was created`);
   if (replicates) info = await addReplicas(manager, info);
   // Opened without `allow_direct`, so that reads go to the leader.
   return { bucket: toBucket(connection, bucket, await kvm.open(bucket, { timeout: timeoutMs })), info };

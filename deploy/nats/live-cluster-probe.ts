@@ -21,8 +21,8 @@ export async function checkNoLiveCluster(connection: NatsConnection, cluster: st
   throw new HostsError(
     'no-cluster',
     serverOf(connection),
-    `keeps no cluster ${cluster}, but its host ${host} answers here`,
-    'with leaf nodes, name the JetStream domain that keeps it: --nats-domain NAME; if NATS has just lost its data, try again in a minute; for another cluster, choose another name: --cluster NAME',
+    `has no cluster ${cluster}, but its host ${host} is reachable from here`,
+    'with leaf nodes, set the JetStream domain that stores it: --nats-domain NAME; if NATS has just lost its data, try again in a minute; for another cluster, choose another name: --cluster NAME',
   );
 }
 

@@ -48,29 +48,29 @@ function describe(error: Error, isOpen: boolean): readonly [string, string] | un
     const action = denied.operation === 'subscription' ? 'subscribe' : 'publish to';
     const fix = denied.subject.startsWith('_INBOX.')
       ? 'give the host the name that its user has in users.yaml: --name NAME'
-      : 'permit it in the server: deploy/nats has a configuration with what a host needs';
+      : 'allow it in the server configuration: deploy/nats has an example with the permissions that a host needs';
     return [`does not let this user ${action} ${denied.subject}`, fix];
   }
   const answer = chain.find((one): one is JetStreamApiError => one instanceof JetStreamApiError);
   if (answer !== undefined) return explainRefusal(answer);
   if (chain.some(({ message }) => message.includes('max_payload'))) {
-    return ['takes no message of this size', 'raise max_payload of the server to 1MB, the default'];
+    return ['does not accept a message of this size', 'raise max_payload of the server to 1MB, the default'];
   }
   if (hasNoResponder(error)) {
     if (!isOpen) return noJetStreamExplanation;
     return [
-      'has no leader for what it keeps',
-      'wait for the election, which takes seconds; if it goes on, start the missing servers: a majority has to run',
+      'has no leader for the bucket',
+      'wait for the election, which takes seconds; if this persists, start the missing servers: a majority must be running',
     ];
   }
   if (findNamed('TimeoutError') !== undefined) {
     return [
-      'does not answer for JetStream',
-      'see in the log of the server whether its disk is full (make room, and start it again) or a majority of the servers is missing',
+      'does not answer JetStream requests',
+      'check the server log: its disk may be full (free some space and restart it), or a majority of the servers may be down',
     ];
   }
   if (findNamed('ClosedConnectionError', 'DrainingConnectionError', 'ConnectionError') !== undefined) {
-    return ['is not connected any more', 'see why it ended the connection in the log of the server'];
+    return ['is no longer connected', 'check the server log for why it closed the connection'];
   }
   return undefined;
 }

@@ -70,7 +70,7 @@ describe.skipIf(!hasNatsServer)('a cluster on NATS', () => {
     await atHub.flush();
     await expect
       .poll(async () => (await refusalOf(found(local))).message, { timeout: 20_000 })
-      .toMatch(/keeps no cluster c, but its host a answers here$/);
+      .toMatch(/has no cluster c, but its host a is reachable from here$/);
     expect((await refusalOf(found(local))).fix).toMatch(/--nats-domain NAME/);
     expect(await clustersOn(local)).toEqual([]);
     // A host that writes a lost cluster again is not refused for the others.
@@ -105,7 +105,7 @@ accounts {
       return `${what.replace(/:.*/, '')}: ${fix}`;
     };
     expect(await refused('few')).toMatch(/^allows no more streams in this account: raise max_streams of the account/);
-    expect(await refused('small')).toMatch(/^has no room left in JetStream: .*max_file of the account/);
+    expect(await refused('small')).toMatch(/^is out of JetStream storage: .*max_file of the account/);
     expect(await refused('short')).toMatch(/^allows only smaller streams in this account: raise disk_max_stream_bytes/);
     expect(await refused('plain')).toMatch(/^has no JetStream for this account.*enable it in this one/);
 

@@ -21,12 +21,12 @@ describe('a file of users', () => {
   });
 
   it.each([
-    ['hots: {}', 'hots: is not known: write cluster, hosts, operators, readers'],
-    ['hosts: { a: { node: a-1 } }', 'hosts.a.node: is not known: write control, nodes'],
-    ['hosts: { a: { nodes: a-9..a-1 } }', 'hosts.a.nodes: "a-9..a-1" is no range: write node-1..node-250'],
-    ['hosts: { a: { nodes: a-1..b-9 } }', 'hosts.a.nodes: "a-1..b-9" is no range: write node-1..node-250'],
-    ['hosts: { a: { control: yes please } }', 'hosts.a.control: is neither true nor false'],
-    ['hosts: { a: {} }\nreaders: [a]', 'a: is there twice: give each user a name of its own'],
+    ['hots: {}', 'hots: is not a known field: write cluster, hosts, operators, readers'],
+    ['hosts: { a: { node: a-1 } }', 'hosts.a.node: is not a known field: write control, nodes'],
+    ['hosts: { a: { nodes: a-9..a-1 } }', 'hosts.a.nodes: "a-9..a-1" is not a range: write node-1..node-250'],
+    ['hosts: { a: { nodes: a-1..b-9 } }', 'hosts.a.nodes: "a-1..b-9" is not a range: write node-1..node-250'],
+    ['hosts: { a: { control: yes please } }', 'hosts.a.control: must be true or false'],
+    ['hosts: { a: {} }\nreaders: [a]', 'a: is listed twice: give each user a unique name'],
     ['readers: ["a, b"]', 'readers: must be a list of names'],
     [
       'hosts: { a: { nodes: 250 } }',
@@ -36,7 +36,7 @@ describe('a file of users', () => {
     ['hosts: { a: { nodes: } }', 'hosts.a.nodes: is empty'],
     ['hosts: { a: { nodes: { count: 3 } } }', 'must be a name, a range or a list of them'],
     ['hosts: { a: { nodes: a-* } }', '"a-*" is not a valid node name'],
-    ['hosts: { a: { nodes: a-01..a-10 } }', 'has leading zeros, which the names of nodes do not: write a-1..a-10'],
+    ['hosts: { a: { nodes: a-01..a-10 } }', 'has leading zeros, which node names never have: write a-1..a-10'],
     ['hosts:\n  a, b: { control: true }', '"a, b" is not a host name'],
     ['readers: a', 'readers: must be a list of names: write readers: [NAME]'],
   ])('refuses %s', (text, words) => {

@@ -54,7 +54,7 @@ export function parseUsers(text: string): NatsUser[] {
   const file = fieldsOf(parseSmallYaml(text) ?? {}, 'the file', ['cluster', 'hosts', 'operators', 'readers']);
   const { cluster = 'c' } = file;
   if (typeof cluster !== 'string' || !isName(cluster))
-    throw new UsersError('cluster', 'is no name', 'write the one that troupe up has');
+    throw new UsersError('cluster', 'is not a name', 'use the cluster name that troupe up prints');
   const hosts = Object.entries(fieldsOf(file.hosts ?? {}, 'hosts')).map(([name, entry]) => parseHost(name, entry));
   const users = [
     ...hosts.map((host) => ({ name: host.name, permissions: hostPermissions(cluster, host) })),
@@ -66,7 +66,7 @@ export function parseUsers(text: string): NatsUser[] {
     throw new UsersError('hosts', 'names nobody', 'write hosts: { control-1: { control: true } }');
   const names = users.map(({ name }) => name);
   const duplicate = names.find((name, i) => names.indexOf(name) !== i);
-  if (duplicate !== undefined) throw new UsersError(duplicate, 'is there twice', 'give each user a name of its own');
+  if (duplicate !== undefined) throw new UsersError(duplicate, 'is listed twice', 'give each user a unique name');
   return users;
 }
 
@@ -84,7 +84,7 @@ export function writeUsers(users: readonly NatsUser[], publicKeyOf: (name: strin
       '  } }',
     ].join('\n');
   });
-  return `# Who may send and hear what. Written by \`troupe nats-users\`.\nusers: [\n${blocks.join('\n')}\n]\n`;
+  return `# Who may publish and subscribe to what. Written by \`troupe generate nats-users\`.\nusers: [\n${blocks.join('\n')}\n]\n`;
 }
 
 function listOf(subjects: readonly string[]): string {
@@ -96,9 +96,9 @@ function parseHost(name: string, entry: unknown): PermittedHost {
   const field = `hosts.${name}`;
   const { control, nodes } = fieldsOf(entry ?? {}, field, ['control', 'nodes']);
   if (control !== undefined && typeof control !== 'boolean')
-    throw new UsersError(`${field}.control`, 'is neither true nor false', 'write control: true');
+    throw new UsersError(`${field}.control`, 'must be true or false', 'write control: true');
   if (!isName(name))
-    throw new UsersError('hosts', `${JSON.stringify(name)} is not a host name`, 'write what the host has as --name');
+    throw new UsersError('hosts', `${JSON.stringify(name)} is not a host name`, 'use the --name of the host');
   const ranges = nodes === undefined ? [] : [nodes].flat();
   return { name, isControl: control === true, nodes: ranges.flatMap((range) => parseNodes(range, name)) };
 }
@@ -111,7 +111,7 @@ function parseNodes(entry: unknown, host: string): string[] {
     throw new UsersError(field, 'must name the nodes, not count them', fix);
   }
   if (typeof entry !== 'string') {
-    const fix = `write a range such as ${host}-1..${host}-250, or leave the field out for a host without nodes`;
+    const fix = `write a range such as ${host}-1..${host}-250, or omit the field for a host without nodes`;
     throw new UsersError(field, entry === null ? 'is empty' : 'must be a name, a range or a list of them', fix);
   }
   if (/[\s,]/.test(entry)) {
@@ -137,10 +137,10 @@ function nodesIn(text: string, field: string): string[] {
   const [, lastPrefix, to] = /^(|.*\D)(\d+)$/.exec(last ?? '') ?? [];
   const count = Number(to) - Number(from) + 1;
   if (prefix === undefined || prefix !== lastPrefix || more.length > 0 || count < 1)
-    throw new UsersError(field, `"${text}" is no range`, 'write node-1..node-250');
+    throw new UsersError(field, `"${text}" is not a range`, 'write node-1..node-250');
   if ([from, to].some((digits) => /^0\d/.test(digits ?? ''))) {
     const fix = `write ${prefix}${Number(from)}..${prefix}${Number(to)}`;
-    throw new UsersError(field, `"${text}" has leading zeros, which the names of nodes do not`, fix);
+    throw new UsersError(field, `"${text}" has leading zeros, which node names never have`, fix);
   }
   if (count > nodesMax) throw new UsersError(field, `"${text}" has ${count} nodes`, `write at most ${nodesMax}`);
   return Array.from({ length: count }, (_, i) => `${prefix}${Number(from) + i}`);
@@ -155,12 +155,12 @@ function namesOf(file: Fields, field: string): string[] {
 /** Returns a map as it is, where it has only the known keys. */
 function fieldsOf(value: unknown, field: string, known?: readonly string[]): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new UsersError(field, 'is no map', 'write hosts: { control-1: { control: true } }');
+    throw new UsersError(field, 'must be a map', 'write hosts: { control-1: { control: true } }');
   const unknownKey = known && Object.keys(value).find((key) => !known.includes(key));
   if (unknownKey === undefined) return value as Fields;
   throw new UsersError(
     field === 'the file' ? unknownKey : `${field}.${unknownKey}`,
-    'is not known',
+    'is not a known field',
     `write ${known?.join(', ')}`,
   );
 }

@@ -1,4 +1,4 @@
-# The users of a cluster. `troupe nats-users deploy/nats/users.yaml FOLDER` writes FOLDER/users.conf for the servers, and
+# The users of a cluster. `troupe generate nats-users deploy/nats/users.yaml FOLDER` writes FOLDER/users.conf for the servers, and
 # FOLDER/<name>.nk with the key of each user. Copy each key only to the machine of its user (`--nats-nkey`).
 cluster: c
 hosts:

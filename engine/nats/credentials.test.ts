@@ -29,30 +29,27 @@ function refusalOf(options: Partial<NatsOptions>): string | undefined {
 
 describe('invalid options are reported before any connection attempt', () => {
   it.each([
-    [{ servers: [] }, 'no NATS server is named: give its URL, such as nats://127.0.0.1:4222'],
-    [
-      { servers: ['http://x:1'] },
-      '"http://x:1" is no URL of a NATS server: write nats://HOST:PORT, or tls://HOST:PORT for TLS',
-    ],
+    [{ servers: [] }, 'no NATS server was given: give its URL, such as nats://127.0.0.1:4222'],
+    [{ servers: ['http://x:1'] }, '"http://x:1" is not a NATS URL: write nats://HOST:PORT, or tls://HOST:PORT for TLS'],
     [
       { servers: ['ws://me:secret@x:1'] },
-      '"ws://x:1" is no URL of a NATS server: write nats://HOST:PORT, or tls://HOST:PORT for TLS',
+      '"ws://x:1" is not a NATS URL: write nats://HOST:PORT, or tls://HOST:PORT for TLS',
     ],
-    [{ token: 'a', user: 'b' }, 'two ways to say who this host is (user and token): give one of them'],
-    [{ certFile: '/no/cert' }, 'a certificate and its key go together: give the file of the key too'],
+    [{ token: 'a', user: 'b' }, 'more than one kind of credentials was given (user and token): use only one'],
+    [{ certFile: '/no/cert' }, 'a certificate and its key must be given together: add the key file'],
   ])('%j', (options, words) => {
     expect(refusalOf(options)).toBe(words);
   });
 
   it('files that are missing or of another kind are reported', () => {
     expect(refusalOf({ caFile: join(folder, 'none') })).toMatch(
-      /^the CA file for NATS cannot be read \(ENOENT.*\): look at its path and rights$/,
+      /^the CA file for NATS cannot be read \(ENOENT.*\): check its path and permissions$/,
     );
     const nkeyFile = file('no.nk', 'no seed');
-    expect(refusalOf({ nkeyFile })).toBe(`${nkeyFile} is no nkey file: it must hold a user's seed, SU...`);
+    expect(refusalOf({ nkeyFile })).toBe(`${nkeyFile} is not a valid nkey file: it must contain a user's seed, SU...`);
     const credsFile = file('no.creds', 'nothing');
     expect(refusalOf({ credsFile })).toBe(
-      `${credsFile} is no creds file: it must hold a JWT and a seed, as nsc writes them`,
+      `${credsFile} is not a valid creds file: it must contain a JWT and a seed, as nsc writes them`,
     );
   });
 });

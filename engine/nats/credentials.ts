@@ -54,11 +54,11 @@ export interface NatsCredentials {
 /** Reads and checks the options. @throws NatsConnectionError that names the option and what is wrong with it */
 export function readCredentials(options: NatsOptions): NatsCredentials {
   if (options.servers.length === 0) {
-    throw new NatsConnectionError('address', 'no NATS server is named', 'give its URL, such as nats://127.0.0.1:4222');
+    throw new NatsConnectionError('address', 'no NATS server was given', 'give its URL, such as nats://127.0.0.1:4222');
   }
   const urls = options.servers.map(parseUrl);
   if (options.domain !== undefined && !domainPattern.test(options.domain)) {
-    const problem = `"${options.domain}" is no JetStream domain`;
+    const problem = `"${options.domain}" is not a valid JetStream domain`;
     throw new NatsConnectionError(
       'address',
       problem,
@@ -96,7 +96,7 @@ function parseUrl(text: string): URL {
   if (url === undefined || !['nats:', 'tls:'].includes(url.protocol) || url.hostname === '') {
     throw new NatsConnectionError(
       'address',
-      `"${withoutUser(text)}" is no URL of a NATS server`,
+      `"${withoutUser(text)}" is not a NATS URL`,
       'write nats://HOST:PORT, or tls://HOST:PORT for TLS',
     );
   }
@@ -113,7 +113,11 @@ function authenticatorOf({ user, password, token, nkeyFile, credsFile }: NatsOpt
   const methods = Object.entries({ user, token, nkeyFile, credsFile }).filter(([, value]) => value !== undefined);
   if (methods.length > 1) {
     const names = methods.map(([name]) => name).join(' and ');
-    throw new NatsConnectionError('credentials', `two ways to say who this host is (${names})`, 'give one of them');
+    throw new NatsConnectionError(
+      'credentials',
+      `more than one kind of credentials was given (${names})`,
+      'use only one',
+    );
   }
   if (credsFile !== undefined)
     return checkAuthenticator(credsAuthenticator(readFile('creds', credsFile)), 'creds', credsFile);
@@ -131,7 +135,9 @@ function checkAuthenticator(authenticator: Authenticator, fileKind: string, file
     authenticator('try');
   } catch (error) {
     const fix = fileKind === 'creds' ? 'a JWT and a seed, as nsc writes them' : "a user's seed, SU...";
-    throw new NatsConnectionError('file', `${file} is no ${fileKind} file`, `it must hold ${fix}`, { cause: error });
+    throw new NatsConnectionError('file', `${file} is not a valid ${fileKind} file`, `it must contain ${fix}`, {
+      cause: error,
+    });
   }
   return authenticator;
 }
@@ -143,11 +149,7 @@ function readTlsOptions(
 ): TlsOptions | undefined {
   if ((certFile === undefined) !== (keyFile === undefined)) {
     const missing = certFile === undefined ? 'certificate' : 'key';
-    throw new NatsConnectionError(
-      'tls',
-      'a certificate and its key go together',
-      `give the file of the ${missing} too`,
-    );
+    throw new NatsConnectionError('tls', 'a certificate and its key must be given together', `add the ${missing} file`);
   }
   if (!isTls && caFile === undefined && certFile === undefined) return undefined;
   return {
@@ -185,7 +187,7 @@ function readFile(fileKind: string, file: string): Uint8Array {
     throw new NatsConnectionError(
       'file',
       `the ${fileKind} file for NATS cannot be read (${reason})`,
-      'look at its path and rights',
+      'check its path and permissions',
     );
   }
 }

@@ -5,25 +5,25 @@ import { NatsConnectionError } from './connection-error.ts';
 
 /** System error codes for a server that is not there, or not yet, with a description each. */
 const unreachableCodes = new Map([
-  ['ECONNREFUSED', 'nobody listens there'],
-  ['ECONNRESET', 'it broke off the connection'],
-  ['EPIPE', 'it broke off the connection'],
-  ['ENOTFOUND', 'no host has that name'],
-  ['EAI_AGAIN', 'its name cannot be looked up now'],
-  ['EHOSTUNREACH', 'no way leads there'],
-  ['ENETUNREACH', 'no way leads there'],
-  ['ETIMEDOUT', 'it does not answer'],
+  ['ECONNREFUSED', 'connection refused'],
+  ['ECONNRESET', 'connection reset'],
+  ['EPIPE', 'connection reset'],
+  ['ENOTFOUND', 'unknown host name'],
+  ['EAI_AGAIN', 'the DNS lookup failed'],
+  ['EHOSTUNREACH', 'no route to host'],
+  ['ENETUNREACH', 'no route to host'],
+  ['ETIMEDOUT', 'connection timed out'],
 ]);
 
 /** Error codes for a certificate that is not trusted, with the fix for each. */
 const certificateCodes = new Map([
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'name its certificate, or the one that signed it, with the CA file'],
-  ['SELF_SIGNED_CERT_IN_CHAIN', 'name the certificate that signed it with the CA file'],
-  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'name the certificate that signed it with the CA file'],
-  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'name the certificate that signed it with the CA file'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'put its certificate, or that of its issuer, in the CA file'],
+  ['SELF_SIGNED_CERT_IN_CHAIN', 'put the certificate of its issuer in the CA file'],
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'put the certificate of its issuer in the CA file'],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'put the certificate of its issuer in the CA file'],
   ['CERT_HAS_EXPIRED', 'it has expired: give the server a new one'],
-  ['CERT_NOT_YET_VALID', 'it is not valid yet: look at the clocks of both machines'],
-  ['ERR_TLS_CERT_ALTNAME_INVALID', 'it is for other names: connect by one of them, or give the server another one'],
+  ['CERT_NOT_YET_VALID', 'it is not valid yet: check the clocks of both machines'],
+  ['ERR_TLS_CERT_ALTNAME_INVALID', 'it is for other names: connect with one of them, or give the server another one'],
 ]);
 
 /** Converts the error of a connection attempt to one that says what is wrong and how to fix it. */
@@ -48,16 +48,16 @@ export function toNatsConnectionError(error: unknown, servers: string): NatsConn
     if (code.includes('CERTIFICATE_REQUIRED')) {
       return new NatsConnectionError(
         'tls',
-        `the NATS server at ${servers} wants a certificate of this host, and was shown none`,
-        'give the file of one, and that of its key',
+        `the NATS server at ${servers} requires a client certificate, and none was given`,
+        'give a certificate file and its key file',
         options,
       );
     }
     if (code.startsWith('ERR_SSL') || code.startsWith('ERR_TLS') || code.startsWith('ERR_OSSL')) {
       return new NatsConnectionError(
         'tls',
-        `no TLS with the NATS server at ${servers} (${reason})`,
-        'look at the certificate and key of this host, and whether the server wants one',
+        `the TLS handshake with the NATS server at ${servers} failed (${reason})`,
+        'check the certificate and key of this host, and whether the server requires one',
         options,
       );
     }
@@ -69,8 +69,8 @@ export function toNatsConnectionError(error: unknown, servers: string): NatsConn
 export function toRefusalError(refusal: string, servers: string, cause: unknown): NatsConnectionError {
   const fix = /maximum .*connections/.test(refusal)
     ? 'raise max_connections, of the server or of the account; each host needs one, and each command one for a moment'
-    : 'look at its log';
-  const problem = `the NATS server at ${servers} takes no more connections (${refusal})`;
+    : 'check its log';
+  const problem = `the NATS server at ${servers} accepts no more connections (${refusal})`;
   return new NatsConnectionError('server', problem, fix, { mayPass: true, cause });
 }
 
@@ -95,27 +95,27 @@ function fromErrorClass(
   if (/server does not support 'tls'/.test(reason)) {
     return new NatsConnectionError(
       'tls',
-      `the NATS server at ${servers} offers no TLS`,
-      'connect by nats:// and without a CA file, or give the server a certificate',
+      `the NATS server at ${servers} does not support TLS`,
+      'connect with nats:// and without a CA file, or give the server a certificate',
       options,
     );
   }
   if (/maximum .*connections exceeded/.test(reason)) return toRefusalError(reason, servers, options.cause);
   if (errorChain.some((one) => one instanceof errors.TimeoutError))
-    return noServerError(servers, 'it does not answer', options);
+    return noServerError(servers, 'connection timed out', options);
   if (/connection (closed|refused|disconnected)|undefined error/.test(reason))
     return noServerError(servers, reason, options);
   return new NatsConnectionError(
     'server',
-    `no connection to the NATS server at ${servers} (${reason})`,
-    'look at its log',
+    `cannot connect to the NATS server at ${servers} (${reason})`,
+    'check its log',
     options,
   );
 }
 
 function noServerError(servers: string, reason: string, options: { cause: unknown }): NatsConnectionError {
-  const fix = 'start it, or give the URL of one that runs';
-  return new NatsConnectionError('no server', `no NATS server at ${servers}, ${reason}`, fix, {
+  const fix = 'start it, or give the URL of a running server';
+  return new NatsConnectionError('no server', `no NATS server at ${servers} (${reason})`, fix, {
     ...options,
     mayPass: true,
   });

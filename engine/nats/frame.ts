@@ -73,12 +73,12 @@ export function readFrameHeader(frame: Uint8Array): DecodedFrame {
   const first = frame[0];
   if (first === undefined || frame.length < headerBytes) throw new FrameError('too short to be a frame');
   if (first >> 4 !== formatVersion)
-    throw new FrameError(`no frame of version ${formatVersion}: it begins with ${first}`);
+    throw new FrameError(`not a frame of version ${formatVersion}: it begins with ${first}`);
   const kind = first & 0xf;
   if (kind > LOCATE) throw new FrameError(`a frame of an unknown kind, ${kind}`);
   const content = frame.subarray(headerBytes);
   const sum = (byteAt(frame, 1) | (byteAt(frame, 2) << 8) | (byteAt(frame, 3) << 16) | (byteAt(frame, 4) << 24)) >>> 0;
-  if (crc32(content, first) !== sum) throw new FrameError('damaged on its way: its checksum does not fit');
+  if (crc32(content, first) !== sum) throw new FrameError('corrupted in transit: its checksum does not match');
   return { kind: kind as FrameKind, content };
 }
 
@@ -107,11 +107,11 @@ export function splitIntoFragments(
 
 /** Reads the content of a frame of kind `FRAGMENT`. @throws FrameError when it is invalid */
 export function readFragment(content: Uint8Array): FrameFragment {
-  if (content.length <= fragmentHeaderBytes) throw new FrameError('too short to be a piece of a frame');
+  if (content.length <= fragmentHeaderBytes) throw new FrameError('too short to be a fragment');
   const view = new DataView(content.buffer, content.byteOffset, content.length);
   const [length, offset] = [view.getUint32(12), view.getUint32(16)];
   const bytes = content.subarray(fragmentHeaderBytes);
-  if (offset + bytes.length > length) throw new FrameError('a piece that reaches over the end of its frame');
+  if (offset + bytes.length > length) throw new FrameError('a fragment that extends past the end of its frame');
   return { source: view.getBigUint64(0), number: view.getUint32(8), length, offset, bytes };
 }
 

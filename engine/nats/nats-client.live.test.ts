@@ -119,7 +119,7 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
     const untrusted = await connectionError(`tls://127.0.0.1:${server.port}`);
     expect(untrusted.kind).toBe('tls');
     expect(untrusted.message).toMatch(
-      /^the certificate of the NATS server at 127.0.0.1:\d+ is not trusted \(.*\): name the certificate that signed it with the CA file$/,
+      /^the certificate of the NATS server at 127.0.0.1:\d+ is not trusted \(.*\): put the certificate of its issuer in the CA file$/,
     );
     const other = await makeAuthority('other', lifetime);
     expect((await connectionError(server.url, { caFile: file('other.pem', other.certificate) })).kind).toBe('tls');
@@ -146,11 +146,9 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
     const other = await makeAuthority('other', lifetime);
     const refused = [{ caFile }, await by(other, 'stranger')].map((options) => connectionError(server.url, options));
     const [none, stranger] = (await Promise.all(refused)).map(({ message }) => message.replace(/^.*?:\d+ /, ''));
-    expect(none).toBe(
-      'wants a certificate of this host, and was shown none: give the file of one, and that of its key',
-    );
+    expect(none).toBe('requires a client certificate, and none was given: give a certificate file and its key file');
     expect(stranger).toBe(
-      'wants a certificate of this host, and did not take the one it was shown, for 2 s: give the file of one that is signed by an authority the server knows',
+      'did not accept the client certificate; gave up after 2 s: use one that is signed by a CA that the server trusts',
     );
   });
 
@@ -175,7 +173,7 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
     const server = await serve({ config: 'max_connections: 1' });
     await connect(server.url, { connectTimeoutMs: 20_000 });
     expect((await connectionError(server.url, { connectTimeoutMs: 100 })).message).toMatch(
-      /takes no more connections \(maximum connections exceeded\), for 0.1 s: raise max_connections, of the server/,
+      /accepts no more connections \(maximum connections exceeded\); gave up after 0.1 s: raise max_connections, of the server/,
     );
   });
 
@@ -202,7 +200,7 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
   it('fails with TLS to a server without TLS', async () => {
     const server = await serve();
     expect((await connectionError(`tls://127.0.0.1:${server.port}`)).message).toMatch(
-      /^the NATS server at .* offers no TLS: connect by nats:\/\/ and without a CA file, or give the server a certificate$/,
+      /^the NATS server at .* does not support TLS: connect with nats:\/\/ and without a CA file, or give the server a certificate$/,
     );
   });
 
@@ -215,13 +213,13 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
     });
     expect(gone.kind).toBe('no server');
     expect(gone.message).toBe(
-      `no NATS server at 127.0.0.1:${port}, nobody listens there, for 0.9 s: start it, or give the URL of one that runs`,
+      `no NATS server at 127.0.0.1:${port} (connection refused); gave up after 0.9 s: start it, or give the URL of a running server`,
     );
     expect(events.map(({ text }) => text)).toEqual([
-      `no NATS server at 127.0.0.1:${port}, nobody listens there: start it, or give the URL of one that runs; trying again`,
+      `no NATS server at 127.0.0.1:${port} (connection refused): start it, or give the URL of a running server; retrying`,
     ]);
     expect((await connectionError('nats://no-such-host.invalid', { connectTimeoutMs: 100 })).message).toMatch(
-      /no host has that name|cannot be looked up/,
+      /unknown host name|DNS lookup failed/,
     );
   });
 
@@ -274,8 +272,8 @@ describe.skipIf(!hasNatsServer).concurrent('a connection', () => {
     link.nats.subscribe('other.thing', { callback: () => {} });
     await until(() => events.length >= 3, 'both refusals');
     expect(events.slice(1).map(({ text }) => text)).toEqual([
-      'the NATS server does not let this host send to other.thing: give its user the permission to publish there',
-      'the NATS server does not let this host hear other.thing: give its user the permission to subscribe it',
+      'the NATS server does not let this host publish to other.thing: give its user that permission',
+      'the NATS server does not let this host subscribe to other.thing: give its user that permission',
     ]);
     expect(link.isConnected).toBe(true);
   });
@@ -331,7 +329,7 @@ it.skipIf(!hasNatsServer)(
     await until(() => link.reconnects > 0 && link.isConnected, 'the connection again');
     const lost = events.find(({ what }) => what === 'disconnected');
     expect(lost?.text).toMatch(
-      /^lost the connection to NATS at .*; this process had not read for \d+\.\d s, and what came meanwhile may be lost$/,
+      /^lost the connection to NATS at .*; this process read nothing for \d+\.\d s, so messages from that time may be lost$/,
     );
     expect(lost?.suspendedMs).toBe(4_000);
   },

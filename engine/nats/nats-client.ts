@@ -158,7 +158,7 @@ export class NatsClient {
     const lost = event.what === 'reconnected' ? this.takeLosses() : 0;
     if (lost === 0) return event;
     const messages = lost === 1 ? '1 message between hosts was' : `${lost} messages between hosts were`;
-    return { ...event, text: `${event.text}; ${messages} lost meanwhile` };
+    return { ...event, text: `${event.text}; ${messages} lost in the meantime` };
   }
 
   #checkSuspension(): void {
@@ -180,7 +180,7 @@ export class NatsClient {
     this.#checkSuspension();
     const { at, ms } = this.#suspension;
     if (this.clock.now() - at > suspensionRelevantMs) return event;
-    const reason = `this process had not read for ${(ms / 1000).toFixed(1)} s, and what came meanwhile may be lost`;
+    const reason = `this process read nothing for ${(ms / 1000).toFixed(1)} s, so messages from that time may be lost`;
     return { ...event, text: `${event.text}; ${reason}`, suspendedMs: Math.round(ms) };
   }
 }
@@ -210,7 +210,7 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
       const problem = await explainFailure(error, credentials, greeting);
       if (!problem.isTransient) throw problem;
       if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
-      if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; trying again` });
+      if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; retrying` });
       lastMessage = problem.message;
       await sleep(clock, retryMs, signal);
     }
@@ -241,8 +241,8 @@ function attemptConnection(
 /** @throws NatsConnectionError when the server wants a certificate of this host, and there is none */
 function checkCertificate({ serverText, tls }: NatsCredentials, greeting: Greeting | undefined): void {
   if (greeting?.requiresCertificate !== true || tls?.cert !== undefined) return;
-  const problem = `the NATS server at ${serverText} wants a certificate of this host, and was shown none`;
-  throw new NatsConnectionError('tls', problem, 'give the file of one, and that of its key');
+  const problem = `the NATS server at ${serverText} requires a client certificate, and none was given`;
+  throw new NatsConnectionError('tls', problem, 'give a certificate file and its key file');
 }
 
 /** Returns the error for a failed attempt. Where the library only noticed silence, the server may have said why. */
@@ -255,8 +255,8 @@ async function explainFailure(
   const refusal = (await readGreeting(servers, true))?.refusal;
   if (refusal !== undefined) return toRefusalError(refusal, serverText, error);
   if (greeting?.requiresCertificate !== true) return toNatsConnectionError(error, serverText);
-  const problem = `the NATS server at ${serverText} wants a certificate of this host, and did not take the one it was shown`;
-  const fix = 'give the file of one that is signed by an authority the server knows';
+  const problem = `the NATS server at ${serverText} did not accept the client certificate`;
+  const fix = 'use one that is signed by a CA that the server trusts';
   // The server may be silent for another reason.
   return new NatsConnectionError('tls', problem, fix, { mayPass: true, cause: error });
 }
@@ -264,7 +264,7 @@ async function explainFailure(
 function timeoutError(problem: NatsConnectionError, timeoutMs: number): NatsConnectionError {
   return new NatsConnectionError(
     problem.kind,
-    `${problem.message.slice(0, -problem.fix.length - 2)}, for ${timeoutMs / 1000} s`,
+    `${problem.message.slice(0, -problem.fix.length - 2)}; gave up after ${timeoutMs / 1000} s`,
     problem.fix,
     { cause: problem.cause },
   );
@@ -275,11 +275,15 @@ function toNatsEvent(status: Status): NatsEvent | undefined {
     case 'disconnect':
       return { what: 'disconnected', text: `lost the connection to NATS at ${status.server}`, server: status.server };
     case 'reconnect':
-      return { what: 'reconnected', text: `connected again to NATS at ${status.server}`, server: status.server };
+      return { what: 'reconnected', text: `reconnected to NATS at ${status.server}`, server: status.server };
     case 'ldm':
-      return { what: 'lame duck', text: `the NATS server at ${status.server} is about to end`, server: status.server };
+      return {
+        what: 'lame duck',
+        text: `the NATS server at ${status.server} is about to shut down`,
+        server: status.server,
+      };
     case 'staleConnection':
-      return { what: 'stale', text: 'the NATS server does not answer any more: connecting anew' };
+      return { what: 'stale', text: 'the NATS server has stopped responding: reconnecting' };
     case 'close':
       return { what: 'closed', text: 'the connection to NATS is closed' };
     default:
@@ -296,8 +300,8 @@ function toErrorEvent(error: Error, count: number): NatsEvent {
   const subjects = count === 1 ? subject : `${subject} (and ${count - 1} more)`;
   const text =
     operation === 'publish'
-      ? `the NATS server does not let this host send to ${subjects}: give its user the permission to publish there`
-      : `the NATS server does not let this host hear ${subjects}: give its user the permission to subscribe it`;
+      ? `the NATS server does not let this host publish to ${subjects}: give its user that permission`
+      : `the NATS server does not let this host subscribe to ${subjects}: give its user that permission`;
   return { what: 'not permitted', text, denied: { operation, subject, count } };
 }
 
@@ -305,5 +309,5 @@ function describeRefusal(message: string, count: number): string {
   const times = count === 1 ? '' : `, ${count} times`;
   if (!/maximum subscriptions/.test(message)) return `the NATS server says: ${message}${times}`;
   const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`;
-  return `the NATS server refuses ${subscriptions} of this host, whose actors there hear nothing (${message}): raise max_subscriptions, of the server or of the account, and start the host again`;
+  return `the NATS server refuses ${subscriptions} of this host, so those actors receive nothing (${message}): raise max_subscriptions, of the server or of the account, and restart the host`;
 }

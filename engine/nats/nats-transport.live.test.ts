@@ -138,7 +138,7 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     expect(a.wire.statistics).toMatchObject({ reconnects: 1, dropped: { disconnected: 2 } });
     expect(a.losses).toEqual([]);
     expect(a.events.at(-1)?.text).toMatch(
-      /^connected again to NATS at .*; 2 messages between hosts were lost meanwhile$/,
+      /^reconnected to NATS at .*; 2 messages between hosts were lost in the meantime$/,
     );
     await until(() => b.engine.findExternalActor('c.node.b.member')?.receivedCount === 1, 'the question to the group');
   });
@@ -153,7 +153,7 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     await server.start();
     await until(() => a.link.isConnected, 'the connection again');
     await until(
-      () => a.events.some(({ text }) => text.endsWith('2 messages between hosts were lost meanwhile')),
+      () => a.events.some(({ text }) => text.endsWith('2 messages between hosts were lost in the meantime')),
       'the word',
     );
   });
@@ -233,7 +233,7 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     hosts.push(a);
     a.addExternalActor('writer').send('c.node.z.reader', 'word.said', 1);
     await until(() => a.wire.statistics.dropped['not permitted'] === 1, 'the loss');
-    expect(a.events.at(-1)?.text).toMatch(/does not let this host send to c.node.z.reader: give/);
+    expect(a.events.at(-1)?.text).toMatch(/does not let this host publish to c.node.z.reader: give/);
     expect(a.losses).toEqual([]);
     await strict.dispose();
   });

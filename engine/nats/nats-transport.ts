@@ -311,7 +311,7 @@ export class NatsTransport implements Transport {
 
   #handleEvent({ what, denied, text }: NatsEvent): void {
     if (what === 'disconnected') {
-      this.#losses.add('connection lost', this.#window.reset(), 'sent, but not surely taken by the server');
+      this.#losses.add('connection lost', this.#window.reset(), 'sent, but not confirmed by the server');
       this.#sendQueue.reset();
     } else if (denied?.operation === 'publish') this.#losses.add('not permitted', denied.count, text);
   }
@@ -321,7 +321,7 @@ export class NatsTransport implements Transport {
     // A host that may not answer must not receive requests: the group's other members do.
     this.#subscriptions.setGroupMember(this.#options.fence.isOpen() && !this.#hasLeftGroups);
     this.#sendQueue.sweep(now);
-    this.#losses.add('incomplete', this.#reassembly.sweep(now), 'a large frame whose rest never came');
+    this.#losses.add('incomplete', this.#reassembly.sweep(now), 'a large frame with missing fragments');
     this.#losses.reportDue();
   }
 }

@@ -37,7 +37,7 @@ export class ReceiveQueue {
       return;
     }
     if (this.#bytes + content.length > this.#maxBytes) {
-      this.#losses.add('engine behind', 1, `${this.#bytes} bytes wait for it`);
+      this.#losses.add('engine behind', 1, `${this.#bytes} bytes are waiting for it`);
       return;
     }
     this.#waiting.push(content);

@@ -92,7 +92,7 @@ export class SendQueue {
   /** Sends a frame. If it is too large, its envelopes are sent in several frames or in fragments. */
   send({ subject, envelopes, isShared, isBroadcast }: OutgoingFrame): void {
     if (!subjectPattern.test(subject)) {
-      this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is no subject`);
+      this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is not a valid subject`);
       return;
     }
     this.#sendAll(subject, envelopes, isShared, isBroadcast);
@@ -132,7 +132,7 @@ export class SendQueue {
     for (const [number, { envelope, sinceMs }] of this.#large) {
       if (nowMs - sinceMs < locateTimeoutMs) continue;
       this.#large.delete(number);
-      this.#options.losses.add('incomplete', 1, `nobody of ${envelope.to} said where it shall go`);
+      this.#options.losses.add('incomplete', 1, `no member of ${envelope.to} said where to send it`);
       this.#release(envelope.from);
     }
   }
@@ -142,7 +142,7 @@ export class SendQueue {
     this.#unconfirmed.clear();
     const waiting = [...this.#large.values()];
     this.#large.clear();
-    this.#options.losses.add('connection lost', waiting.length, 'a large question to a group');
+    this.#options.losses.add('connection lost', waiting.length, 'a large request to a group');
     for (const { envelope } of waiting) this.#release(envelope.from);
   }
 

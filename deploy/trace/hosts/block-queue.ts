@@ -97,7 +97,7 @@ export class BlockQueue {
   /** Waits for NATS at most `timeoutMs`, and drops what is left. No block may be added afterwards. */
   async close(timeoutMs: number): Promise<void> {
     const cancel = this.#options.clock.wait(timeoutMs, () => {
-      while (!this.isEmpty) this.#drop(0, 'the host ended before NATS stored them');
+      while (!this.isEmpty) this.#drop(0, 'the host stopped before NATS stored them');
     });
     await this.settle();
     cancel();
@@ -111,7 +111,7 @@ export class BlockQueue {
         this.#drop(0, problem);
         continue;
       }
-      if (this.#health !== 'storing') this.#options.warn('NATS stores the records again');
+      if (this.#health !== 'storing') this.#options.warn('NATS is storing the records again');
       this.#health = 'storing';
       this.#waitsSinceMs = this.#options.clock.now();
       block.onStored();

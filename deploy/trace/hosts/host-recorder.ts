@@ -153,7 +153,7 @@ export class HostRecorder {
   }
 
   /** Ends a request, and with the last one the recording. The promise resolves when all records are stored or lost. */
-  async stop(session = 'host', why = 'recording was ended'): Promise<RecordingStatus> {
+  async stop(session = 'host', why = 'the recording was stopped'): Promise<RecordingStatus> {
     this.#subscriptions.remove(session);
     this.#flush();
     const publisher = this.#lastPublisher;
@@ -206,10 +206,10 @@ export class HostRecorder {
   }
 
   /** Starts, changes or ends the recording, as all requests together need it. */
-  #updateRecording(why = 'nobody wants it any more'): void {
+  #updateRecording(why = 'no recorder is left'): void {
     const { level } = this.#subscriptions;
     if (level === this.#recording?.level) return;
-    this.#end(level === undefined ? why : `it goes on at level ${level}`);
+    this.#end(level === undefined ? why : `it continues at level ${level}`);
     if (level !== undefined) this.#begin(level);
   }
 
@@ -247,7 +247,7 @@ export class HostRecorder {
     const { blockedMs } = this.#queue;
     const isCutOff = blockedMs > cutOffMs && blockedMs < retryForMs;
     const expired = this.#subscriptions.expire(isCutOff ? 0 : elapsedMs);
-    if (expired.length > 0) this.#updateRecording(`who wanted it (${expired.join(', ')}) has not said so again`);
+    if (expired.length > 0) this.#updateRecording(`the request of ${expired.join(', ')} has expired`);
     this.#flush();
   }
 

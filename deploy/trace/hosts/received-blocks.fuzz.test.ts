@@ -10,6 +10,6 @@ test('the records of a malformed block count as lost', () => {
   const block = { host: 'a', recording: 'r', reachedMs: 5, epochMs: 0, blocks: 1, records: 3, bytes };
   const received = new ReceivedBlocks();
   expect(received.decodeBlock(block, 0)).toMatchObject([
-    { what: 'records.lost', count: 3, why: 'a block came damaged' },
+    { what: 'records.lost', count: 3, why: 'a block arrived corrupted' },
   ]);
 });

@@ -51,10 +51,10 @@ export const lossReasons = {
   dropped: 'the host could not store them in NATS',
   discarded: 'NATS stored them, but no longer had them when they were read',
   notStored: 'NATS has not stored them, or has discarded them',
-  damaged: 'a block came damaged',
-  unread: 'they could not be read from NATS in time; troupe record --since fetches what it holds',
+  damaged: 'a block arrived corrupted',
+  unread: 'they could not be read from NATS in time; troupe trace record --since fetches what NATS has stored',
   gone: 'the host stopped or was cut off before NATS had its last records',
-  silent: 'the host never confirmed that it records',
+  silent: 'the host never confirmed that it was recording',
   paused: 'the host did not record for a while, since no recorder asked it to',
 } as const;
 

@@ -46,7 +46,11 @@ describe.skipIf(!hasNatsServer).concurrent('no record is lost', { timeout: 300_0
     const { servers, warnings, manager, expectComplete } = await startRecording(context);
     const leader = serverNamed(servers, (await manager.streams.info(stream)).cluster?.leader);
     await leader.kill();
-    await until(() => warnings.includes('recording: NATS stores the records again'), 'there is a new leader', 60_000);
+    await until(
+      () => warnings.includes('recording: NATS is storing the records again'),
+      'there is a new leader',
+      60_000,
+    );
     await leader.start();
     await expectComplete();
   });

@@ -102,7 +102,7 @@ export function decodeCommand(text: string): TraceCommand {
   if (word === 'stop') return { do: 'stop', session };
   const level = traceLevels.find((one) => one === options.level);
   if (word !== 'start' || level === undefined) {
-    throw new Error(`"${text.trim()}" is no command: start [${traceLevels.join('|')}], stop, status`);
+    throw new Error(`"${text.trim()}" is not a command: start [${traceLevels.join('|')}], stop, status`);
   }
   return { do: 'start', level, session, ...(typeof options.leaseMs === 'number' && { leaseMs: options.leaseMs }) };
 }

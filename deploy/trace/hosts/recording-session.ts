@@ -105,7 +105,7 @@ export class RecordingSession {
   async #updateHosts(): Promise<void> {
     const { hosts, warn } = this.#options;
     const names = await hosts().catch((error: unknown) => {
-      warn(`the hosts cannot be listed now: ${(error as Error).message}`);
+      warn(`cannot list the hosts: ${(error as Error).message}`);
       return undefined;
     });
     if (names === undefined) return;
@@ -131,7 +131,7 @@ export class RecordingSession {
     const host = this.#hosts.get(name);
     if (host === undefined) return;
     if (answer === undefined && host.answers && host.isPresent)
-      warn(`host ${name} does not answer, and may not record`);
+      warn(`host ${name} is not responding, and may not be recording`);
     if (answer !== undefined && !host.records) {
       this.#trace.expect(name, answer);
       host.records = true;
@@ -173,7 +173,7 @@ export class RecordingSession {
       const status = await this.#sendCommand(name, command, stopTimeoutMs);
       if (status !== undefined) return status;
     }
-    warn(`host ${name} does not answer: it stops recording by itself`);
+    warn(`host ${name} is not responding: it will stop recording when the request expires`);
     return undefined;
   }
 

@@ -114,7 +114,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     await until(() => recorder.status().lostRecords >= 60, 'its records are refused');
     await streams.update(traceStreamName('c'), { ...before, max_msg_size: -1 });
     externalActor.send('c.node.a.here', 'self.told', 'last');
-    const isThere = () => hosts.warnings.includes('recording: NATS stores the records again');
+    const isThere = () => hosts.warnings.includes('recording: NATS is storing the records again');
     await until(isThere, 'it is stored again');
     const { counts, records } = await end();
     const { lostRecords, trouble } = recorder.status();
@@ -152,7 +152,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     expect(numbersIn((await fetched(sinceMs)).records)).toEqual(upTo(count));
     expect(hosts.warnings).toEqual([
       'recording: the stream for recordings has no leader, or does not exist; the records are buffered and retried',
-      'recording: NATS stores the records again',
+      'recording: NATS is storing the records again',
     ]);
   });
 

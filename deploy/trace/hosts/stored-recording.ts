@@ -41,7 +41,8 @@ export async function fetchRecording(options: FetchOptions, signal: AbortSignal)
   const [firstMs, lastMs] = [Date.parse(state?.first_ts ?? ''), Date.parse(state?.last_ts ?? '')];
   const holdsNothing = () => {
     const held = state?.messages ? `; it has some from ${isoOf(firstMs)} to ${isoOf(lastMs)}` : '';
-    const fix = held === '' ? 'hosts only record while troupe record runs' : 'name another time with --since';
+    const fix =
+      held === '' ? 'hosts only record while troupe trace record is running' : 'choose another time with --since';
     return new TraceError(serverOf(connection), `has no records of cluster ${cluster} from that time${held}`, fix);
   };
   if (!state?.messages || lastMs < sinceMs) throw holdsNothing();

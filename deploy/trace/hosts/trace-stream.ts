@@ -75,12 +75,12 @@ export function explainStreamError(error: unknown, connection: NatsConnection): 
     return new TraceError(
       serverOf(connection),
       'has no room for a recording',
-      'ask for less: --max-bytes 100MB; or give JetStream more',
+      'lower the limit: --max-bytes 100MB; or give JetStream more storage',
     );
   }
-  const explained = explainNatsError(error, connection, 'making room for a recording');
+  const explained = explainNatsError(error, connection, 'creating the stream for recordings');
   if (explained instanceof HostsError) return new TraceError(explained.subject, explained.what, explained.fix);
   const { message } = error as Error;
-  const what = `does not keep a recording: ${message}`;
-  return new TraceError(serverOf(connection), what, 'look at its log, and at what its user may do');
+  const what = `cannot store a recording: ${message}`;
+  return new TraceError(serverOf(connection), what, "check its log, and the user's permissions");
 }

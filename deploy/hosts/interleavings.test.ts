@@ -1,0 +1,87 @@
+/**
+ * Goal: no two processes are ever valid with the same claim, and once the faults end, every process that still runs is
+ * valid or knows that it was replaced.
+ *
+ * Method: for each seed, hosts join, take over, leave, stop and are cut off at random, over slow and lossy links.
+ * `VirtualHosts` checks the claims after every step.
+ */
+
+import { expect, test } from 'vitest';
+import { HostsError } from '../nats/hosts-error.ts';
+import { noResponderError, type RequestFate } from '../nats/testing/memory-nats.ts';
+import { releaseHostOf } from './cluster-admin.ts';
+import { joinRequest } from './testing/example.ts';
+import { takingOver, type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
+
+const seeds = Array.from({ length: 25 }, (_, i) => i + 1);
+const names = ['a', 'b', 'c', 'd'];
+
+/** Runs one seed. Returns all its processes. */
+async function runSeed(seed: number, loseData?: (hosts: VirtualHosts) => void): Promise<VirtualHost[]> {
+  const hosts = Object.assign(new VirtualHosts(seed), { isClustered: seed % 2 === 0 });
+  const { time, random, processes } = hosts;
+  const pick = <Item>(items: readonly Item[]) => items[Math.floor(random.next() * items.length)] as Item;
+  const fates: RequestFate[] = [
+    { lose: 'request' },
+    { lose: 'reply' },
+    { requestDelayMs: 1_900 },
+    { requestDelayMs: 7_000 },
+    { replyDelayMs: 1_900 },
+    { error: noResponderError() },
+  ];
+  const makeLossy = ({ store }: VirtualHost) => {
+    store.fate = () => (random.next() < 0.1 ? pick(fates) : undefined);
+  };
+  const running = new Set([await hosts.found()]);
+  const unexpected: unknown[] = [];
+  const refused = (error: unknown) => void (error instanceof HostsError || unexpected.push(error));
+  const start = (options: Parameters<VirtualHost['join']>[0]) => {
+    const host = hosts.start(pick(names));
+    makeLossy(host);
+    host.join(options).then(() => running.add(host), refused);
+  };
+  const actions: ((host: VirtualHost) => void)[] = [
+    () => start({ request: joinRequest(pick(['', 'apiserver', 'dns']), 2) }),
+    (host) => start(takingOver(host.name)),
+    (host) => start(takingOver(host.name)),
+    (host) => void releaseHostOf(hosts.connect(), 'c', host.name).catch(refused),
+    (host) => void (!host.clock.isStopped && running.delete(host) && host.membership.leave().catch(refused)),
+    (host) => {
+      pick([() => host.clock.stop(), () => host.clock.suspend()])();
+      // Often it wakes at about the time when its lease expires.
+      time.wait(pick([5_000, 17_000, 18_000, 19_000, 30_000]) + 2_000 * random.next(), () => host.clock.resume());
+    },
+    (host) => {
+      host.cutOff();
+      time.wait(10_000 + 20_000 * random.next(), () => host.heal());
+    },
+    makeLossy,
+    () => loseData?.(hosts),
+  ];
+  for (let step = 0; step < 30; step++) {
+    const alive = [...running].filter(({ events }) => !events.includes('lost'));
+    pick(actions)(pick(alive.length > 0 ? alive : processes));
+    await time.pass(pick([10, 1_000, 10_000]) * random.next());
+  }
+  for (const host of processes) host.heal();
+  await time.pass(90_000);
+  expect(unexpected).toEqual([]);
+  if (hosts.document === undefined) return processes;
+  for (const host of running) {
+    const hasClaim = hosts.document?.hosts[host.name]?.id === host.membership.process.id;
+    expect([host.name, host.isValid, host.events.includes('lost')]).toEqual([host.name, hasClaim, !hasClaim]);
+  }
+  return processes;
+}
+
+test.each([['processes and links fail', undefined]])('no claim is valid twice when %s', async (_, loseData) => {
+  const events = new Set<string>();
+  const failures: string[] = [];
+  for (const seed of seeds) {
+    const processes = await runSeed(seed, loseData).catch((error) => void failures.push(`seed ${seed}: ${error}`));
+    for (const host of processes ?? []) events.add(host.events.join(' '));
+  }
+  expect(failures).toEqual([]);
+  // The runs reach both ends of an uncertain lease.
+  expect([...events]).toEqual(expect.arrayContaining(['uncertain confirmed', 'uncertain lost']));
+});

@@ -140,6 +140,23 @@ export function resumeHost(document: ClusterDocument, host: string, id: string):
   return withHost(document, host, { ...entry, returns: entry.returns + 1 });
 }
 
+/**
+ * Returns why a process that joined with an entry has to end; undefined while all of it is still its own. A document
+ * that was restored from an older copy may give a part to another host.
+ */
+export function findLostClaim(document: ClusterDocument, host: string, joined: HostEntry): HostsError | undefined {
+  const entry = document.hosts[host];
+  if (entry?.id !== joined.id) return hostLostError(document, host);
+  if (describeClaims(entry) === describeClaims(joined)) return undefined;
+  const what = `had ${describeClaims(joined)}, but has ${describeClaims(entry)} in the cluster that was restored after NATS lost data`;
+  return new HostsError(
+    'lost',
+    `host ${host}`,
+    what,
+    'this process is exiting; check troupe cluster hosts, and restart it',
+  );
+}
+
 /** Returns the error for a process that is no longer the host. */
 export function hostLostError(document: ClusterDocument, host: string): HostsError {
   const entry = document.hosts[host];

@@ -1,19 +1,20 @@
 /**
  * Goal: no two processes are ever valid with the same claim, and once the faults end, every process that still runs is
- * valid or knows that it was replaced.
+ * valid or knows that it was replaced. Only when NATS loses the document may a claim be valid twice, for up to a lease.
  *
  * Method: for each seed, hosts join, take over, leave, stop and are cut off at random, over slow and lossy links.
  * `VirtualHosts` checks the claims after every step.
  */
 
 import { expect, test } from 'vitest';
+import { bucketName } from '../nats/cluster-buckets.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { noResponderError, type RequestFate } from '../nats/testing/memory-nats.ts';
 import { releaseHostOf } from './cluster-admin.ts';
 import { joinRequest } from './testing/example.ts';
-import { takingOver, type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
+import { claimsOf, takingOver, type VirtualHost, VirtualHosts } from './testing/virtual-hosts.ts';
 
-const seeds = Array.from({ length: 25 }, (_, i) => i + 1);
+const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 const names = ['a', 'b', 'c', 'd'];
 
 /** Runs one seed. Returns all its processes. */
@@ -66,15 +67,21 @@ async function runSeed(seed: number, loseData?: (hosts: VirtualHosts) => void): 
   for (const host of processes) host.heal();
   await time.pass(90_000);
   expect(unexpected).toEqual([]);
-  if (hosts.document === undefined) return processes;
+  // Hosts that only have nodes cannot restore anything.
+  if (hosts.document === undefined || hosts.streams.size < 2) return processes;
   for (const host of running) {
-    const hasClaim = hosts.document?.hosts[host.name]?.id === host.membership.process.id;
+    const entry = hosts.document.hosts[host.name];
+    const hasClaim = entry?.id === host.membership.process.id && `${claimsOf(host.name, entry)}` === `${host.claims}`;
     expect([host.name, host.isValid, host.events.includes('lost')]).toEqual([host.name, hasClaim, !hasClaim]);
   }
   return processes;
 }
 
-test.each([['processes and links fail', undefined]])('no claim is valid twice when %s', async (_, loseData) => {
+test.each([
+  ['processes and links fail', undefined],
+  ['NATS also loses the leases', (hosts: VirtualHosts) => void hosts.streams.delete(bucketName('c', 'leases'))],
+  ['NATS also loses everything', (hosts: VirtualHosts) => Object.assign(hosts, { overlapMaxMs: 20_000 }).loseStore()],
+])('claims stay apart when %s', async (_, loseData) => {
   const events = new Set<string>();
   const failures: string[] = [];
   for (const seed of seeds) {

@@ -4,7 +4,14 @@ import { sleep } from '../../engine/event-loop/clock.ts';
 import type { CodeVersion } from '../code-version.ts';
 import type { ClusterBuckets, KeyCopies } from '../nats/bucket-store.ts';
 import { clusterNotFound } from '../nats/cluster-buckets.ts';
-import { addHost, checkClusterSettings, hostInUseError, type JoinRequest, resumeHost } from './claims.ts';
+import {
+  addHost,
+  checkClusterSettings,
+  findLostClaim,
+  hostInUseError,
+  type JoinRequest,
+  resumeHost,
+} from './claims.ts';
 import {
   type ClusterDocument,
   createClusterDocument,
@@ -82,12 +89,15 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
     await restore(placement, known);
     if (options.copy?.keys !== undefined) await store.restoreKeys(cluster, options.copy.keys);
   };
+  let joined: HostEntry;
   const lease = new HostLease(leases, {
     host,
     process,
-    confirm: () => {
+    confirm: async () => {
       const known = placement.latest;
-      return placement.change((document) => resumeHost(addKnown(document, known, host), host, process.id));
+      const resume = (latest: ClusterDocument) => resumeHost(addKnown(latest, known, host), host, process.id);
+      const lost = findLostClaim((await placement.change(resume)).document, host, joined);
+      if (lost !== undefined) throw lost;
     },
     restore: restoreStore,
     // Hosts that only have nodes may not change what is in NATS.
@@ -99,6 +109,7 @@ export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions)
   await lease.acquire();
   try {
     const version = await claim(buckets, { ...options, process, lease, leases, placement });
+    joined = version.document.hosts[host] as HostEntry;
     return { process, lease, documentStore: placement, version, restoreStore };
   } catch (error) {
     await lease.release().catch(() => {});

@@ -71,14 +71,19 @@ export class LeaseStore {
    */
   async certainlyAlive(document: ClusterDocument, host: string, process: HostProcess): Promise<Set<string>> {
     const { clock } = this;
+    const { store, cluster } = this.#buckets;
     for (let reads = 0; reads < readsMax; reads++) {
       const startedAt = clock.now();
       const revision = await this.create(host, process);
       const living = await this.liveHosts(document);
       const own = await this.find(host, process.id);
-      const missingMs = this.maxAgeMs - ((own?.writtenAt ?? 0) - this.#buckets.leasesSince);
+      const isFresh = clock.now() - startedAt < readMaxAgeMs;
+      if (own === undefined) continue;
+      // NATS may have lost the bucket since it was opened.
+      const { leasesSince } = await store.open(cluster, { isFounding: false, leaseMaxAgeMs: this.maxAgeMs });
+      const missingMs = this.maxAgeMs - (own.writtenAt - leasesSince);
       if (missingMs > 0) await sleep(clock, missingMs);
-      else if (own !== undefined && own.revision >= revision && clock.now() - startedAt < readMaxAgeMs) return living;
+      else if (own.revision >= revision && isFresh) return living;
     }
     const timeout = Object.assign(new Error('reads are stale'), { name: 'TimeoutError' });
     throw explainNatsError(timeout, this.#connection, 'checking which hosts are alive');

@@ -5,7 +5,7 @@ import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ClusterSpec } from '../cluster/cluster-spec.ts';
 import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { hostLostError, leaveHost, releaseHost, startMember } from './claims.ts';
+import { findLostClaim, hostLostError, leaveHost, releaseHost, startMember } from './claims.ts';
 import {
   type ClusterDocument,
   changesOf,
@@ -44,6 +44,7 @@ export class Membership {
   readonly #restoreStore: () => Promise<void>;
   readonly #copy: DocumentCopy | undefined;
   readonly #onLoss: JoinOptions['onLoss'];
+  readonly #joined: HostEntry;
   #version: DocumentVersion;
   #observer: MembershipObserver | undefined;
 
@@ -59,6 +60,7 @@ export class Membership {
     this.#placement = joinResult.documentStore;
     this.#restoreStore = joinResult.restoreStore;
     this.#version = joinResult.version;
+    this.#joined = this.entry;
     this.joinedAtChange = changesOf(this.document);
     copy?.storeDocument(this.document);
   }
@@ -123,11 +125,11 @@ export class Membership {
   async refresh(): Promise<ClusterDocument> {
     const { document, host } = this;
     let version = await this.#placement.read();
-    // Another host has written the document again, and may have known less than this one.
-    if (version.document.restoredFrom !== document.restoredFrom) {
-      await this.#onLoss?.();
+    const isRestored = version.document.restoredFrom !== document.restoredFrom;
+    if (isRestored) await this.#onLoss?.();
+    // The copy of another host, or a backup of NATS, may be older than what this host knows.
+    if (isRestored || changesOf(version.document) < changesOf(document))
       version = await this.#placement.change((latest) => addKnown(latest, document, host));
-    }
     this.#handleVersion(version);
     return this.document;
   }
@@ -175,11 +177,15 @@ export class Membership {
   }
 
   #handleVersion(version: DocumentVersion): void {
+    const newChanges = changesOf(version.document) - changesOf(this.document);
     // A later answer may arrive first.
-    if (changesOf(version.document) <= changesOf(this.document)) return;
+    if (newChanges < 0) return;
+    // After NATS went back to a backup, another document can have the same count.
+    const lost = findLostClaim(version.document, this.host, this.#joined);
+    if (lost === undefined && newChanges === 0) return;
     this.#version = version;
-    if (version.document.hosts[this.host]?.id !== this.process.id) {
-      this.lease.handleLostClaim(hostLostError(version.document, this.host));
+    if (lost !== undefined) {
+      this.lease.handleLostClaim(lost);
       return;
     }
     this.#observer?.changed(version.document);

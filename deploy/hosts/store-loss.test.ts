@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { initialCluster, joinRequest } from './testing/example.ts';
-import { memoryCopy, VirtualHosts } from './testing/virtual-hosts.ts';
+import { memoryCopy, takingOver, VirtualHosts } from './testing/virtual-hosts.ts';
 
 const nodes = (count: number) => ({ request: joinRequest('', count) });
 
@@ -71,6 +71,50 @@ test('a host that starts after NATS went back to a backup adds what it knows, an
   const again = (await hosts.join('b', { copy })).membership;
   expect(again.entry).toMatchObject({ starts: 2, nodes: [{ first: 4, count: 2 }] });
   expect(again.joinedAtChange).toBeGreaterThan(b.joinedAtChange);
+});
+
+test('a running host adds itself again after NATS went back to a backup', async () => {
+  // Regression: it ignored the older document, and the next host got the same nodes.
+  const hosts = new VirtualHosts();
+  await hosts.found();
+  const backup = hosts.backup();
+  const b = await hosts.join('b', nodes(2));
+  hosts.streams = backup;
+  await hosts.time.pass(2_100);
+  expect((await hosts.join('d', nodes(1))).claims).toEqual(['host d', 'node-6']);
+  expect([b.isValid, b.events]).toEqual([true, []]);
+});
+
+test('a running host ends if another one gets its nodes from the backup first', async () => {
+  const hosts = Object.assign(new VirtualHosts(), { overlapMaxMs: 2_100 });
+  await hosts.found();
+  const backup = hosts.backup();
+  const b = await hosts.join('b', nodes(2));
+  hosts.streams = backup;
+  await hosts.join('d', nodes(2));
+  await hosts.time.pass(10_000);
+  expect(b.events).toEqual(['lost']);
+});
+
+test.each([
+  ['is still valid', 5_000, ['lost']],
+  ['was fenced', 20_000, ['uncertain', 'lost']],
+])('a host that %s ends if the host that it took over restores the cluster', async (_, cutMs, events) => {
+  // Regression: the document gave the claim back to the first host, and both ran it for good.
+  const hosts = Object.assign(new VirtualHosts(), { overlapMaxMs: 16_000 });
+  const a = await hosts.found();
+  a.cutOff();
+  const b = await hosts.join('b', takingOver('a'));
+  b.cutOff();
+  hosts.loseStore();
+  a.heal();
+  await hosts.time.pass(cutMs);
+  b.heal();
+  await hosts.time.pass(30_000);
+  expect([a.isValid, b.events]).toEqual([true, events]);
+  expect(b.reason).toMatch(
+    /^host b had scheduler 0, node-1..node-3 \(3\), but has nothing in the cluster that was restored/,
+  );
 });
 
 test('the data of a lost cluster are not given to a new one of the same name', async () => {

@@ -105,3 +105,18 @@ test('a lease bucket that is younger than a lease says nothing about which hosts
   await hosts.join('b', takingOver('a'));
   expect(hosts.time.now() - deletedAt).toBeGreaterThan(20_000);
 });
+
+test('the same holds for a lease bucket that is recreated while a host waits to take over', async () => {
+  // Regression: the age of the bucket was read once, before the wait.
+  const hosts = new VirtualHosts();
+  const a = await hosts.found();
+  a.cutOff();
+  const b = hosts.start('b');
+  const joining = b.join(takingOver('a'));
+  await hosts.time.pass(1_000);
+  hosts.streams.delete(bucketName('c', 'leases'));
+  const deletedAt = hosts.time.now();
+  await hosts.join('d');
+  await hosts.time.run(joining);
+  expect(hosts.time.now() - deletedAt).toBeGreaterThan(20_000);
+});

@@ -4,7 +4,7 @@ import { ProcessClock } from '../../../engine/testing/virtual-time.ts';
 import { bucketName, documentKey } from '../../nats/cluster-buckets.ts';
 import type { HostsError } from '../../nats/hosts-error.ts';
 import { MemoryNats, type MemoryStore } from '../../nats/testing/memory-nats.ts';
-import type { ClusterDocument } from '../cluster-document.ts';
+import { type ClusterDocument, type HostEntry, nodesOfHost } from '../cluster-document.ts';
 import type { DocumentCopy, JoinOptions } from '../join-cluster.ts';
 import { Membership } from '../membership.ts';
 import { code, initialCluster, joinRequest, refusalOf } from './example.ts';
@@ -41,8 +41,7 @@ export class VirtualHost {
   /** Joins and renews its lease. The test has to let time pass. */
   async join(options: Partial<JoinOptions> = {}): Promise<this> {
     const membership = await Membership.join(this.store, { cluster: 'c', host: this.name, code, ...options });
-    const replicas = Object.entries(membership.entry.roles).flatMap(([role, all]) => all.map((i) => `${role} ${i}`));
-    this.claims = [`host ${this.name}`, ...replicas, ...membership.nodes.map(({ name }) => name)];
+    this.claims = claimsOf(this.name, membership.entry);
     this.#membership = membership;
     const note = (event: VirtualHost['events'][number], reason: string) => {
       this.events.push(event);
@@ -70,6 +69,9 @@ export class VirtualHost {
 /** The servers and hosts of cluster `c`. */
 export class VirtualHosts extends MemoryNats {
   readonly processes: VirtualHost[] = [];
+  /** How long two valid processes may share a claim, in ms. That can happen only when NATS loses the document. */
+  overlapMaxMs = 0;
+  #overlapSince: number | undefined;
 
   constructor(seed?: number) {
     super(seed);
@@ -116,10 +118,17 @@ export class VirtualHosts extends MemoryNats {
 
   #checkClaims(): void {
     const claims = this.processes.flatMap((host) => (host.isValid ? host.claims : []));
-    if (new Set(claims).size === claims.length) return;
+    this.#overlapSince = new Set(claims).size === claims.length ? undefined : (this.#overlapSince ?? this.time.now());
+    if (this.#overlapSince === undefined || this.time.now() - this.#overlapSince < this.overlapMaxMs) return;
     const twice = claims.filter((claim, i) => claims.indexOf(claim) !== i);
     throw new Error(`at ${Math.round(this.time.now())} ms, two valid processes have ${twice.join(', ')}`);
   }
+}
+
+/** Lists the name, replicas and nodes of a host. */
+export function claimsOf(host: string, entry: HostEntry): string[] {
+  const replicas = Object.entries(entry.roles).flatMap(([role, all]) => all.map((i) => `${role} ${i}`));
+  return [`host ${host}`, ...replicas, ...nodesOfHost(entry).map(({ name }) => name)];
 }
 
 /** Returns the options of a host that takes over another one. */

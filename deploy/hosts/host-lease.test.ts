@@ -48,6 +48,17 @@ test('a renewal that is confirmed after the lease became uncertain counts only o
   expect([a.events, hosts.document?.hosts.a?.returns]).toEqual([['uncertain', 'confirmed'], 1]);
 });
 
+test('a gap counts even if the confirmation arrives before any timer has noticed it', async () => {
+  const hosts = new VirtualHosts();
+  const a = await hosts.found();
+  await lastRenewal(hosts, a, { replyDelayMs: 100 });
+  a.clock.suspend();
+  await hosts.time.pass(validMs - 1_000);
+  a.clock.resume();
+  await hosts.time.pass(200);
+  expect([a.events, hosts.document?.hosts.a?.returns]).toEqual([['uncertain', 'confirmed'], 1]);
+});
+
 test('a renewal does not count if changing the document took longer than it is valid', async () => {
   const hosts = new VirtualHosts();
   const a = await hosts.found();

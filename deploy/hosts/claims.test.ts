@@ -240,7 +240,7 @@ describe('a member of etcd', () => {
     });
     expect(
       (await refusalOf(() => withJoinedHost(started, 'b', joinRequest('', 0, { data: { 1: 'other' } })))).message,
-    ).toMatch(/others/);
+    ).toMatch(/different data/);
     expect(rolesOf(withJoinedHost(started, 'b', joinRequest('', 0, { data: { 1: 'd1' } })), 'b')).toBe('etcd 1');
   });
 

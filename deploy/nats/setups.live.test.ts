@@ -107,7 +107,7 @@ accounts {
     expect(await refused('few')).toMatch(/^allows no more streams in this account: raise max_streams of the account/);
     expect(await refused('small')).toMatch(/^is out of JetStream storage: .*max_file of the account/);
     expect(await refused('short')).toMatch(/^allows only smaller streams in this account: raise disk_max_stream_bytes/);
-    expect(await refused('plain')).toMatch(/^has no JetStream for this account.*enable it in this one/);
+    expect(await refused('plain')).toMatch(/^has no JetStream for this account.*enable JetStream in this one/);
 
     const inMemory = await connect([url], { user: 'memory' });
     await found(inMemory);

@@ -98,7 +98,7 @@ describe.skipIf(!hasNatsServer)('recording across hosts', () => {
     expect(withLease).toMatchObject({ level: 'full', sessions: ['by-hand', 'x'] });
     await until(() => recorder.status().level === 'messages', 'the wish of x is over');
     expect(await ask('stop')).toMatchObject({ sessions: [] });
-    expect(await ask('begin')).toMatchObject({ error: expect.stringMatching(/no command: start/) });
+    expect(await ask('begin')).toMatchObject({ error: expect.stringMatching(/not a command: start/) });
     expect(recorder.status().level).toBeUndefined();
   });
 

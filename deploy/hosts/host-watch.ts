@@ -1,5 +1,6 @@
 /** Logs what the other hosts of a cluster do: they join, start again, fall silent and leave. */
 
+import { every } from '../../engine/event-loop/clock.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import type { Log } from '../log/log.ts';
@@ -19,7 +20,7 @@ export class HostWatch {
   #document: ClusterDocument;
   /** How many questions in a row a host has not answered. */
   readonly #missed = new Map<string, number>();
-  #timer: NodeJS.Timeout | undefined;
+  #stopAsking = () => {};
 
   constructor(client: NatsClient, host: string, document: ClusterDocument, log: Log) {
     this.#client = client;
@@ -31,11 +32,11 @@ export class HostWatch {
   /** Asks the other hosts from now on, unless nobody reads the log. */
   start(): void {
     if (!this.#log.isOn('warn')) return;
-    this.#timer = setInterval(() => void this.#askAll(), askEveryMs).unref();
+    this.#stopAsking = every(this.#client.clock, askEveryMs, () => void this.#askAll());
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopAsking();
   }
 
   /** Logs how a new document differs from the last one. */
@@ -68,20 +69,20 @@ export class HostWatch {
     const missed = this.#missed.get(name) ?? 0;
     this.#missed.set(name, isAnswered ? 0 : missed + 1);
     const fields = { otherHost: name };
-    if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} answers again`, fields);
+    if (isAnswered && missed >= missedMax) this.#log.write('info', `host ${name} is responding again`, fields);
     if (isAnswered || missed + 1 !== missedMax) return;
-    const why = 'its process has ended or does not run, or it is cut off';
-    this.#log.write('warn', `host ${name} does not answer any more: ${why}`, fields);
+    const why = 'its process has exited or is suspended, or it is cut off';
+    this.#log.write('warn', `host ${name} has stopped responding: ${why}`, fields);
   }
 }
 
 function describeChange(before: HostEntry | undefined, now: HostEntry | undefined): string | undefined {
   if (now === undefined)
-    return 'is no part of the cluster any more: its nodes and replicas are free, or another host has them';
+    return 'is no longer in the cluster: its nodes and replicas are free, or another host has them';
   if (before?.id !== now.id) {
     const parts = [describeRoles(now.roles), now.nodes.length === 0 ? '' : describeNodes(now.nodes)];
     const what = parts.filter((part) => part !== '').join(', ') || 'nothing yet';
-    return `${before === undefined ? 'has joined' : `has started again (start ${now.starts})`} with ${what}`;
+    return `${before === undefined ? 'has joined' : `has restarted (start ${now.starts})`} with ${what}`;
   }
-  return before.leftAt === undefined && now.leftAt !== undefined ? 'has left in good order' : undefined;
+  return before.leftAt === undefined && now.leftAt !== undefined ? 'has left cleanly' : undefined;
 }

@@ -1,11 +1,11 @@
 /** A host's membership in a cluster, from joining to leaving. */
 
-import type { NatsConnection } from 'nats';
+import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ClusterSpec } from '../cluster/cluster-spec.ts';
-import { type ClusterBuckets, openBuckets } from '../nats/cluster-buckets.ts';
+import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { hostLostError, leaveHost, releaseHost, startMember } from './claims.ts';
+import { findLostClaim, hostLostError, leaveHost, releaseHost, startMember } from './claims.ts';
 import {
   type ClusterDocument,
   changesOf,
@@ -32,6 +32,7 @@ export class Membership {
   /** The identity of this process, as it is in the document. */
   readonly process: HostProcess;
   readonly lease: HostLease;
+  readonly clock: Clock;
   /** How many copies of the document NATS keeps. */
   readonly replicas: number;
   /**
@@ -43,12 +44,14 @@ export class Membership {
   readonly #restoreStore: () => Promise<void>;
   readonly #copy: DocumentCopy | undefined;
   readonly #onLoss: JoinOptions['onLoss'];
+  readonly #joined: HostEntry;
   #version: DocumentVersion;
   #observer: MembershipObserver | undefined;
 
   private constructor(buckets: ClusterBuckets, { host, copy, onLoss }: JoinOptions, joinResult: JoinResult) {
     this.cluster = buckets.cluster;
     this.host = host;
+    this.clock = buckets.store.clock;
     this.#copy = copy;
     this.#onLoss = onLoss;
     this.replicas = buckets.replicas;
@@ -57,6 +60,7 @@ export class Membership {
     this.#placement = joinResult.documentStore;
     this.#restoreStore = joinResult.restoreStore;
     this.#version = joinResult.version;
+    this.#joined = this.entry;
     this.joinedAtChange = changesOf(this.document);
     copy?.storeDocument(this.document);
   }
@@ -68,10 +72,10 @@ export class Membership {
    *
    * @throws HostsError; then nothing is claimed
    */
-  static async join(connection: NatsConnection, options: JoinOptions): Promise<Membership> {
+  static async join(store: BucketStore, options: JoinOptions): Promise<Membership> {
     const { cluster, host, copy, leaseMaxAgeMs } = options;
     const isRestoring = restoresCluster(copy?.readDocument(), host);
-    const buckets = await openBuckets(connection, cluster, {
+    const buckets = await store.open(cluster, {
       isFounding: options.initialCluster !== undefined || isRestoring,
       isRestoring,
       isHost: true,
@@ -121,11 +125,11 @@ export class Membership {
   async refresh(): Promise<ClusterDocument> {
     const { document, host } = this;
     let version = await this.#placement.read();
-    // Another host has written the document again, and may have known less than this one.
-    if (version.document.restoredFrom !== document.restoredFrom) {
-      await this.#onLoss?.();
+    const isRestored = version.document.restoredFrom !== document.restoredFrom;
+    if (isRestored) await this.#onLoss?.();
+    // The copy of another host, or a backup of NATS, may be older than what this host knows.
+    if (isRestored || changesOf(version.document) < changesOf(document))
       version = await this.#placement.change((latest) => addKnown(latest, document, host));
-    }
     this.#handleVersion(version);
     return this.document;
   }
@@ -139,7 +143,7 @@ export class Membership {
   async startMember(index: number, data: string): Promise<void> {
     const { host, process } = this;
     this.#handleVersion(
-      await this.#placement.change((to) => startMember(to, host, process.id, index, data, Date.now())),
+      await this.#placement.change((to) => startMember(to, host, process.id, index, data, this.clock.wall())),
     );
   }
 
@@ -155,7 +159,7 @@ export class Membership {
     const { document } = await this.#placement.change((document) => {
       if (document.hosts[host]?.id !== process.id) return document;
       if (options.release === true) return releaseHost(document, host, new Set());
-      return leaveHost(document, host, process.id, Date.now());
+      return leaveHost(document, host, process.id, this.clock.wall());
     });
     this.#copy?.storeDocument(document);
     await this.lease.release();
@@ -173,11 +177,15 @@ export class Membership {
   }
 
   #handleVersion(version: DocumentVersion): void {
+    const newChanges = changesOf(version.document) - changesOf(this.document);
     // A later answer may arrive first.
-    if (changesOf(version.document) <= changesOf(this.document)) return;
+    if (newChanges < 0) return;
+    // After NATS went back to a backup, another document can have the same count.
+    const lost = findLostClaim(version.document, this.host, this.#joined);
+    if (lost === undefined && newChanges === 0) return;
     this.#version = version;
-    if (version.document.hosts[this.host]?.id !== this.process.id) {
-      this.lease.handleLostClaim(hostLostError(version.document, this.host));
+    if (lost !== undefined) {
+      this.lease.handleLostClaim(lost);
       return;
     }
     this.#observer?.changed(version.document);

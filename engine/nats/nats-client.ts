@@ -4,6 +4,7 @@
  */
 
 import { connect, errors, type NatsConnection, type Status } from 'nats';
+import { type Clock, every, sleep, systemClock } from '../event-loop/clock.ts';
 import { NatsConnectionError } from './connection-error.ts';
 import { type NatsCredentials, type NatsOptions, readCredentials } from './credentials.ts';
 import { toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
@@ -54,6 +55,7 @@ export interface ConnectOptions extends NatsOptions {
   onEvent?: (event: NatsEvent) => void;
   /** Aborts the first connection. */
   signal?: AbortSignal;
+  clock?: Clock;
 }
 
 const defaultConnectTimeoutMs = 30_000;
@@ -72,12 +74,14 @@ const suspensionRelevantMs = 5_000;
 /** A connection to NATS that reconnects by itself. */
 export class NatsClient {
   readonly nats: NatsConnection;
-  readonly #heartbeat: NodeJS.Timeout;
-  #lastHeartbeatAt = performance.now();
+  /** The time of everything that uses this connection. */
+  readonly clock: Clock;
+  readonly #stopHeartbeat: () => void;
+  #lastHeartbeatAt: number;
   /** When this process was last suspended, and for how many ms. */
   #suspension = { at: Number.NEGATIVE_INFINITY, ms: 0 };
   readonly #listeners = new Set<(event: NatsEvent) => void>();
-  readonly #refusals = new RefusalSummary();
+  readonly #refusals: RefusalSummary;
   /** Returns how many messages were lost with the last connection, and until there was another one. */
   takeLosses: () => number = () => 0;
   #isConnected = true;
@@ -85,10 +89,12 @@ export class NatsClient {
   #isLeaving = false;
   #reconnects = 0;
 
-  constructor(nats: NatsConnection) {
+  constructor(nats: NatsConnection, clock: Clock) {
     this.nats = nats;
-    this.#heartbeat = setInterval(() => this.#checkSuspension(), heartbeatMs);
-    this.#heartbeat.unref();
+    this.clock = clock;
+    this.#refusals = new RefusalSummary(clock);
+    this.#lastHeartbeatAt = clock.now();
+    this.#stopHeartbeat = every(clock, heartbeatMs, () => this.#checkSuspension());
     void this.#watch();
   }
 
@@ -117,7 +123,7 @@ export class NatsClient {
     if (this.nats.isClosed()) return;
     // This also lets the library notice a socket that has just broken: closing one at that moment would end the
     // process.
-    if (this.#isConnected) await Promise.race([this.nats.flush().catch(() => {}), sleep(retryMs)]);
+    if (this.#isConnected) await Promise.race([this.nats.flush().catch(() => {}), sleep(this.clock, retryMs)]);
     await this.nats.close();
   }
 
@@ -134,7 +140,7 @@ export class NatsClient {
       if (event === undefined) continue;
       this.#emit(event.what === 'disconnected' ? this.#explain(event) : this.#addLosses(event));
     }
-    clearInterval(this.#heartbeat);
+    this.#stopHeartbeat();
     this.#refusals.close();
   }
 
@@ -152,11 +158,11 @@ export class NatsClient {
     const lost = event.what === 'reconnected' ? this.takeLosses() : 0;
     if (lost === 0) return event;
     const messages = lost === 1 ? '1 message between hosts was' : `${lost} messages between hosts were`;
-    return { ...event, text: `${event.text}; ${messages} lost meanwhile` };
+    return { ...event, text: `${event.text}; ${messages} lost in the meantime` };
   }
 
   #checkSuspension(): void {
-    const now = performance.now();
+    const now = this.clock.now();
     const gapMs = now - this.#lastHeartbeatAt;
     if (gapMs > suspendedMsMin) this.#suspension = { at: now, ms: gapMs };
     this.#lastHeartbeatAt = now;
@@ -173,8 +179,8 @@ export class NatsClient {
     }
     this.#checkSuspension();
     const { at, ms } = this.#suspension;
-    if (performance.now() - at > suspensionRelevantMs) return event;
-    const reason = `this process had not read for ${(ms / 1000).toFixed(1)} s, and what came meanwhile may be lost`;
+    if (this.clock.now() - at > suspensionRelevantMs) return event;
+    const reason = `this process read nothing for ${(ms / 1000).toFixed(1)} s, so messages from that time may be lost`;
     return { ...event, text: `${event.text}; ${reason}`, suspendedMs: Math.round(ms) };
   }
 }
@@ -185,16 +191,16 @@ export class NatsClient {
  * @throws NatsConnectionError that says what is wrong and how to fix it, at once when retrying cannot help
  */
 export async function connectNats(options: ConnectOptions): Promise<NatsClient> {
-  const { onEvent = () => {}, signal, connectTimeoutMs = defaultConnectTimeoutMs } = options;
+  const { onEvent = () => {}, signal, clock = systemClock, connectTimeoutMs = defaultConnectTimeoutMs } = options;
   const credentials = readCredentials(options);
-  const until = performance.now() + connectTimeoutMs;
+  const until = clock.now() + connectTimeoutMs;
   let lastMessage = '';
   for (;;) {
     signal?.throwIfAborted();
     const greeting = credentials.tls && (await readGreeting(credentials.servers));
     try {
       checkCertificate(credentials, greeting);
-      const client = new NatsClient(await attemptConnection(credentials, options, greeting?.isSilent === true));
+      const client = new NatsClient(await attemptConnection(credentials, options, greeting?.isSilent === true), clock);
       setJetStreamDomain(client.nats, options.domain);
       client.onEvent(onEvent);
       const server = client.nats.getServer();
@@ -203,10 +209,10 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
     } catch (error) {
       const problem = await explainFailure(error, credentials, greeting);
       if (!problem.isTransient) throw problem;
-      if (performance.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
-      if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; trying again` });
+      if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
+      if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; retrying` });
       lastMessage = problem.message;
-      await sleep(retryMs, signal);
+      await sleep(clock, retryMs, signal);
     }
   }
 }
@@ -235,8 +241,8 @@ function attemptConnection(
 /** @throws NatsConnectionError when the server wants a certificate of this host, and there is none */
 function checkCertificate({ serverText, tls }: NatsCredentials, greeting: Greeting | undefined): void {
   if (greeting?.requiresCertificate !== true || tls?.cert !== undefined) return;
-  const problem = `the NATS server at ${serverText} wants a certificate of this host, and was shown none`;
-  throw new NatsConnectionError('tls', problem, 'give the file of one, and that of its key');
+  const problem = `the NATS server at ${serverText} requires a client certificate, and none was given`;
+  throw new NatsConnectionError('tls', problem, 'give a certificate file and its key file');
 }
 
 /** Returns the error for a failed attempt. Where the library only noticed silence, the server may have said why. */
@@ -249,8 +255,8 @@ async function explainFailure(
   const refusal = (await readGreeting(servers, true))?.refusal;
   if (refusal !== undefined) return toRefusalError(refusal, serverText, error);
   if (greeting?.requiresCertificate !== true) return toNatsConnectionError(error, serverText);
-  const problem = `the NATS server at ${serverText} wants a certificate of this host, and did not take the one it was shown`;
-  const fix = 'give the file of one that is signed by an authority the server knows';
+  const problem = `the NATS server at ${serverText} did not accept the client certificate`;
+  const fix = 'use one that is signed by a CA that the server trusts';
   // The server may be silent for another reason.
   return new NatsConnectionError('tls', problem, fix, { mayPass: true, cause: error });
 }
@@ -258,7 +264,7 @@ async function explainFailure(
 function timeoutError(problem: NatsConnectionError, timeoutMs: number): NatsConnectionError {
   return new NatsConnectionError(
     problem.kind,
-    `${problem.message.slice(0, -problem.fix.length - 2)}, for ${timeoutMs / 1000} s`,
+    `${problem.message.slice(0, -problem.fix.length - 2)}; gave up after ${timeoutMs / 1000} s`,
     problem.fix,
     { cause: problem.cause },
   );
@@ -269,11 +275,15 @@ function toNatsEvent(status: Status): NatsEvent | undefined {
     case 'disconnect':
       return { what: 'disconnected', text: `lost the connection to NATS at ${status.server}`, server: status.server };
     case 'reconnect':
-      return { what: 'reconnected', text: `connected again to NATS at ${status.server}`, server: status.server };
+      return { what: 'reconnected', text: `reconnected to NATS at ${status.server}`, server: status.server };
     case 'ldm':
-      return { what: 'lame duck', text: `the NATS server at ${status.server} is about to end`, server: status.server };
+      return {
+        what: 'lame duck',
+        text: `the NATS server at ${status.server} is about to shut down`,
+        server: status.server,
+      };
     case 'staleConnection':
-      return { what: 'stale', text: 'the NATS server does not answer any more: connecting anew' };
+      return { what: 'stale', text: 'the NATS server has stopped responding: reconnecting' };
     case 'close':
       return { what: 'closed', text: 'the connection to NATS is closed' };
     default:
@@ -290,8 +300,8 @@ function toErrorEvent(error: Error, count: number): NatsEvent {
   const subjects = count === 1 ? subject : `${subject} (and ${count - 1} more)`;
   const text =
     operation === 'publish'
-      ? `the NATS server does not let this host send to ${subjects}: give its user the permission to publish there`
-      : `the NATS server does not let this host hear ${subjects}: give its user the permission to subscribe it`;
+      ? `the NATS server does not let this host publish to ${subjects}: give its user that permission`
+      : `the NATS server does not let this host subscribe to ${subjects}: give its user that permission`;
   return { what: 'not permitted', text, denied: { operation, subject, count } };
 }
 
@@ -299,19 +309,5 @@ function describeRefusal(message: string, count: number): string {
   const times = count === 1 ? '' : `, ${count} times`;
   if (!/maximum subscriptions/.test(message)) return `the NATS server says: ${message}${times}`;
   const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`;
-  return `the NATS server refuses ${subscriptions} of this host, whose actors there hear nothing (${message}): raise max_subscriptions, of the server or of the account, and start the host again`;
-}
-
-/** Waits. @throws the signal's reason when it aborts */
-function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const end = (settle: () => void) => {
-      clearTimeout(timeout);
-      signal?.removeEventListener('abort', abort);
-      settle();
-    };
-    const abort = () => end(() => reject(signal?.reason));
-    const timeout = setTimeout(() => end(resolve), ms);
-    signal?.addEventListener('abort', abort);
-  });
+  return `the NATS server refuses ${subscriptions} of this host, so those actors receive nothing (${message}): raise max_subscriptions, of the server or of the account, and restart the host`;
 }

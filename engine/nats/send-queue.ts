@@ -7,6 +7,7 @@ import type { NatsConnection } from 'nats';
 import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
 import { REQUEST, STREAM_OPEN } from '../core/envelope.ts';
+import type { Clock } from '../event-loop/clock.ts';
 import type { OutgoingFrame } from './flush-batch.ts';
 import {
   BROADCAST,
@@ -45,6 +46,7 @@ interface LargeEnvelope {
 /** What the queue needs from its transport. */
 export interface SendQueueOptions {
   readonly nats: NatsConnection;
+  readonly clock: Clock;
   readonly window: SendWindow;
   readonly losses: LossCounter;
   /** The prefix of the subjects for replies. */
@@ -90,7 +92,7 @@ export class SendQueue {
   /** Sends a frame. If it is too large, its envelopes are sent in several frames or in fragments. */
   send({ subject, envelopes, isShared, isBroadcast }: OutgoingFrame): void {
     if (!subjectPattern.test(subject)) {
-      this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is no subject`);
+      this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is not a valid subject`);
       return;
     }
     this.#sendAll(subject, envelopes, isShared, isBroadcast);
@@ -130,7 +132,7 @@ export class SendQueue {
     for (const [number, { envelope, sinceMs }] of this.#large) {
       if (nowMs - sinceMs < locateTimeoutMs) continue;
       this.#large.delete(number);
-      this.#options.losses.add('incomplete', 1, `nobody of ${envelope.to} said where it shall go`);
+      this.#options.losses.add('incomplete', 1, `no member of ${envelope.to} said where to send it`);
       this.#release(envelope.from);
     }
   }
@@ -140,7 +142,7 @@ export class SendQueue {
     this.#unconfirmed.clear();
     const waiting = [...this.#large.values()];
     this.#large.clear();
-    this.#options.losses.add('connection lost', waiting.length, 'a large question to a group');
+    this.#options.losses.add('connection lost', waiting.length, 'a large request to a group');
     for (const { envelope } of waiting) this.#release(envelope.from);
   }
 
@@ -198,7 +200,7 @@ export class SendQueue {
     }
     // All fragments must go to one member, but the server would choose one for each.
     const number = ++this.#number;
-    this.#large.set(number, { envelope, content, sinceMs: performance.now() });
+    this.#large.set(number, { envelope, content, sinceMs: this.#options.clock.now() });
     this.#held.set(envelope.from, []);
     this.#publish(
       subject,

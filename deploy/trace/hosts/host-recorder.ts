@@ -11,6 +11,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection, Subscription } from 'nats';
 import type { Engine } from '../../../engine/engine.ts';
+import { type Clock, every } from '../../../engine/event-loop/clock.ts';
 import { type TraceLevel, traceLevels } from '../../../protocol/trace/records.ts';
 import type { BlockLimits } from '../format/block-writer.ts';
 import { TraceRecorder } from '../trace-recorder.ts';
@@ -42,6 +43,7 @@ export interface HostRecorderOptions {
   readonly flushEveryMs?: number;
   /** How many bytes may wait for NATS; 64 MB by default. */
   readonly bufferBytesMax?: number;
+  readonly clock: Clock;
 }
 
 /** The part of the engine that a recorder needs. */
@@ -119,7 +121,7 @@ export class HostRecorder {
   #lastPublisher: BlockPublisher | undefined;
   #name = '';
   #subscription: Subscription | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #stopFlushing = () => {};
 
   constructor(engine: RecordedEngine, connection: NatsConnection, options: HostRecorderOptions) {
     this.#engine = engine;
@@ -127,6 +129,7 @@ export class HostRecorder {
     this.#options = options;
     this.#queue = new BlockQueue({
       connection,
+      clock: options.clock,
       subject: blockSubject(options.cluster, options.host),
       warn: (line) => options.warn(`recording: ${line}`),
       bytesMax: options.bufferBytesMax,
@@ -150,7 +153,7 @@ export class HostRecorder {
   }
 
   /** Ends a request, and with the last one the recording. The promise resolves when all records are stored or lost. */
-  async stop(session = 'host', why = 'recording was ended'): Promise<RecordingStatus> {
+  async stop(session = 'host', why = 'the recording was stopped'): Promise<RecordingStatus> {
     this.#subscriptions.remove(session);
     this.#flush();
     const publisher = this.#lastPublisher;
@@ -203,10 +206,10 @@ export class HostRecorder {
   }
 
   /** Starts, changes or ends the recording, as all requests together need it. */
-  #updateRecording(why = 'nobody wants it any more'): void {
+  #updateRecording(why = 'no recorder is left'): void {
     const { level } = this.#subscriptions;
     if (level === this.#recording?.level) return;
-    this.#end(level === undefined ? why : `it goes on at level ${level}`);
+    this.#end(level === undefined ? why : `it continues at level ${level}`);
     if (level !== undefined) this.#begin(level);
   }
 
@@ -227,14 +230,13 @@ export class HostRecorder {
     trace.begin({ version, code, seed, epochMs, level, actors }, this.#engine.now());
     this.#recording = { level, publisher, trace, off: this.#engine.record(trace) };
     this.#lastPublisher = publisher;
-    this.#timer = setInterval(() => this.#tick(flushEveryMs), flushEveryMs);
-    this.#timer.unref();
+    this.#stopFlushing = every(this.#options.clock, flushEveryMs, () => this.#tick(flushEveryMs));
   }
 
   #end(why: string): void {
     const recording = this.#recording;
     if (recording === undefined) return;
-    clearInterval(this.#timer);
+    this.#stopFlushing();
     recording.off();
     recording.trace.end(why, this.#engine.now());
     recording.trace.flush();
@@ -245,7 +247,7 @@ export class HostRecorder {
     const { blockedMs } = this.#queue;
     const isCutOff = blockedMs > cutOffMs && blockedMs < retryForMs;
     const expired = this.#subscriptions.expire(isCutOff ? 0 : elapsedMs);
-    if (expired.length > 0) this.#updateRecording(`who wanted it (${expired.join(', ')}) has not said so again`);
+    if (expired.length > 0) this.#updateRecording(`the request of ${expired.join(', ')} has expired`);
     this.#flush();
   }
 

@@ -1,6 +1,6 @@
 /** The command `kubectl drain`: decides which pods of a node may be evicted, and evicts them. */
 
-import { controllerOf } from '../../protocol/kubernetes/meta.ts';
+import { drainRefusals, judgePod } from '../../protocol/kubernetes/kubectl/drained-pods.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { untilGone } from './deletion.ts';
 import { KubectlError } from './kubectl-error.ts';
@@ -51,40 +51,13 @@ function joinErrors(messages: readonly string[]): string {
   return messages.length === 1 ? String(messages[0]) : `[${messages.join(', ')}]`;
 }
 
-/** The reasons why a pod prevents a drain, in the words of kubectl v1.30. */
-const reasons = {
-  daemonSet: 'DaemonSet-managed Pods (use --ignore-daemonsets to ignore)',
-  localStorage: 'Pods with local storage (use --delete-emptydir-data to override)',
-  unmanaged: 'cannot delete Pods that declare no controller (use --force to override)',
-};
-
-/** Separates the pods to evict from those that prevent the drain, as kubectl's filters do. */
+/** Separates the pods to evict from those that prevent the drain. */
 export function filterPods(pods: readonly Pod[], options: DrainOptions): { evicted: Pod[]; refusals: string[] } {
-  const podsByReason = new Map<string, string[]>();
-  const evicted: Pod[] = [];
-  for (const pod of pods) {
-    const decision = decideEviction(pod, options);
-    if (decision === 'evict') evicted.push(pod);
-    else if (decision !== 'leave') {
-      const { namespace, name } = pod.metadata;
-      podsByReason.set(decision, [...(podsByReason.get(decision) ?? []), `${namespace}/${name}`]);
-    }
-  }
-  const refusals = [...podsByReason].map(([reason, names]) => `cannot delete ${reason}: ${names.join(', ')}`);
-  return { evicted, refusals: refusals.sort() };
-}
-
-const mirrorKey = 'kubernetes.io/config.mirror';
-
-function decideEviction(pod: Pod, options: DrainOptions): string {
-  const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-  const controller = controllerOf(pod);
-  if (controller?.kind === 'DaemonSet' && !hasEnded) return options.ignoreDaemonsets ? 'leave' : reasons.daemonSet;
-  if (pod.metadata.annotations?.[mirrorKey] !== undefined) return 'leave';
-  if (hasEnded) return 'evict';
-  const hasLocalData = pod.spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined) ?? false;
-  if (hasLocalData && !options.deleteEmptydirData) return reasons.localStorage;
-  return controller === undefined && !options.force ? reasons.unmanaged : 'evict';
+  const { force = false, ignoreDaemonsets = false, deleteEmptydirData = false } = options;
+  const rules = { force, ignoresDaemonSets: ignoreDaemonsets, deletesLocalData: deleteEmptydirData, skipAfterMs: 0 };
+  const verdicts = pods.map((pod) => ({ pod, ...judgePod(pod, rules, 0) }));
+  const evicted = verdicts.filter(({ isTaken }) => isTaken).map(({ pod }) => pod);
+  return { evicted, refusals: drainRefusals(verdicts).sort() };
 }
 
 /** Requests all evictions until all are granted. One that a disruption budget forbids is repeated later. */

@@ -184,7 +184,7 @@ describe('scale', () => {
   });
 });
 
-describe('labels and annotations', () => {
+describe('labels', () => {
   test('are set and removed, and only overwritten with `overwrite`', () => {
     admin.create(pod('a'));
     admin.label('pod/a', { tier: 'front' });
@@ -194,12 +194,6 @@ describe('labels and annotations', () => {
     );
     admin.label('pod/a', { tier: 'back', app: null }, { overwrite: true });
     expect(admin.get('pod/a').metadata.labels).toEqual({ tier: 'back' });
-    admin.annotate('pod/a', { note: 'x' });
-    expect(errorMessageOf(() => admin.annotate('pod/a', { note: 'y' }))).toBe(
-      "error: --overwrite is false but found the following declared annotation(s): 'note' already has a value (x)",
-    );
-    admin.annotate('pod/a', { note: null });
-    expect(admin.get('pod/a').metadata.annotations ?? {}).toEqual({});
     expect(errorMessageOf(() => admin.label('pod/a', { 'a b': 'x' }))).toMatch(
       /^The Pod "a" is invalid: metadata.labels: /,
     );

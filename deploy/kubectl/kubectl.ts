@@ -4,6 +4,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { changeTaints, parseTaints } from '../../protocol/kubernetes/kubectl/taints.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesList, PatchType } from '../../protocol/messages/api.ts';
@@ -15,12 +16,11 @@ import { externalMachine } from '../cluster/cluster-part.ts';
 import { ApiClient } from './api-client.ts';
 import { type DeletionOptions, deleteOptionsOf, untilGone } from './deletion.ts';
 import { type DrainOptions, drainNode } from './drain.ts';
-import { type KeyChanges, planChange } from './key-changes.ts';
+import { type KeyChanges, labelPatch } from './key-changes.ts';
 import { KubectlError, toKubectlError } from './kubectl-error.ts';
 import type { ApplyResult, InNamespace, KubectlOptions, ListSelection, WriteOptions } from './options.ts';
 import { finish, type PassTime, passTimeOf, type Waits } from './pass-time.ts';
 import { type KubectlReference, kindOf, resourceNamed, targetOf } from './reference.ts';
-import { changeTaints } from './taints.ts';
 import type { KubectlVerbs } from './verbs.ts';
 
 export type { DeletionOptions } from './deletion.ts';
@@ -212,16 +212,9 @@ export class Kubectl implements KubectlVerbs {
     labels: KeyChanges,
     options: InNamespace & { overwrite?: boolean } = {},
   ): T {
-    return this.#changeKeys(reference, 'labels', labels, options);
-  }
-
-  /** Changes annotations, as `kubectl annotate`; null removes one. @throws KubectlError as `label` */
-  annotate<T extends KubernetesObject>(
-    reference: KubectlReference,
-    annotations: KeyChanges,
-    options: InNamespace & { overwrite?: boolean } = {},
-  ): T {
-    return this.#changeKeys(reference, 'annotations', annotations, options);
+    const before = this.get<T>(reference, options);
+    const patch = labelPatch(before, labels, options.overwrite ?? false);
+    return patch === undefined ? before : this.patch(before, patch, { type: 'merge' });
   }
 
   /** Makes a node unschedulable for further pods, as `kubectl cordon`. @throws KubectlError */
@@ -258,19 +251,9 @@ export class Kubectl implements KubectlVerbs {
    */
   taint(node: string, taints: readonly string[], options: { overwrite?: boolean } = {}): void {
     const before = this.get<Node>(`node/${node}`);
-    const after = changeTaints(before, taints, options.overwrite ?? false);
+    const refuse = (text: string) => new KubectlError(`error: ${text}`);
+    const after = changeTaints(before, parseTaints(taints, refuse), options.overwrite ?? false, refuse);
     this.patch(before, { spec: { taints: after.length === 0 ? null : after } });
-  }
-
-  #changeKeys<T extends KubernetesObject>(
-    reference: KubectlReference,
-    field: 'labels' | 'annotations',
-    changes: KeyChanges,
-    options: InNamespace & { overwrite?: boolean },
-  ): T {
-    const before = this.get<T>(reference, options);
-    const patch = planChange(before, field, changes, options.overwrite ?? false);
-    return patch === undefined ? before : this.patch(before, patch, { type: 'merge' });
   }
 
   #setUnschedulable(node: string, unschedulable: boolean): void {

@@ -2,6 +2,15 @@
 
 import { formatDuration } from '../../../protocol/flags.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import {
+  type DrainRules,
+  drainRefusals,
+  groupByMessage,
+  isSkipped,
+  type JudgedPod,
+  judgePod,
+} from '../../../protocol/kubernetes/kubectl/drained-pods.ts';
+import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { clusterReader } from '../describe/cluster-reader.ts';
 import { booleanFlag, durationFlag, numberFlag, textFlag } from '../flags.ts';
@@ -12,7 +21,6 @@ import type { SelectedObject } from '../resources/select-objects.ts';
 import { dryRunOf, printDone, writeFlags } from '../resources/write-objects.ts';
 import { defineVerb } from '../verb.ts';
 import { markNodes, selectNodes } from './cordon.ts';
-import { type DrainRules, groupByMessage, isSkipped, judgePod, ownerOf, type PodVerdict } from './drained-pods.ts';
 
 const drainFlags = {
   ...writeFlags,
@@ -66,9 +74,9 @@ function eachOf(error: Error): readonly Error[] {
 
 async function drainNode(call: Call, { name }: SelectedObject): Promise<void> {
   const verdicts = await judgePods(call, name);
-  const obstacles = groupByMessage(verdicts.map(({ pod, error }) => ({ pod, message: error })));
-  if (obstacles.length > 0) throw new SeveralErrors(obstacles.map((text) => new CommandError(`cannot delete ${text}`)));
-  const warnings = groupByMessage(verdicts.map(({ pod, warning }) => ({ pod, message: warning })));
+  const obstacles = drainRefusals(verdicts);
+  if (obstacles.length > 0) throw new SeveralErrors(obstacles.map((text) => new CommandError(text)));
+  const warnings = groupByMessage(verdicts, 'warning');
   if (warnings.length > 0) call.warn(`Warning: ${warnings.join('; ')}`);
   const pods = verdicts.filter(({ isTaken }) => isTaken).map(({ pod }) => pod);
   if (dryRunOf(call) === 'client') {
@@ -90,11 +98,11 @@ async function drainNode(call: Call, { name }: SelectedObject): Promise<void> {
 }
 
 /** Lists the pods of a node, and decides about each. */
-async function judgePods(call: Call, node: string): Promise<({ pod: Pod } & PodVerdict)[]> {
+async function judgePods(call: Call, node: string): Promise<JudgedPod[]> {
   const { 'chunk-size': chunkSize, 'pod-selector': labelSelector } = call.flags;
   const cluster = clusterReader(call.client, () => call.now(), chunkSize);
   const pods = await cluster.list<Pod>('/api/v1/pods', { labelSelector, fieldSelector: `spec.nodeName=${node}` });
-  const verdicts: ({ pod: Pod } & PodVerdict)[] = [];
+  const verdicts: JudgedPod[] = [];
   for (const pod of pods) {
     const missing = await missingDaemonSet(call, pod);
     verdicts.push({ pod, ...judgePod(pod, rulesOf(call), call.now(), missing) });
@@ -112,7 +120,7 @@ function rulesOf({ flags }: Call): DrainRules {
 }
 
 async function missingDaemonSet(call: Call, pod: Pod): Promise<string | undefined> {
-  const owner = ownerOf(pod);
+  const owner = controllerOf(pod);
   if (owner?.kind !== 'DaemonSet') return undefined;
   try {
     await call.client.get(`/apis/apps/v1/namespaces/${pod.metadata.namespace}/daemonsets/${owner.name}`);

@@ -1,7 +1,12 @@
 /** `kubectl taint`: adds taints to nodes, changes or removes them. */
 
-import { labelValue, qualifiedName } from '../../../protocol/kubernetes/names.ts';
-import type { Taint } from '../../../protocol/objects.ts';
+import {
+  changeTaints,
+  parseTaints,
+  removesTaint,
+  type TaintChanges,
+} from '../../../protocol/kubernetes/kubectl/taints.ts';
+import type { Node } from '../../../protocol/objects.ts';
 import { booleanFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
 import { CommandError } from '../kubectl-errors.ts';
@@ -28,7 +33,7 @@ export const taint = defineVerb({
   async run(call) {
     const { flags, path } = call;
     const { resources, specs } = splitArguments(call.args);
-    const changes = parseTaints(specs, path);
+    const changes = parseTaints(specs, (text) => new CommandError(`${text}\nSee '${path} -h' for help and examples`));
     const mapping = await call.discovery.find(call.client, resources[0]!);
     if (mapping.kind !== 'Node')
       throw new CommandError(`invalid resource type ${resources[0]!.toLowerCase()}, only node types are supported`);
@@ -42,7 +47,7 @@ export const taint = defineVerb({
       args: isNamed ? ['nodes', ...resources.slice(1)] : ['nodes'],
       all: flags.all,
     });
-    await call.forEach(objects, (node) => changeTaints(call, node, changes), errors);
+    await call.forEach(objects, (node) => taintNode(call, node, changes), errors);
   },
 });
 
@@ -60,54 +65,9 @@ function splitArguments(args: readonly string[]): { resources: readonly string[]
   return { resources, specs };
 }
 
-/** The taints to add, and those to remove; one without an effect stands for all with its key. */
-interface TaintChanges {
-  readonly added: readonly Taint[];
-  readonly removed: readonly Taint[];
-}
-
-const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
-
-function parseTaints(specs: readonly string[], path: string): TaintChanges {
-  const refuse = (text: string) => new CommandError(`${text}\nSee '${path} -h' for help and examples`);
-  const added: Taint[] = [];
-  const removed: Taint[] = [];
-  for (const spec of specs) {
-    const parsed = parseTaint(spec.replace(/-$/, ''), refuse);
-    if (spec.endsWith('-')) removed.push({ key: parsed.key, effect: parsed.effect });
-    else if (parsed.effect === '') throw refuse(`invalid taint spec: ${spec}`);
-    else if (added.some((one) => isSame(one, parsed)))
-      throw refuse(
-        `duplicated taints with the same key and effect: {${parsed.key} ${parsed.value ?? ''} ${parsed.effect} <nil>}`,
-      );
-    else added.push(parsed);
-  }
-  return { added, removed };
-}
-
-/** Reads `KEY=VALUE:EFFECT`, `KEY:EFFECT` or `KEY`. */
-function parseTaint(spec: string, refuse: (text: string) => CommandError): Taint {
-  const [pair = '', effect, ...more] = spec.split(':');
-  const [key = '', value, ...others] = effect === undefined ? [pair] : pair.split('=');
-  if (effect !== undefined && more.length === 0 && !effects.includes(effect))
-    throw refuse(`invalid taint effect: ${effect}, unsupported taint effect`);
-  if (more.length + others.length > 0) throw refuse(`invalid taint spec: ${spec}`);
-  const problems = [...(value === undefined ? [] : labelValue(value)), ...qualifiedName(key)];
-  if (problems.length > 0) throw refuse(`invalid taint spec: ${spec}, ${problems.join('; ')}`);
-  return { key, effect: effect ?? '', ...(value && { value }) };
-}
-
-function isSame(one: Taint, other: Taint): boolean {
-  return one.key === other.key && one.effect === other.effect;
-}
-
-function matches(removed: Taint, one: Taint): boolean {
-  return removed.key === one.key && (removed.effect === '' || removed.effect === one.effect);
-}
-
 function checkConflicts({ added, removed }: TaintChanges): void {
   const conflicts = removed.flatMap((one) =>
-    added.filter((other) => matches(one, other)).map(() => `${one.key}=${one.effect}`),
+    added.filter((other) => removesTaint(one, other)).map(() => `${one.key}=${one.effect}`),
   );
   if (conflicts.length > 0)
     throw new CommandError(
@@ -115,24 +75,15 @@ function checkConflicts({ added, removed }: TaintChanges): void {
     );
 }
 
-async function changeTaints(
+async function taintNode(
   call: Invocation<typeof taintFlags>,
   node: SelectedObject,
-  { added, removed }: TaintChanges,
+  changes: TaintChanges,
 ): Promise<void> {
   const { overwrite } = call.flags;
-  const old: readonly Taint[] = node.object.spec?.taints ?? [];
-  const existing = added.filter((one) => old.some((other) => isSame(one, other))).map(({ key }) => key);
-  if (!overwrite && existing.length > 0)
-    throw new CommandError(
-      `node ${node.name} already has ${existing.join(',')} taint(s) with same effect(s) and --overwrite is false`,
-    );
-  const all = [...added, ...old.filter((one) => !added.some((other) => isSame(one, other)))];
-  const missing = removed.find((one) => !all.some((other) => matches(one, other)));
-  if (missing !== undefined)
-    throw new CommandError(`taint "${missing.key}${missing.effect === '' ? '' : `:${missing.effect}`}" not found`);
-  const taints = all.filter((one) => !removed.some((other) => matches(other, one)));
-  const hasAdded = all.length !== old.length;
+  const { added, removed } = changes;
+  const taints = changeTaints(node.object as Node, changes, overwrite, (text) => new CommandError(text));
+  const hasAdded = added.length > 0;
   const done = overwrite || (hasAdded && removed.length > 0) ? 'modified' : hasAdded ? 'tainted' : 'untainted';
   const patch = { spec: { taints: taints.length === 0 ? null : taints } };
   if (dryRunOf(call) !== 'client') await patchObject(call, node, 'merge', patch, { manager: 'kubectl-taint' });

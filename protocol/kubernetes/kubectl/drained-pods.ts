@@ -1,6 +1,7 @@
 /** Which pods a drain takes from a node, and which stand in its way. */
 
-import type { Pod } from '../../../protocol/objects.ts';
+import type { Pod } from '../../objects.ts';
+import { controllerOf, objectKey } from '../meta.ts';
 
 /** The flags of `drain` that decide about pods. */
 export interface DrainRules {
@@ -28,7 +29,7 @@ export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaem
   const { metadata, spec, status } = pod;
   if (isSkipped(pod, rules, nowMs)) return left;
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-  const owner = ownerOf(pod);
+  const owner = controllerOf(pod);
   if (owner?.kind === 'DaemonSet' && !hasEnded) {
     if (missingDaemonSet === undefined)
       return rules.ignoresDaemonSets
@@ -52,18 +53,20 @@ export function isSkipped({ metadata }: Pod, { skipAfterMs }: DrainRules, nowMs:
   return skipAfterMs > 0 && deletionTimestamp !== undefined && nowMs - Date.parse(deletionTimestamp) > skipAfterMs;
 }
 
-/** Returns the controller of a pod. */
-export function ownerOf({ metadata }: Pod): { kind: string; name: string } | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller);
+/** A pod with the decision about it. */
+export type JudgedPod = PodVerdict & { readonly pod: Pod };
+
+/** Returns the errors that stop the drain of a node. */
+export function drainRefusals(pods: readonly JudgedPod[]): string[] {
+  return groupByMessage(pods, 'error').map((text) => `cannot delete ${text}`);
 }
 
-/** Joins the pods with equal messages: `MESSAGE: shop/a, shop/b`. */
-export function groupByMessage(pods: readonly { readonly pod: Pod; readonly message: string | undefined }[]): string[] {
+/** Joins the pods with the same warning or error: `MESSAGE: shop/a, shop/b`. */
+export function groupByMessage(pods: readonly JudgedPod[], kind: 'warning' | 'error'): string[] {
   const groups = new Map<string, string[]>();
-  for (const { pod, message } of pods) {
-    if (message === undefined) continue;
-    const { namespace, name } = pod.metadata;
-    groups.set(message, [...(groups.get(message) ?? []), `${namespace}/${name}`]);
+  for (const one of pods) {
+    const message = one[kind];
+    if (message !== undefined) groups.set(message, [...(groups.get(message) ?? []), objectKey(one.pod)]);
   }
   return [...groups].map(([message, names]) => `${message}: ${names.join(', ')}`);
 }

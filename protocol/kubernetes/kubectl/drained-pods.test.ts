@@ -1,7 +1,7 @@
 /** Tests of which pods a drain takes, leaves, or stops at. */
 
 import { expect, test } from 'vitest';
-import type { Pod } from '../../../protocol/objects.ts';
+import type { Pod } from '../../objects.ts';
 import { type DrainRules, judgePod } from './drained-pods.ts';
 
 const careful: DrainRules = { force: false, ignoresDaemonSets: false, deletesLocalData: false, skipAfterMs: 0 };

@@ -1,14 +1,22 @@
 /** Evaluates the JSONPath templates of `-o jsonpath`, `--sort-by`, custom columns and `wait`. */
 
+import { textBefore } from '../../../protocol/cut-text.ts';
 import { goJson, goSyntax } from '../../../protocol/kubernetes/apply/go-json.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import { type JsonPath, parseAction } from '../../../protocol/kubernetes/tables/json-path.ts';
+import { findByPath } from '../../../protocol/kubernetes/tables/json-path-walk.ts';
 import { CommandError } from '../kubectl-errors.ts';
-import { type JsonPath, type JsonPathStep, parseTemplate, type TemplatePart } from './json-path-parser.ts';
+
+/** A part of a template: an expression, or a block that is repeated for each of its results. */
+export interface TemplatePart {
+  readonly path: JsonPath;
+  readonly body?: readonly TemplatePart[];
+}
 
 /** Returns the results of each part of a template. Fields that do not exist are left out. @throws Error */
 export function findResults(template: readonly TemplatePart[], data: unknown): unknown[][] {
   return template.flatMap(({ path, body }) => {
-    const results = follow(path, [data]);
+    const results = findByPath(path, data, Number.POSITIVE_INFINITY);
     return body === undefined ? [results] : results.flatMap((result) => findResults(body, result));
   });
 }
@@ -41,6 +49,34 @@ export function parse(text: string): TemplatePart[] {
   }
 }
 
+/** Splits a template into texts and paths, and nests what stands between `range` and `end`. */
+function parseTemplate(text: string): TemplatePart[] {
+  // A block without an end goes up to the end of the text.
+  const blocks: TemplatePart[][] = [[]];
+  for (let at = 0; at < text.length; ) {
+    const parts = blocks.at(-1)!;
+    if (text[at] !== '{') {
+      const value = textBefore(text.slice(at), '{');
+      parts.push({ path: [{ kind: 'literal', value }] });
+      at += value.length;
+      continue;
+    }
+    const { path, end } = parseAction(text, at + 1);
+    if (end >= text.length) throw new Error('unclosed action');
+    at = end + 1;
+    const [first, ...rest] = path;
+    const word = first?.kind === 'identifier' ? first.name : undefined;
+    if (word === 'range') {
+      const body: TemplatePart[] = [];
+      parts.push({ path: rest, body });
+      blocks.push(body);
+    } else if (word !== 'end') parts.push({ path });
+    else if (blocks.length > 1) blocks.pop();
+    else throw new Error('not in range, nothing to end');
+  }
+  return blocks[0]!;
+}
+
 /** Writes JSON as Go's encoder does with an indentation. */
 export function formatJson(value: unknown, indent = '    ', outer = ''): string {
   if (typeof value !== 'object' || value === null) return goJson(value);
@@ -58,100 +94,6 @@ function fieldLines(value: Readonly<Record<string, unknown>>, indent: string, in
 
 function formatResult(value: unknown): string {
   return typeof value === 'object' && value !== null ? goJson(value) : String(value);
-}
-
-function follow(path: JsonPath, from: readonly unknown[]): unknown[] {
-  return path.reduce<unknown[]>((values, step) => take(step, values), [...from]);
-}
-
-function take(step: JsonPathStep, values: readonly unknown[]): unknown[] {
-  switch (step.kind) {
-    case 'value':
-      return [step.value];
-    case 'field':
-      return values.filter((value) => hasField(value, step.name)).map((value) => (value as Fields)[step.name]);
-    case 'wildcard':
-      return values.flatMap(childrenOf);
-    case 'recursive':
-      return values.flatMap(descendantsOf);
-    case 'union':
-      return step.paths.flatMap((path) => follow(path, values));
-    case 'filter':
-      return values.flatMap((value) => listOf(value, ' and cannot be filtered').filter((item) => passes(step, item)));
-    default:
-      return values.flatMap((value) => (value === null ? [] : sliceOf(step, listOf(value))));
-  }
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function hasField(value: unknown, name: string): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && Object.hasOwn(value, name);
-}
-
-/** Returns the values of a list or map. Those of a map are sorted by their keys. */
-function childrenOf(value: unknown): unknown[] {
-  if (Array.isArray(value)) return value;
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.keys(value)
-    .sort()
-    .map((name) => (value as Fields)[name]);
-}
-
-function descendantsOf(value: unknown): unknown[] {
-  const children = childrenOf(value);
-  return children.length === 0 ? [] : [value, ...children.flatMap(descendantsOf)];
-}
-
-function listOf(value: unknown, rest = ''): readonly unknown[] {
-  if (Array.isArray(value)) return value;
-  const type = typeof value === 'object' ? 'map[string]interface {}' : typeof value === 'string' ? 'string' : 'int64';
-  throw new Error(`${type} is not array or slice${rest}`);
-}
-
-function sliceOf(step: JsonPathStep & { kind: 'slice' | 'index' }, list: readonly unknown[]): readonly unknown[] {
-  const { length } = list;
-  const place = (index: number) => (index < 0 ? index + length : index);
-  if (step.kind === 'index') {
-    const index = place(step.index);
-    if (index < 0 || index >= length) throw new Error(`array index out of bounds: index ${index}, length ${length}`);
-    return [list[index]];
-  }
-  const from = place(step.from ?? 0);
-  const to = place(step.to ?? length);
-  if (from === to) return [];
-  if (from >= length || from < 0) throw new Error(`array index out of bounds: index ${from}, length ${length}`);
-  if (to > length || to < 0) throw new Error(`array index out of bounds: index ${to - 1}, length ${length}`);
-  if (from > to) throw new Error(`starting index ${from} is greater than ending index ${to}`);
-  const every = step.step ?? 1;
-  if (every <= 0) throw new Error('step must be > 0');
-  return list.slice(from, to).filter((_, i) => i % every === 0);
-}
-
-function passes({ left, operator, right }: JsonPathStep & { kind: 'filter' }, item: unknown): boolean {
-  const lefts = follow(left, [item]);
-  if (operator === 'exists') return lefts.length > 0;
-  const rights = follow(right, [item]);
-  if (lefts.length === 0 || rights.length === 0) return false;
-  if (lefts.length > 1 || rights.length > 1) throw new Error('can only compare one element at a time');
-  const [a, b] = [lefts[0] as string, rights[0] as string];
-  if (typeof a !== typeof b) throw new Error('incompatible types for comparison');
-  switch (operator) {
-    case '==':
-      return a === b;
-    case '!=':
-      return a !== b;
-    case '<':
-      return a < b;
-    case '<=':
-      return a <= b;
-    case '>':
-      return a > b;
-    case '>=':
-      return a >= b;
-    default:
-      throw new Error(`unrecognized filter operator ${operator}`);
-  }
 }
 
 /** Turns `metadata.name`, `.metadata.name` or `{.metadata.name}` into a template. @throws CommandError */

@@ -1,5 +1,6 @@
 /** Values in Go's formats: JSON, and the formats of Go's messages. */
 
+import type { JsonObject } from '../../json-object.ts';
 import { quoted } from '../field-errors.ts';
 
 /** Matches texts that need no escapes, as most names and keys. */
@@ -29,7 +30,7 @@ export function goPlain(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goPlain).join(' ')}]`;
   return typeof value === 'object'
-    ? `map[${sortedEntries(value as object)
+    ? `map[${sortedEntries(value as JsonObject)
         .map(([name, inner]) => `${name}:${goPlain(inner)}`)
         .join(' ')}]`
     : String(value);
@@ -41,7 +42,7 @@ export function goSyntax(value: unknown): string {
   if (typeof value === 'string') return quoted(value);
   if (typeof value !== 'object') return String(value);
   if (Array.isArray(value)) return `${goType(value)}{${value.map(goSyntax).join(', ')}}`;
-  const fields = sortedEntries(value as object).map(([name, inner]) => `${quoted(name)}:${goSyntax(inner)}`);
+  const fields = sortedEntries(value as JsonObject).map(([name, inner]) => `${quoted(name)}:${goSyntax(inner)}`);
   return `${goType(value)}{${fields.join(', ')}}`;
 }
 
@@ -61,6 +62,7 @@ export function goType(value: unknown): string {
   }
 }
 
-function sortedEntries(map: object): [string, unknown][] {
+/** Returns the entries of a map in the order in which Go prints them: by key. */
+export function sortedEntries<Value>(map: Readonly<Record<string, Value>>): [string, Value][] {
   return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
 }

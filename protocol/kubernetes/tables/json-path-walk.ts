@@ -1,5 +1,6 @@
 /** Evaluation of JSONPath expressions. */
 
+import { goPlain, goType, sortedEntries } from '../apply/go-json.ts';
 import { fieldsOf } from './fields.ts';
 import { type JsonPath, JsonPathError, type PathStep, type Slice } from './json-path.ts';
 
@@ -11,8 +12,8 @@ const maxVisited = 100_000;
  *
  * @throws JsonPathError if the path does not match the object, such as an index beyond a list's end
  */
-export function findByPath(path: JsonPath, object: unknown): unknown[] {
-  return follow(path, [object], { left: maxVisited });
+export function findByPath(path: JsonPath, object: unknown, limit = maxVisited): unknown[] {
+  return follow(path, [object], { left: limit });
 }
 
 /** The number of values that may still be visited. */
@@ -24,7 +25,7 @@ function follow(path: JsonPath, start: unknown[], budget: Budget): unknown[] {
   let values = start;
   for (const step of path) {
     budget.left -= values.length + 1;
-    if (budget.left < 0) throw new JsonPathError('the path comes past too many values');
+    if (budget.left < 0) throw new JsonPathError('the path visits too many values');
     values = applyStep(step, values, budget);
   }
   return values;
@@ -43,12 +44,12 @@ function applyStep(step: PathStep, values: unknown[], budget: Budget): unknown[]
     case 'union':
       return step.paths.flatMap((path) => follow(path, values, budget));
     case 'filter':
-      return values.flatMap((value) => itemsOf(value).filter((item) => passes(item, step, budget)));
+      return values.flatMap((value) => itemsOf(value, true).filter((item) => passes(item, step, budget)));
     case 'literal':
       // A text is returned once. A number or boolean is returned once for each current value.
       return typeof step.value === 'string' ? [step.value] : values.map(() => step.value);
     case 'identifier':
-      // Loops (`range`, `end`) need several actions, and a column has one.
+      // Loops (`range`, `end`) belong to templates, which have several paths.
       throw new JsonPathError(`unrecognized identifier ${step.name}`);
   }
 }
@@ -58,11 +59,11 @@ function fieldOf(value: unknown, name: string): unknown[] {
   return Object.hasOwn(fields, name) && fields[name] !== undefined ? [fields[name]] : [];
 }
 
-/** Returns the items of a list, the values of an object, or the bytes of a text, as client-go does. */
+/** Returns the items of a list, the values of an object by key, or the bytes of a text, as client-go does. */
 function childrenOf(value: unknown): unknown[] {
   if (Array.isArray(value)) return value;
   if (typeof value === 'string') return [...new TextEncoder().encode(value)];
-  return Object.values(fieldsOf(value));
+  return sortedEntries(fieldsOf(value)).map(([, child]) => child);
 }
 
 /** Returns all nested values that are not empty and no numbers or booleans, the outer ones first. */
@@ -73,16 +74,17 @@ function descendantsOf(values: unknown[], budget: Budget): unknown[] {
     const value = waiting.pop();
     const children = childrenOf(value);
     budget.left -= children.length + 1;
-    if (budget.left < 0) throw new JsonPathError('the path comes past too many values');
+    if (budget.left < 0) throw new JsonPathError('the path visits too many values');
     if (children.length > 0) found.push(value);
     for (let i = children.length - 1; i >= 0; i--) waiting.push(children[i]);
   }
   return found;
 }
 
-function itemsOf(value: unknown): unknown[] {
-  if (!Array.isArray(value)) throw new JsonPathError('the value is not array or slice');
-  return value;
+function itemsOf(value: unknown, isFiltered = false): unknown[] {
+  if (Array.isArray(value)) return value;
+  if (isFiltered) throw new JsonPathError(`${goPlain(value)} is not array or slice and cannot be filtered`);
+  throw new JsonPathError(`${Number.isInteger(value) ? 'int64' : goType(value)} is not array or slice`);
 }
 
 /** Returns the slices of all values. As in client-go, values after an empty slice are ignored. */
@@ -106,8 +108,11 @@ function sliceOf(value: unknown, slice: Slice): unknown[] {
   if (from < 0) from += count;
   if (to < 0 || (to === 0 && slice.isSingle)) to += count;
   if (from === to) return [];
-  if (from < 0 || from >= count || to < 0 || to > count) throw new JsonPathError('array index out of bounds');
-  if (from > to) throw new JsonPathError('starting index is greater than ending index');
+  const outOfBounds = (index: number) =>
+    new JsonPathError(`array index out of bounds: index ${index}, length ${count}`);
+  if (from < 0 || from >= count) throw outOfBounds(from);
+  if (to < 0 || to > count) throw outOfBounds(to - 1);
+  if (from > to) throw new JsonPathError(`starting index ${from} is greater than ending index ${to}`);
   const { step = 1 } = slice;
   if (step <= 0) throw new JsonPathError('step must be > 0');
   return items.slice(from, to).filter((_, i) => i % step === 0);

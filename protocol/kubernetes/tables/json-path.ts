@@ -1,4 +1,4 @@
-/** A parser for JSONPath as in client-go, for printer columns: `.status.conditions[?(@.type=="Ready")].status`. */
+/** A parser for JSONPath as in client-go, for printer columns and kubectl: `.conditions[?(@.type=="Ready")].status`. */
 
 /** An invalid path, or one that does not match an object. */
 export class JsonPathError extends Error {
@@ -30,7 +30,12 @@ export type JsonPath = readonly PathStep[];
 
 /** Parses a path. @throws JsonPathError if client-go refuses it too */
 export function parseJsonPath(text: string): JsonPath {
-  return new Reader(text).read();
+  return new Reader(text, 0).read().path;
+}
+
+/** Parses the path that starts at a position of a template. `end` is the position of its closing brace, if it has one. */
+export function parseAction(template: string, start: number): { path: JsonPath; end: number } {
+  return new Reader(template, start).read();
 }
 
 /** Matches the end of a field's name. */
@@ -42,15 +47,16 @@ const isWordStart = /[\p{L}\p{Nd}_]/u;
 class Reader {
   readonly #text: string;
   readonly #steps: PathStep[] = [];
-  #at = 0;
+  #at: number;
 
-  constructor(text: string) {
+  constructor(text: string, start: number) {
     this.#text = text;
+    this.#at = start;
   }
 
-  read(): JsonPath {
+  read(): { path: JsonPath; end: number } {
     while (this.#at < this.#text.length && this.#text[this.#at] !== '}') this.#step();
-    return this.#steps;
+    return { path: this.#steps, end: this.#at };
   }
 
   #step(): void {
@@ -64,7 +70,8 @@ class Reader {
     else if (first === '"' || first === "'") this.#quote(first);
     else if (/[-+\d]/.test(first)) this.#number();
     else if (isWordStart.test(first)) this.#word();
-    else throw new JsonPathError(`unrecognized character in action: ${first}`);
+    else if (first === '\n' || first === '\r') throw new JsonPathError('unclosed action');
+    else throw new JsonPathError(`unrecognized character in action: ${nameCharacter(first)}`);
   }
 
   #field(): void {
@@ -190,4 +197,9 @@ function withoutEscapes(text: string, quote: string): string {
     if (meant === undefined) throw new JsonPathError('unquote string invalid syntax');
     return meant;
   });
+}
+
+/** Names a character as Go's `%#U`: `U+0028 '('`. */
+function nameCharacter(character: string): string {
+  return `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')} '${character}'`;
 }

@@ -4,6 +4,7 @@
  */
 
 import { copyWith, setField } from '../../copy-object.ts';
+import { isJsonObject } from '../../json-object.ts';
 import type { KubernetesObject, ObjectMeta } from '../../objects.ts';
 import { type DecodedObject, decodeBySchema } from '../decoding/decode.ts';
 import { formatFieldError } from '../field-errors.ts';
@@ -12,7 +13,7 @@ import { schemaOfType } from '../schema/schema.ts';
 import { checkVersions } from './conversion-failure.ts';
 import { type CustomKind, schemaFor } from './kinds.ts';
 import { type EmbeddedProblems, readEmbedded } from './schema/embedded.ts';
-import { copyFields, isJsonObject, mapFields, mapItems } from './schema/fields.ts';
+import { copyFields, mapFields, mapItems } from './schema/fields.ts';
 import { prune, pruneNulls } from './schema/prune.ts';
 import { fieldSchema, hasAnywhere, type StructuralSchema } from './structural-schema.ts';
 

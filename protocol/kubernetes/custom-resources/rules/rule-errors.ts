@@ -1,6 +1,7 @@
 /** The validation of objects by the CEL rules of their schema (apiextensions' `cel.Validator`). */
 
 import { deepEqual } from '../../../deep-equal.ts';
+import { isJsonObject } from '../../../json-object.ts';
 import type { CheckedExpression } from '../../cel/checker.ts';
 import { CostExceededError, CostTracker, EvaluationError } from '../../cel/evaluation-error.ts';
 import { evaluate } from '../../cel/evaluator.ts';
@@ -8,7 +9,6 @@ import { toCelValue } from '../../cel/to-cel-value.ts';
 import { Optional, type Value } from '../../cel/value.ts';
 import { duplicate, type FieldError, forbidden, formatFieldError, invalid, required } from '../../field-errors.ts';
 import { correlateItems } from '../schema/correlation.ts';
-import { isJsonObject } from '../schema/fields.ts';
 import type { StructuralSchema, ValidationRule } from '../structural-schema.ts';
 import { type CompiledRule, type RuleNode, rulesOf } from './compiled-rules.ts';
 

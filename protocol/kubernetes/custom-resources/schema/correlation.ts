@@ -1,8 +1,8 @@
 /** The matching of a list's new items to its old ones. */
 
+import { isJsonObject } from '../../../json-object.ts';
 import type { StructuralSchema } from '../structural-schema.ts';
 import { keyOf } from './duplicates.ts';
-import { isJsonObject } from './fields.ts';
 
 /**
  * Returns a function that finds the old item of a new one. Returns undefined if the list is not a map, since only map

@@ -1,10 +1,9 @@
 /** The detection of duplicates in lists that are sets or maps (apiextensions' `listtype`). */
 
 import { ownField, setField } from '../../../copy-object.ts';
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import { duplicate, type FieldError, invalid } from '../../field-errors.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
-import { isJsonObject } from './fields.ts';
 import { shownJson } from './shown-json.ts';
 
 const hasUniqueItems = hasAnywhere(({ 'x-kubernetes-list-type': type }) => type === 'set' || type === 'map');

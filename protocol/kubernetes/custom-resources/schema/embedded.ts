@@ -3,7 +3,7 @@
  * `objectmeta`).
  */
 
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import type { ObjectMeta } from '../../../objects.ts';
 import { decodeBySchema } from '../../decoding/decode.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
@@ -11,7 +11,7 @@ import { dns1035Label } from '../../names.ts';
 import { schemaOfType } from '../../schema/schema.ts';
 import { validateMeta } from '../../validation/metadata.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
-import { isJsonObject, mapFields, mapItems } from './fields.ts';
+import { mapFields, mapItems } from './fields.ts';
 import { shownJson } from './shown-json.ts';
 
 /** The problems found while decoding: unknown fields in metadata, and the first field of a wrong type. */

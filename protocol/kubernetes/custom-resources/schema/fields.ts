@@ -1,13 +1,8 @@
 /** Functions on plain JSON values that copy only what changes. */
 
 import { setField } from '../../../copy-object.ts';
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import { keysOf } from '../../../large-maps.ts';
-
-/** Returns whether a value is an object, and not a list or scalar. */
-export function isJsonObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /**
  * Replaces each field by the result of a function, or removes it if that is undefined. Returns the object itself if

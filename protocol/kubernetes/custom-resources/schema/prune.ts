@@ -3,9 +3,9 @@
  * that it does not allow.
  */
 
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import { fieldSchema, propertyOf, type StructuralSchema } from '../structural-schema.ts';
-import { isJsonObject, mapFields, mapItems } from './fields.ts';
+import { mapFields, mapItems } from './fields.ts';
 
 /** The fields that every object has, even if the schema does not specify them. */
 const metaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);

@@ -1,6 +1,6 @@
 /** The representation of JSON values in errors about custom resources: their keys are sorted, as Go's maps are. */
 
-import { isJsonObject } from './fields.ts';
+import { isJsonObject } from '../../../json-object.ts';
 
 /** Returns what an error shows as its value. */
 export function shownJson(value: unknown): unknown {

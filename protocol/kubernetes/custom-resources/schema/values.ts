@@ -1,13 +1,12 @@
 /** The validation of a value by its schema, with the messages of Kubernetes's validator (kube-openapi's `validate`). */
 
 import { deepEqual } from '../../../deep-equal.ts';
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import { keysOf } from '../../../large-maps.ts';
 import { type FieldError, invalid, notSupported, required, tooMany } from '../../field-errors.ts';
 import { fieldSchema, propertyOf, type StructuralSchema } from '../structural-schema.ts';
 import { combinatorErrors, type ValueCheck } from './combinators.ts';
 import { correlateItems } from './correlation.ts';
-import { isJsonObject } from './fields.ts';
 import { formatCheck } from './formats.ts';
 import { compileGoRegExp } from './patterns.ts';
 import { shownJson } from './shown-json.ts';

@@ -1,5 +1,6 @@
 /** The conditions that components of the control plane write into the status of pods. */
 
+import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import type { Pod, PodCondition } from '../../protocol/objects.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
 
@@ -11,7 +12,7 @@ export type PodConditionContent = Pick<PodCondition, 'type' | 'status' | 'reason
  * does.
  */
 export function podCondition({ metadata, status }: Pod, content: PodConditionContent, nowMs: number): PodCondition {
-  const existing = status?.conditions?.find(({ type }) => type === content.type);
+  const existing = conditionOf(status?.conditions, content.type);
   const since = existing?.status === content.status ? existing.lastTransitionTime : undefined;
   const { generation } = metadata;
   return {

@@ -1,11 +1,11 @@
 /** A watcher that updates the served kinds when CustomResourceDefinitions change. */
 
+import { hasCondition } from '../../protocol/kubernetes/conditions.ts';
 import {
   type CustomResourceDefinition,
   crdResource,
   type DefinitionVersion,
   isEstablished,
-  isTrue,
   storageVersion,
 } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import { kindOfVersion } from '../../protocol/kubernetes/custom-resources/served-kinds.ts';
@@ -94,7 +94,7 @@ function resourceOf(crd: CustomResourceDefinition, version: DefinitionVersion): 
   return {
     ...kind,
     listKind: kind.listKind ?? `${kind.kind}List`,
-    verbs: isTrue(crd, 'Terminating') ? verbsWhileDeleting : verbs,
+    verbs: hasCondition(crd, 'Terminating') ? verbsWhileDeleting : verbs,
     parts: kind.subresources.map((name) => subresourceEntry(kind, name)),
     storageVersionHash: storageVersionHash(`${kind.group}/${storageVersion(crd)}/${kind.kind}`),
     custom: { schema: version.schema?.openAPIV3Schema as JsonSchema | undefined },

@@ -1,7 +1,8 @@
 /** The nodes of a run: what the API says of each, whether it really runs, and how long its silence goes unnoticed. */
 
+import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
-import { conditionOf, fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { NodePower, NodeUse, ShownNode } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';

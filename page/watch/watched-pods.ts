@@ -1,7 +1,7 @@
 /** The pods of a run: what the API says of each, and whether its containers really run. */
 
+import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
-import { conditionOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { PodHealth, ShownPod } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';

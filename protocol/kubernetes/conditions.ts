@@ -1,5 +1,6 @@
 /** Conditions in the status of objects. */
 
+import type { JsonObject } from '../json-object.ts';
 import type { KubernetesObject } from '../objects.ts';
 
 /** The fields of a condition that are used here. */
@@ -8,10 +9,21 @@ interface Condition {
   readonly status: string;
 }
 
+/** Returns the condition of a type from a list. The list may be missing, or come from an object that was not validated. */
+export function conditionOf<C extends { readonly type: string }>(
+  conditions: readonly C[] | undefined,
+  type: string,
+): C | undefined;
+export function conditionOf(conditions: unknown, type: string): JsonObject | undefined;
+export function conditionOf(conditions: unknown, type: string): unknown {
+  if (Array.isArray(conditions)) for (const condition of conditions) if (condition?.type === type) return condition;
+  return undefined;
+}
+
 /** Returns the status of a condition: `True`, `False` or `Unknown`; undefined if the object has no such condition. */
 export function conditionStatus(object: KubernetesObject, type: string): string | undefined {
   const { status } = object as KubernetesObject & { status?: { conditions?: readonly Condition[] } };
-  return status?.conditions?.find((one) => one.type === type)?.status;
+  return conditionOf(status?.conditions, type)?.status;
 }
 
 /** Returns whether an object has a condition with the status True: `DisruptionTarget`, `ReplicaFailure`. */

@@ -6,9 +6,9 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import {
   type CustomResourceDefinition,
-  conditionOf,
   crdResource,
   isEstablished,
 } from '../../protocol/kubernetes/custom-resources/definition.ts';
@@ -117,7 +117,7 @@ describe('a namespace that is deleted', () => {
     cluster.delete('namespaces', 'shop');
     cluster.advance(20_000);
     const shop = cluster.get('namespaces', 'shop') as unknown as CustomResourceDefinition;
-    expect(conditionOf(shop, 'NamespaceContentRemaining')?.message).toBe(
+    expect(conditionOf(shop.status?.conditions, 'NamespaceContentRemaining')?.message).toBe(
       `Some resources are remaining: ${resource} has 1 resource instances`,
     );
     cluster.patch(resource, 'shop/held', { metadata: { finalizers: null } });

@@ -1,5 +1,6 @@
 /** The handling of a pod that could not be scheduled or bound: its place in the queue, an event, and a condition. */
 
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { podCondition } from '../../client-go/pod-condition.ts';
 import { truncateMessage } from './fit-error.ts';
 import { addBackoff, type QueuedPod } from './queue.ts';
@@ -24,7 +25,7 @@ export function reportUnschedulable(
   nominated: string | undefined,
 ): void {
   recordPodEvent(self, pod, 'Warning', 'FailedScheduling', truncateMessage(message));
-  const existing = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
+  const existing = conditionOf(pod.status?.conditions, 'PodScheduled');
   const isReported = existing?.status === 'False' && existing.reason === reason && existing.message === message;
   const isSameNode = nominated === undefined || nominated === (pod.status?.nominatedNodeName ?? '');
   if (isReported && isSameNode) return;

@@ -1,5 +1,6 @@
 /** The Node object as the kubelet reports it: capacity, addresses and conditions. */
 
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { amountsOf, type ResourceAmounts } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import {
   byteCount,
@@ -14,7 +15,6 @@ import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { gpuLabels } from '../../../protocol/node-gpus.ts';
 import type { Node, NodeCondition } from '../../../protocol/objects.ts';
 import { isBefore, releaseOf } from '../../../protocol/versions.ts';
-import { conditionOf } from '../pod/status/conditions.ts';
 import type { NodeImage } from '../runtime/image-list.ts';
 import { configHash } from './config-hash.ts';
 import type { DeviceCount } from './devices/assigned-devices.ts';

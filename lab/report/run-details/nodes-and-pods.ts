@@ -2,9 +2,9 @@
 
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../../protocol/kubernetes/kinds/core/node.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
-import { conditionOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';

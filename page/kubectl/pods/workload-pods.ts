@@ -1,7 +1,7 @@
 /** The pods that a command works with: one that is named, or those of a workload such as `deploy/web`. */
 
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
-import { conditionOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { formatLabels, selectorText } from '../../../protocol/kubernetes/tables/labels.ts';
 import type { LabelSelector, Pod } from '../../../protocol/objects.ts';
 import type { Invocation } from '../invocation.ts';

@@ -1,6 +1,7 @@
 /** Why a pod is not ready, in one sentence. Where that is not known, it is what Kubernetes says. */
 
-import { conditionOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
+import { textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { explainContainers } from './container-reason.ts';

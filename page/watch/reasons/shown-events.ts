@@ -1,6 +1,7 @@
 /** Events and times of objects, as the page shows them. */
 
-import { conditionOf, fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
+import { fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesEvent, KubernetesObject } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import type { ShownEvent } from '../../snapshot/cluster-change.ts';

@@ -1,6 +1,7 @@
 /** Why an owner of pods lacks some of them, or does not get on with its rollout. */
 
-import { conditionOf, countOf, fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
+import { countOf, fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { explainCreationFailure } from './creation-reason.ts';
 import { type ClusterFacts, lastEvent, type Reason } from './reason.ts';

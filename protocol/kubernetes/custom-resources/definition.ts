@@ -2,6 +2,7 @@
 
 import type * as apiextensions from 'kubernetes-types/apiextensions/v1.js';
 import type { KubernetesObject } from '../../objects.ts';
+import { hasCondition } from '../conditions.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 import { byVersionPriority } from './version-priority.ts';
 
@@ -33,24 +34,14 @@ export interface CustomResourceDefinition extends KubernetesObject {
 /** The finalizer with which the API server keeps a definition until its objects are deleted. */
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
 
-/** Returns a condition of a definition. */
-export function conditionOf({ status }: CustomResourceDefinition, type: string): DefinitionCondition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
-}
-
-/** Returns whether a condition of a definition is true. */
-export function isTrue(crd: CustomResourceDefinition, type: string): boolean {
-  return conditionOf(crd, type)?.status === 'True';
-}
-
 /** Returns whether the API server serves the resource: its names are accepted, or once were. */
 export function isServing(crd: CustomResourceDefinition): boolean {
-  return isTrue(crd, 'Established') || isTrue(crd, 'NamesAccepted');
+  return hasCondition(crd, 'Established') || hasCondition(crd, 'NamesAccepted');
 }
 
 /** Returns whether discovery includes the resource, which needs the condition Established. */
 export function isEstablished(crd: CustomResourceDefinition): boolean {
-  return isTrue(crd, 'Established');
+  return hasCondition(crd, 'Established');
 }
 
 /** Returns the version in which objects are stored. */

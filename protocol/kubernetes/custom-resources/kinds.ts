@@ -1,9 +1,10 @@
 /** The kinds of custom resources, which the API server serves because of CustomResourceDefinitions. */
 
 import type { Status } from '../../objects.ts';
+import { hasCondition } from '../conditions.ts';
 import { findResource, type ResourceKind } from '../resources.ts';
 import { failure } from '../status.ts';
-import { type CustomResourceDefinition, deprecationOf, isServing, isTrue, storageVersion } from './definition.ts';
+import { type CustomResourceDefinition, deprecationOf, isServing, storageVersion } from './definition.ts';
 import { kindOfVersion, servedKinds } from './served-kinds.ts';
 import type { StructuralSchema } from './structural-schema.ts';
 
@@ -44,7 +45,7 @@ export function findVersion(custom: CustomKind, version: string | undefined): Re
   const requested = version ?? storageVersion(crd);
   const found = served.find((kind) => kind.version === requested);
   if (found !== undefined || version !== undefined) return found;
-  return served[0] ?? (isTrue(crd, 'Terminating') ? stored : undefined);
+  return served[0] ?? (hasCondition(crd, 'Terminating') ? stored : undefined);
 }
 
 /** Returns the schema for an `apiVersion`, or undefined if the version has none or no longer exists. */
@@ -64,7 +65,7 @@ export function terminatingRefusal(
   { crd, resource }: Pick<CustomKind, 'crd' | 'resource'>,
   name: string,
 ): Status | undefined {
-  return isTrue(crd, 'Terminating')
+  return hasCondition(crd, 'Terminating')
     ? failure.forbidden(resource, name, 'create not allowed while custom resource definition is terminating')
     : undefined;
 }

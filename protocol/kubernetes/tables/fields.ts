@@ -45,13 +45,6 @@ export function sizeOf(value: unknown): number {
   return Array.isArray(value) ? value.length : Object.keys(fieldsOf(value)).length;
 }
 
-/** Returns a condition by its type. */
-export function conditionOf(conditions: unknown, type: string): JsonObject | undefined {
-  return listOf(conditions)
-    .map(fieldsOf)
-    .find((condition) => condition.type === type);
-}
-
 /** Returns whether an object is being deleted. */
 export function isBeingDeleted(metadata: JsonObject): boolean {
   return isSet(metadata.deletionTimestamp);

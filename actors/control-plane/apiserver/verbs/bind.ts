@@ -1,6 +1,7 @@
 /** The bind verb (pods/binding): assigns a pod to a node, once. */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { notSupported, required } from '../../../../protocol/kubernetes/field-errors.ts';
 import { omitField } from '../../../../protocol/kubernetes/kinds/fill-fields.ts';
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
@@ -87,7 +88,7 @@ function conflictOf(pod: Pod, uid: string | undefined): string | undefined {
 
 function withScheduledCondition(conditions: readonly PodCondition[], nowMs: number): PodCondition[] {
   const condition: PodCondition = { type: 'PodScheduled', status: 'True', lastTransitionTime: toRfc3339(nowMs) };
-  const existing = conditions.find(({ type }) => type === 'PodScheduled');
+  const existing = conditionOf(conditions, 'PodScheduled');
   if (existing === undefined) return [...conditions, condition];
   const { status, lastTransitionTime = condition.lastTransitionTime } = existing;
   const next =

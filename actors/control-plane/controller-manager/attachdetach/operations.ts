@@ -4,6 +4,7 @@
  * Where the real controller looks again and again, the time of its next look is computed.
  */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import {
   type CsiSource,
   nodeVolumeName,
@@ -11,7 +12,6 @@ import {
 } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { Node, PersistentVolume, Pod } from '../../../../protocol/objects.ts';
 import { digestOf } from '../../../client/registry/reference.ts';
-import { conditionOf } from '../../../node/pod/status/conditions.ts';
 import { recordObjectEvent } from '../controller/reconciler.ts';
 import { type AttachDetachCache, type AttachDetachSelf, type Attachment, attachableSource } from './cache.ts';
 
@@ -104,7 +104,7 @@ export function isOutOfService(node: Node | undefined): boolean {
 }
 
 export function isHealthy(node: Node | undefined): boolean {
-  return conditionOf(node?.status?.conditions ?? [], 'Ready')?.status === 'True';
+  return conditionOf(node?.status?.conditions, 'Ready')?.status === 'True';
 }
 
 /** Records an event about a volume for the pods that wait for it. */

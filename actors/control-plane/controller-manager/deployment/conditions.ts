@@ -1,5 +1,6 @@
 /** The conditions of a Deployment, and how a new one replaces an old one (`SetDeploymentCondition`). */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Deployment } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 
@@ -18,11 +19,6 @@ export function conditionAt(
 ): Condition {
   const now = toRfc3339(nowMs);
   return { type, status, lastUpdateTime: now, lastTransitionTime: now, reason, message };
-}
-
-/** Returns the condition of a type, or undefined if there is none. */
-export function conditionOf(conditions: readonly Condition[], type: string): Condition | undefined {
-  return conditions.find((one) => one.type === type);
 }
 
 /** Adds a condition at the end. An existing one with the same status and reason is kept unchanged. */

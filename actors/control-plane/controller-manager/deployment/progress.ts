@@ -1,11 +1,11 @@
 /** The progress of a rollout, as the `Progressing` and `ReplicaFailure` conditions report it (`progress.go`). */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Deployment, ReplicaSet } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
 import {
   type Condition,
   conditionAt,
-  conditionOf,
   type DeploymentStatus,
   withCondition,
   withoutCondition,
@@ -139,7 +139,7 @@ function replicaFailureOf(rollout: Rollout): Condition | undefined {
 }
 
 function findReplicaFailure({ status }: ReplicaSet) {
-  return status?.conditions?.find(({ type }) => type === replicaFailure);
+  return conditionOf(status?.conditions, replicaFailure);
 }
 
 /**
@@ -147,7 +147,7 @@ function findReplicaFailure({ status }: ReplicaSet) {
  * (`requeueStuckDeployment`).
  */
 export function untilDeadlineMs(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
-  const current = conditionOf(status.conditions ?? [], progressing);
+  const current = conditionOf(status.conditions, progressing);
   if (current === undefined || !hasDeadline(deployment)) return undefined;
   // The deadline no longer matters for a rollout that is complete or has exceeded it.
   const isDecided = current.reason === 'NewReplicaSetAvailable' || current.reason === 'ProgressDeadlineExceeded';

@@ -4,6 +4,7 @@
  */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { isDeleting, objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
@@ -15,7 +16,7 @@ import { replaceCall } from '../controller/patches.ts';
 import type { ControllerSelf, Reconciler } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';
 import { endSync, finishSync, requeueAfter } from '../controller/sync.ts';
-import { conditionOf, isEnded } from '../pods/pod-state.ts';
+import { isEnded } from '../pods/pod-state.ts';
 
 /** The stages of a sync, and the data of each. */
 interface Stages {
@@ -72,7 +73,7 @@ function handleChange(self: ControllerSelf<Store<Pod>>, _resource: string, chang
 
 /** Returns the time until the condition is taken back; undefined if it stays. The kubelet may take longer to act. */
 function timeUntilStale(pod: Pod, nowMs: number): number | undefined {
-  const condition = conditionOf(pod, 'DisruptionTarget');
+  const condition = conditionOf(pod.status?.conditions, 'DisruptionTarget');
   if (condition?.status !== 'True' || condition.reason === 'TerminationByKubelet') return undefined;
   if (isDeleting(pod) || isEnded(pod)) return undefined;
   const { lastTransitionTime } = condition;

@@ -1,7 +1,7 @@
 /** The time of the change that caused an update of a Service's Endpoints (`TriggerTimeTracker`). */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Pod, Service } from '../../../../protocol/objects.ts';
-import { conditionOf } from '../pods/pod-state.ts';
 
 /** The times at the last sync of a Service, as RFC 3339 in UTC, so that they can be compared as text. */
 export interface TriggerTimes {
@@ -32,7 +32,7 @@ function updatePodTimes(times: Map<string, string>, pods: readonly Pod[]): strin
   const later: string[] = [];
   let count = 0;
   for (const pod of pods) {
-    const time = conditionOf(pod, 'Ready')?.lastTransitionTime;
+    const time = conditionOf(pod.status?.conditions, 'Ready')?.lastTransitionTime;
     if (time === undefined) continue;
     count++;
     const { name } = pod.metadata;
@@ -47,7 +47,9 @@ function updatePodTimes(times: Map<string, string>, pods: readonly Pod[]): strin
 
 /** Forgets pods that are gone, or have no such time any more. */
 function forgetOthers(times: Map<string, string>, pods: readonly Pod[]): void {
-  const names = new Set(pods.filter((pod) => conditionOf(pod, 'Ready')?.lastTransitionTime).map(nameOf));
+  const names = new Set(
+    pods.filter((pod) => conditionOf(pod.status?.conditions, 'Ready')?.lastTransitionTime).map(nameOf),
+  );
   for (const name of times.keys()) if (!names.has(name)) times.delete(name);
 }
 

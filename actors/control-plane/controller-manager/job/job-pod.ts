@@ -1,8 +1,9 @@
 /** The properties of a pod that matter to its Job: whether it still has to be counted, its index, and how it ended. */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Job, Pod } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
-import { conditionOf, isTerminating } from '../pods/pod-state.ts';
+import { isTerminating } from '../pods/pod-state.ts';
 
 /** The finalizer that keeps a pod until the Job has counted it. */
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking';
@@ -58,7 +59,7 @@ export function hasFailed(pod: Pod, job: Job): boolean {
 export function endedAtMs(pod: Pod): number {
   const ends = (pod.status?.containerStatuses ?? []).map(({ state }) => state?.terminated?.finishedAt);
   if (ends.length > 0 && ends.every((end) => end !== undefined)) return Math.max(...ends.map(fromRfc3339));
-  const ready = conditionOf(pod, 'Ready');
+  const ready = conditionOf(pod.status?.conditions, 'Ready');
   if (ready?.status === 'False' && ready.lastTransitionTime) return fromRfc3339(ready.lastTransitionTime);
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, creationTimestamp } = pod.metadata;
   if (deletionTimestamp !== undefined) return fromRfc3339(deletionTimestamp) - deletionGracePeriodSeconds * 1000;

@@ -2,10 +2,10 @@
  * The pass that taints the nodes whose pods are to be evicted, at the rate of their zone (`doNoExecuteTaintingPass`).
  */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { type PartialTable, stagesOf } from '../controller/stages.ts';
 import { requeueAfter, type SyncEnd } from '../controller/sync.ts';
 import { type NodeCache, type NodeController, zoneFor } from './cache.ts';
-import { conditionOf } from './health.ts';
 import {
   handleTaintResults,
   refreshCalls,
@@ -68,7 +68,7 @@ function dueChanges(self: NodeController): TaintChange[] {
 function changeOf(self: NodeController, zone: EvictionZone, name: string): TaintChange | undefined {
   const node = self.state.known.nodes.objects.get(name);
   if (node === undefined) return undefined;
-  const ready = conditionOf(node, 'Ready');
+  const ready = conditionOf(node.status?.conditions, 'Ready');
   if (ready === undefined) requeueNode(zone, name, self.monotonic() + retryMs);
   return ready === undefined ? undefined : noExecuteChange(node, ready);
 }

@@ -1,10 +1,11 @@
 /** Tests of the decision whether a node is alive. */
 
 import { describe, expect, test } from 'vitest';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Lease, Node } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
 import { epoch, lease, node } from '../testing/objects.ts';
-import { conditionOf, type NodeHealth, tryUpdateNodeHealth } from './health.ts';
+import { type NodeHealth, tryUpdateNodeHealth } from './health.ts';
 
 const grace = { monitorMs: 40_000, startupMs: 60_000 };
 const heard: NodeHealth = { ready: conditionOf(node('n1'), 'Ready'), heardAtMs: 0, renewTime: '2026-01-01T00:00:00Z' };

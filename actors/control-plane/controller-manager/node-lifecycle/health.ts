@@ -3,6 +3,7 @@
  * only.
  */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Lease, Node, NodeCondition } from '../../../../protocol/objects.ts';
 import { fromRfc3339, isEarlier, toRfc3339 } from '../../../../protocol/time.ts';
 
@@ -47,11 +48,6 @@ export interface HealthDecision {
 
 const kubeletConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'];
 
-/** Returns the condition of a node with this type, or undefined if it has none. */
-export function conditionOf({ status }: Node, type: string): NodeCondition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
-}
-
 /** Decides whether the conditions of a node become `Unknown` (`tryUpdateNodeHealth`). */
 export function tryUpdateNodeHealth(
   node: Node,
@@ -61,14 +57,14 @@ export function tryUpdateNodeHealth(
   clocks: Clocks,
 ): HealthDecision {
   const { nowMs, monotonicMs } = clocks;
-  const ready = conditionOf(node, 'Ready');
+  const ready = conditionOf(node.status?.conditions, 'Ready');
   const observed = ready ?? neverReady(node);
   const graceMs = ready === undefined ? grace.startupMs : grace.monitorMs;
   const health = withLease(withStatus(node, ready, before, clocks), before, lease, monotonicMs);
   // A real check takes time too, so that one that is due when the grace period ends comes after it. Here it is on time.
   if (monotonicMs < health.heardAtMs + graceMs) return { health, observed, current: ready, changed: undefined };
   const changed = markUnknown(node, nowMs);
-  const current = conditionOf(changed, 'Ready');
+  const current = conditionOf(changed.status?.conditions, 'Ready');
   return { health, observed, current, changed: current === ready ? undefined : changed };
 }
 
@@ -125,7 +121,7 @@ function markUnknown(node: Node, nowMs: number): Node {
     return { ...condition, status: 'Unknown', reason: 'NodeStatusUnknown', message, lastTransitionTime };
   });
   for (const type of kubeletConditions) {
-    if (conditionOf(node, type) !== undefined) continue;
+    if (conditionOf(node.status?.conditions, type) !== undefined) continue;
     const { creationTimestamp } = node.metadata;
     const heartbeat = creationTimestamp === undefined ? {} : { lastHeartbeatTime: creationTimestamp };
     const [reason, message] = ['NodeStatusNeverUpdated', 'Kubelet never posted node status.'];

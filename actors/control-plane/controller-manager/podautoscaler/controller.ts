@@ -7,6 +7,7 @@
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { duration, number } from '../../../../protocol/flags.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
 import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/horizontal-pod-autoscaler.ts';
 import { splitKey } from '../../../../protocol/kubernetes/meta.ts';
@@ -235,7 +236,7 @@ function withCondition<Sync extends AutoscalerSync>(
 ): Sync {
   const { conditions = [] } = sync.status;
   const status = isTrue ? 'True' : 'False';
-  const old = conditions.find((one) => one.type === type);
+  const old = conditionOf(conditions, type);
   const lastTransitionTime = old?.status === status ? old.lastTransitionTime : toRfc3339(self.now());
   const next = { type, status, reason, message, ...(lastTransitionTime !== undefined && { lastTransitionTime }) };
   const all = old === undefined ? [...conditions, next] : conditions.map((one) => (one === old ? next : one));

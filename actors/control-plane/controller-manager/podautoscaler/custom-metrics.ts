@@ -15,7 +15,6 @@ import type { KubernetesObject, LabelSelector, Pod } from '../../../../protocol/
 import { windowField } from '../../metrics-server/objects.ts';
 import { type CustomKinds, findKindOfGroup } from '../controller/custom-kinds.ts';
 import type { ApiCall, ApiResult } from '../controller/sync.ts';
-import { conditionOf } from '../pods/pod-state.ts';
 import { type MetricResult, quantityOf } from './metrics.ts';
 import { isTolerated, type PodMetrics, proposeReplicas, type ReplicaCalculatorOptions } from './replica-calculator.ts';
 
@@ -191,7 +190,7 @@ function proposeForTotal(
   if (isTolerated(ratio, tolerance)) return { replicas, current };
   if (pods.length === 0)
     throw new Error('unable to calculate ready pods: no pods returned by selector while calculating replica count');
-  const ready = pods.filter((pod) => pod.status?.phase === 'Running' && conditionOf(pod, 'Ready')?.status === 'True');
+  const ready = pods.filter((pod) => pod.status?.phase === 'Running' && hasCondition(pod, 'Ready'));
   return { replicas: countOf(ratio * ready.length), current };
 }
 

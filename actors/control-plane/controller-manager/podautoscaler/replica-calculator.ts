@@ -1,12 +1,12 @@
 /** The calculation of the number of replicas from the pods' resource usage and the target (`replica_calculator.go`). */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { isSidecar, sumPodResources } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { milliValue, parseQuantity, type Quantity } from '../../../../protocol/kubernetes/quantity.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
 import { windowField } from '../../metrics-server/objects.ts';
-import { conditionOf } from '../pods/pod-state.ts';
 
 /** A PodMetrics of metrics.k8s.io. */
 export type PodMetrics = KubernetesObject & {
@@ -101,7 +101,7 @@ function groupPods(
 
 /** Returns whether a pod is starting. Its CPU usage then does not predict its later usage. */
 function isStarting(pod: Pod, sample: Sample, options: ReplicaCalculatorOptions, nowMs: number): boolean {
-  const condition = conditionOf(pod, 'Ready');
+  const condition = conditionOf(pod.status?.conditions, 'Ready');
   const { startTime } = pod.status ?? {};
   if (condition === undefined || startTime === undefined) return true;
   const startMs = fromRfc3339(startTime);

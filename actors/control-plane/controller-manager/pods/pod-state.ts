@@ -1,17 +1,12 @@
 /** Questions about the state of a pod (Kubernetes's `podutil`). */
 
-import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
-import type { Pod, PodCondition } from '../../../../protocol/objects.ts';
+import { conditionOf, isReady } from '../../../../protocol/kubernetes/conditions.ts';
+import type { Pod } from '../../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
-
-/** Returns the condition of a pod with this type, or undefined if it has none. */
-export function conditionOf({ status }: Pod, type: string): PodCondition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
-}
 
 /** Returns when a pod's Ready condition last changed, in ms, or undefined if that is unknown. */
 export function readySinceMs(pod: Pod): number | undefined {
-  const since = conditionOf(pod, 'Ready')?.lastTransitionTime;
+  const since = conditionOf(pod.status?.conditions, 'Ready')?.lastTransitionTime;
   return since === undefined ? undefined : fromRfc3339(since);
 }
 

@@ -6,6 +6,7 @@
  */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { objectKey, splitKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Node, Pod, Taint } from '../../../../protocol/objects.ts';
@@ -17,7 +18,6 @@ import { patchCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordControllerEvent } from '../controller/reconciler.ts';
 import { type CallFor, type StageTable, stagesOf } from '../controller/stages.ts';
 import { type ApiResult, failureOf, finishSync, type SyncEnd } from '../controller/sync.ts';
-import { conditionOf } from '../pods/pod-state.ts';
 
 /** The planned deletion of a pod, with its time in ms since boot. */
 interface PlannedEviction {
@@ -77,7 +77,7 @@ const stages: StageTable<EvictionCache, Stages> = {
   marking: stage({
     next: ['deleting'],
     calls(self, pod) {
-      const existing = conditionOf(pod, evictionCondition.type);
+      const existing = conditionOf(pod.status?.conditions, evictionCondition.type);
       if (existing?.reason === evictionCondition.reason && existing?.status === 'True') return [];
       const status = { conditions: [podCondition(pod, evictionCondition, self.now())] };
       return [patchCall('pods', pod, { metadata: { uid: pod.metadata.uid }, status }, 'status')];

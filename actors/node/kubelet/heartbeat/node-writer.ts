@@ -1,11 +1,11 @@
 /** The kubelet's reports of its node's status to the API server. */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
 import type { Node, NodeCondition } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { releaseOf } from '../../../../protocol/versions.ts';
 import { patchObject } from '../../../client-go/api-calls.ts';
-import { conditionOf } from '../../pod/status/conditions.ts';
 import { areDevicesOutdated, deviceCounts } from '../devices/plugins.ts';
 import { requestImages, showsImages } from '../node-images.ts';
 import {

@@ -1,5 +1,6 @@
 /** The pod conditions that the kubelet writes, computed from the spec and the container statuses. */
 
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { isSidecar } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Container, ContainerStatus, Pod, PodCondition, PodSpec } from '../../../../protocol/objects.ts';
 import type { Phase } from './phase.ts';
@@ -107,7 +108,7 @@ function findReady(pod: Pod, containersReady: UndatedCondition): UndatedConditio
   if (!containersReady.isTrue) return { ...containersReady, type: 'Ready' };
   const open: string[] = [];
   for (const { conditionType } of pod.spec.readinessGates ?? []) {
-    const condition = conditionOf(pod.status?.conditions ?? [], conditionType);
+    const condition = conditionOf(pod.status?.conditions, conditionType);
     if (condition === undefined)
       open.push(`corresponding condition of pod readiness gate "${conditionType}" does not exist.`);
     else if (condition.status !== 'True')
@@ -141,10 +142,4 @@ export function setTransitionTimes(
     if (message !== undefined) condition.message = message;
     return condition;
   });
-}
-
-/** Returns the condition of a type, of a pod or of a node. */
-export function conditionOf<C extends { type: string }>(conditions: readonly C[], type: string): C | undefined {
-  for (const condition of conditions) if (condition.type === type) return condition;
-  return undefined;
 }

@@ -2,11 +2,12 @@
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
+import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { canRestartAll } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import type { DeviceStatus, TerminationStatus } from '../../../../protocol/messages/pod-worker.ts';
 import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../../../protocol/objects.ts';
 import type { ResizeConditions } from '../state.ts';
-import { conditionOf, findAllRestarting, findConditions, ownConditions, setTransitionTimes } from './conditions.ts';
+import { findAllRestarting, findConditions, ownConditions, setTransitionTimes } from './conditions.ts';
 import { untouchedStatus } from './container-status.ts';
 import { finalPhaseOf, phaseOf } from './phase.ts';
 
@@ -49,7 +50,7 @@ export function composeStatus(facts: StatusFacts): PodStatus {
   const phase = isTerminal ? ended() : phaseOf(pod.spec, byName, false);
   const readiness = end === undefined ? phase : 'Failed';
   const { hasSandbox } = facts;
-  const wasInitialized = conditionOf(before?.conditions ?? [], 'Initialized')?.status === 'True';
+  const wasInitialized = conditionOf(before?.conditions, 'Initialized')?.status === 'True';
   const undated = findConditions({ pod, phase: readiness, statuses: byName, hasSandbox, wasInitialized });
   if (canRestartAll(pod.spec)) undated.push(findAllRestarting(facts.isRestartingAll, phase));
   const { generation } = pod.metadata;

@@ -1,6 +1,7 @@
 /** The approval of definitions in groups that are protected by the Kubernetes community. */
 
-import { type CustomResourceDefinition, conditionOf } from '../../custom-resources/definition.ts';
+import { conditionOf } from '../../conditions.ts';
+import type { CustomResourceDefinition } from '../../custom-resources/definition.ts';
 import { type FieldError, invalid, quoted, required } from '../../field-errors.ts';
 import type { ConditionContent } from './conditions.ts';
 
@@ -49,7 +50,7 @@ export function approvalCondition(crd: CustomResourceDefinition): ConditionConte
   const [approval, message] = approvalOf(crd);
   const [status, reason] = reasons[approval];
   const type = 'KubernetesAPIApprovalPolicyConformant';
-  const condition = conditionOf(crd, type);
+  const condition = conditionOf(crd.status?.conditions, type);
   const isCurrent = condition?.status === status && condition.reason === reason && condition.message === message;
   return isCurrent ? undefined : { type, status, reason, message };
 }

@@ -5,7 +5,8 @@
 
 import { copyWith } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
-import { type CustomResourceDefinition, conditionOf, type DefinitionNames } from '../../custom-resources/definition.ts';
+import { conditionOf } from '../../conditions.ts';
+import type { CustomResourceDefinition, DefinitionNames } from '../../custom-resources/definition.ts';
 import { quoted } from '../../field-errors.ts';
 import { type ConditionContent, withCondition } from './conditions.ts';
 
@@ -28,7 +29,7 @@ export function acceptNames(
   const accepted: Names = crd.status?.acceptedNames ?? {};
   if (deepEqual(crd.spec.names, accepted)) return undefined;
   const { names, condition } = chooseNames(crd.spec.names, accepted, takenNamesIn(crd.spec.group, all));
-  const current = conditionOf(crd, 'NamesAccepted');
+  const current = conditionOf(crd.status?.conditions, 'NamesAccepted');
   const isUnchanged =
     current?.status === condition.status &&
     current.reason === condition.reason &&
@@ -36,7 +37,7 @@ export function acceptNames(
   if (isUnchanged && deepEqual(names, accepted)) return undefined;
   const status = copyWith(crd.status ?? {}, { acceptedNames: names as DefinitionNames });
   const updated = withCondition(copyWith(crd, { status }), condition, nowMs);
-  const established = conditionOf(crd, 'Established');
+  const established = conditionOf(crd.status?.conditions, 'Established');
   if (established?.status === 'True') return updated;
   if (condition.status === 'True') return withCondition(updated, installing, nowMs);
   return withCondition(updated, established ?? notAccepted, nowMs);

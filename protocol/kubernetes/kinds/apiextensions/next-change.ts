@@ -1,11 +1,7 @@
 /** The decision on the next change of a definition. Every API server comes to the same decision. */
 
-import {
-  type CustomResourceDefinition,
-  cleanupFinalizer,
-  conditionOf,
-  isTrue,
-} from '../../custom-resources/definition.ts';
+import { conditionOf, hasCondition } from '../../conditions.ts';
+import { type CustomResourceDefinition, cleanupFinalizer } from '../../custom-resources/definition.ts';
 import { withoutFinalizer } from '../../meta.ts';
 import { approvalCondition } from './approval.ts';
 import { withCondition } from './conditions.ts';
@@ -34,7 +30,7 @@ export function nextDefinitionChange(
   if (crd.metadata.deletionTimestamp !== undefined) return isHeld ? nextDeletionChange(crd, isEmpty, nowMs) : noChange;
   const renamed = acceptNames(crd, all, nowMs);
   if (renamed !== undefined) return { do: 'write', crd: renamed };
-  if (isTrue(crd, 'NamesAccepted') && !isTrue(crd, 'Established'))
+  if (hasCondition(crd, 'NamesAccepted') && !hasCondition(crd, 'Established'))
     return { do: 'write', crd: withEstablished(crd, nowMs) };
   const approval = approvalCondition(crd);
   return approval === undefined ? noChange : { do: 'write', crd: withCondition(crd, approval, nowMs) };
@@ -52,11 +48,11 @@ function withEstablished(crd: CustomResourceDefinition, nowMs: number): CustomRe
 
 /** Decides on the next step of a deletion: the condition first, then the objects, then the definition. */
 function nextDeletionChange(crd: CustomResourceDefinition, isEmpty: boolean, nowMs: number): DefinitionChange {
-  const { reason } = conditionOf(crd, 'Terminating') ?? {};
+  const { reason } = conditionOf(crd.status?.conditions, 'Terminating') ?? {};
   if (reason === undefined || !inProgressReasons.has(reason)) {
     return { do: 'write', crd: withTerminating(crd, 'True', 'InstanceDeletionInProgress', inProgressMessage, nowMs) };
   }
-  if (!isTrue(crd, 'Established')) {
+  if (!hasCondition(crd, 'Established')) {
     return releaseChange(withTerminating(crd, 'False', 'NeverEstablished', 'resource was never established', nowMs));
   }
   if (!isEmpty) return { do: 'empty' };

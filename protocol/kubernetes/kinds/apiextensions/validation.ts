@@ -1,11 +1,11 @@
 /** The validation of CustomResourceDefinitions (apiextensions' `ValidateCustomResourceDefinition`). */
 
-import {
-  type CustomResourceDefinition,
-  type DefinitionNames,
-  type DefinitionVersion,
-  isTrue,
-  type PrinterColumn,
+import { hasCondition } from '../../conditions.ts';
+import type {
+  CustomResourceDefinition,
+  DefinitionNames,
+  DefinitionVersion,
+  PrinterColumn,
 } from '../../custom-resources/definition.ts';
 import { hasAnywhere } from '../../custom-resources/structural-schema.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
@@ -168,7 +168,7 @@ function conversionErrors({ conversion, preserveUnknownFields }: Spec): FieldErr
 /** Validates that the fields on which the stored objects depend have not changed. */
 function immutableFieldErrors(crd: CustomResourceDefinition, old: CustomResourceDefinition): FieldError[] {
   const [now, before] = [crd.spec, old.spec];
-  const served = !isTrue(old, 'Established')
+  const served = !hasCondition(old, 'Established')
     ? []
     : [
         ...validateImmutableField(now.scope ?? '', before.scope ?? '', 'spec.scope'),

@@ -2,11 +2,12 @@
 
 import type { KubernetesObject } from '../../../objects.ts';
 import { base64Length } from '../../base64.ts';
+import { conditionOf } from '../../conditions.ts';
 import { type FieldError, invalid, notSupported, quoted, required } from '../../field-errors.ts';
 import { groupPriorityOf, versionPriorityOf } from '../../kinds-priority.ts';
 import { dns1035Label, dns1123Subdomain, portNumber } from '../../names.ts';
 import { ageColumn, kindTable, nameColumn, type ObjectParts, textColumn } from '../../tables/column.ts';
-import { conditionOf, fieldsOf, isSet, textOf } from '../../tables/fields.ts';
+import { fieldsOf, isSet, textOf } from '../../tables/fields.ts';
 import { nameErrors, pathSegmentProblems } from '../../validation/fields.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, mapField } from '../fill-fields.ts';

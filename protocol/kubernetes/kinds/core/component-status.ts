@@ -1,7 +1,8 @@
 /** ComponentStatuses, which the API server makes on request. */
 
+import { conditionOf } from '../../conditions.ts';
 import { kindTable, nameColumn, type ObjectParts, textColumn } from '../../tables/column.ts';
-import { conditionOf, textOf } from '../../tables/fields.ts';
+import { textOf } from '../../tables/fields.ts';
 
 /** The table of ComponentStatuses. */
 export const componentStatusTable = kindTable([

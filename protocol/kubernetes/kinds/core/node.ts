@@ -2,7 +2,7 @@
 
 import type { JsonObject } from '../../../json-object.ts';
 import type { Node } from '../../../objects.ts';
-import { isReady } from '../../conditions.ts';
+import { conditionOf, isReady } from '../../conditions.ts';
 import { duplicate, type FieldError, forbidden, invalid, quoted } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import {
@@ -14,7 +14,7 @@ import {
   textColumn,
   wideColumn,
 } from '../../tables/column.ts';
-import { conditionOf, fieldsOf, isSet, objectsOf, textOf } from '../../tables/fields.ts';
+import { fieldsOf, isSet, objectsOf, textOf } from '../../tables/fields.ts';
 import { validateSubnetFamilies } from '../../validation/ip-families.ts';
 import { validateCIDR } from '../../validation/ip-validation.ts';
 import { validateAmount } from '../../validation/resource-validation.ts';

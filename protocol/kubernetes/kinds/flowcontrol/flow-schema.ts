@@ -2,10 +2,11 @@
 
 import type * as flowcontrol from 'kubernetes-types/flowcontrol/v1.js';
 import { deepEqual } from '../../../deep-equal.ts';
+import { conditionOf } from '../../conditions.ts';
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';
 import { ageColumn, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
-import { conditionOf, countOf, fieldsOf, isSet, textOf } from '../../tables/fields.ts';
+import { countOf, fieldsOf, isSet, textOf } from '../../tables/fields.ts';
 import { nameErrors } from '../../validation/fields.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, fillZeros, mapField } from '../fill-fields.ts';

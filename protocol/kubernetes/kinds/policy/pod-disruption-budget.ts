@@ -2,6 +2,7 @@
 
 import type { Pod, PodDisruptionBudget } from '../../../objects.ts';
 import { toRfc3339 } from '../../../time.ts';
+import { conditionOf } from '../../conditions.ts';
 import { type FieldError, invalid, notSupported } from '../../field-errors.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../selectors/label-selectors.ts';
 import { ageColumn, integerColumn, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
@@ -88,7 +89,7 @@ export function withStatus(
 ): PodDisruptionBudget {
   const type = 'DisruptionAllowed';
   const { conditions = [] } = budget.status ?? {};
-  const before = conditions.find((one) => one.type === type);
+  const before = conditionOf(conditions, type);
   const value = status.disruptionsAllowed > 0 ? 'True' : 'False';
   const condition = {
     type,

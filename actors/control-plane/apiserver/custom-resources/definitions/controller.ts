@@ -7,11 +7,10 @@
  */
 
 import type { AnyEvent, Self } from '../../../../../protocol/actor.ts';
+import { conditionOf, hasCondition } from '../../../../../protocol/kubernetes/conditions.ts';
 import {
   type CustomResourceDefinition,
-  conditionOf,
   crdResource,
-  isTrue,
 } from '../../../../../protocol/kubernetes/custom-resources/definition.ts';
 import {
   type DeletionProblem,
@@ -84,7 +83,7 @@ function startNextChange(self: ApiServerSelf, name: string): boolean {
     case 'nothing':
       return false;
     case 'write':
-      if (isTrue(change.crd, 'Terminating')) state.definitions.emptyingSince.set(name, self.monotonic());
+      if (hasCondition(change.crd, 'Terminating')) state.definitions.emptyingSince.set(name, self.monotonic());
       writeDefinition(self, entry, change.crd);
       return true;
     case 'release':
@@ -187,7 +186,11 @@ function writeDeletionProblem(self: ApiServerSelf, name: string): boolean {
   if (entry === undefined || trouble === undefined) return false;
   const crd = entry.object as CustomResourceDefinition;
   const updated = withDeletionProblem(crd, trouble.reason, trouble.problem, self.now());
-  if (conditionOf(updated, 'Terminating')?.message === conditionOf(crd, 'Terminating')?.message) return false;
+  if (
+    conditionOf(updated.status?.conditions, 'Terminating')?.message ===
+    conditionOf(crd.status?.conditions, 'Terminating')?.message
+  )
+    return false;
   writeDefinition(self, entry, updated);
   return true;
 }

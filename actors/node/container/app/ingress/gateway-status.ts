@@ -48,7 +48,7 @@ export function writeGatewayStatuses(
     if (!isOwnClass(ingress, object)) continue;
     const { conditions } = (object.status ?? {}) as Conditioned;
     writeStatus(self, ingress, classes, object, {
-      conditions: [conditionOf(self, object, conditions, 'Accepted', true, 'Accepted')],
+      conditions: [makeCondition(self, object, conditions, 'Accepted', true, 'Accepted')],
     });
   }
   const own = staleOf(gateways).filter((gateway) => isOwnGateway(ingress, gateway));
@@ -68,7 +68,7 @@ function gatewayStatus(self: AppContainerSelf, ingress: IngressState, gateway: G
     listeners?: readonly (Conditioned & { name: string })[];
   };
   const condition = (known: Conditioned['conditions'], type: string, reason = type) =>
-    conditionOf(self, gateway, known, type, true, reason);
+    makeCondition(self, gateway, known, type, true, reason);
   return {
     addresses,
     conditions: [condition(conditions, 'Accepted'), condition(conditions, 'Programmed')],
@@ -107,8 +107,8 @@ function routeStatus(
         parentRef,
         controllerName,
         conditions: [
-          conditionOf(self, route, old?.conditions, 'Accepted', hasHost, reason),
-          conditionOf(
+          makeCondition(self, route, old?.conditions, 'Accepted', hasHost, reason),
+          makeCondition(
             self,
             route,
             old?.conditions,
@@ -126,7 +126,7 @@ function isMeant(parent: ParentRef, gateway: KubernetesObject['metadata'], names
   return parent.name === gateway.name && (parent.namespace ?? namespace) === gateway.namespace;
 }
 
-function conditionOf(
+function makeCondition(
   self: AppContainerSelf,
   { metadata }: KubernetesObject,
   known: readonly Condition[] = [],

@@ -1,17 +1,9 @@
 /** The columns READY, STATUS and RESTARTS of a pod (`printPod` of Kubernetes v1.30). */
 
 import type { JsonObject } from '../../../../json-object.ts';
+import { conditionOf } from '../../../conditions.ts';
 import { ageSince } from '../../../tables/age.ts';
-import {
-  conditionOf,
-  countOf,
-  fieldsOf,
-  isBeingDeleted,
-  isSet,
-  objectsOf,
-  sizeOf,
-  textOf,
-} from '../../../tables/fields.ts';
+import { countOf, fieldsOf, isBeingDeleted, isSet, objectsOf, sizeOf, textOf } from '../../../tables/fields.ts';
 
 /** The summary of a pod. */
 export interface PodSummary {

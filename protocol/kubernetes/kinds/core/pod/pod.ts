@@ -2,7 +2,7 @@
 
 import { memoizeByObject } from '../../../../memoize.ts';
 import type { Pod, PodSpec } from '../../../../objects.ts';
-import { isReady } from '../../../conditions.ts';
+import { conditionOf, isReady } from '../../../conditions.ts';
 import { type FieldError, forbidden, invalid, required } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { dns1123Subdomain } from '../../../names.ts';
@@ -16,7 +16,7 @@ import {
   textColumn,
   wideColumn,
 } from '../../../tables/column.ts';
-import { conditionOf, fieldsOf, objectsOf, textOf } from '../../../tables/fields.ts';
+import { fieldsOf, objectsOf, textOf } from '../../../tables/fields.ts';
 import { defineKind } from '../../define-kind.ts';
 import { validateImagePadding } from './container-validation.ts';
 import { withSelectedLabels } from './label-keys.ts';

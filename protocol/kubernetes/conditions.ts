@@ -1,6 +1,5 @@
 /** Conditions in the status of objects. */
 
-import type { JsonObject } from '../json-object.ts';
 import type { KubernetesObject } from '../objects.ts';
 
 /** The fields of a condition that are used here. */
@@ -9,15 +8,12 @@ interface Condition {
   readonly status: string;
 }
 
-/** Returns the condition of a type from a list. The list may be missing, or come from an object that was not validated. */
-export function conditionOf<C extends { readonly type: string }>(
+/** Returns the condition of a type. */
+export function conditionOf<C extends { readonly type?: unknown }>(
   conditions: readonly C[] | undefined,
   type: string,
-): C | undefined;
-export function conditionOf(conditions: unknown, type: string): JsonObject | undefined;
-export function conditionOf(conditions: unknown, type: string): unknown {
-  if (Array.isArray(conditions)) for (const condition of conditions) if (condition?.type === type) return condition;
-  return undefined;
+): C | undefined {
+  return conditions?.find((condition) => condition.type === type);
 }
 
 /** Returns the status of a condition: `True`, `False` or `Unknown`; undefined if the object has no such condition. */

@@ -1,7 +1,7 @@
 /** Events and times of objects, as the page shows them. */
 
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
-import { fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { fieldsOf, objectsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesEvent, KubernetesObject } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import type { ShownEvent } from '../../snapshot/cluster-change.ts';
@@ -39,7 +39,7 @@ export function describeEvents(events: readonly KubernetesEvent[], epochMs: numb
 export function sinceOf(object: KubernetesObject, epochMs: number): number | undefined {
   const { status } = object as { status?: unknown };
   for (const [type, value] of conditions) {
-    const condition = conditionOf(fieldsOf(status).conditions, type);
+    const condition = conditionOf(objectsOf(fieldsOf(status).conditions), type);
     const time = condition?.status === value ? textOf(condition.lastTransitionTime) : '';
     if (time !== '') return fromRfc3339(time) - epochMs;
   }

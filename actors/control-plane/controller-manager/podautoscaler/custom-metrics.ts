@@ -4,6 +4,7 @@
  */
 
 import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import { hasCondition } from '../../../../protocol/kubernetes/conditions.ts';
 import { milliValue, parseQuantity } from '../../../../protocol/kubernetes/quantity.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import { goSelector } from '../../../../protocol/kubernetes/selectors/go-selector.ts';

@@ -7,7 +7,7 @@ import { type FieldError, invalid, notSupported, quoted, required } from '../../
 import { groupPriorityOf, versionPriorityOf } from '../../kinds-priority.ts';
 import { dns1035Label, dns1123Subdomain, portNumber } from '../../names.ts';
 import { ageColumn, kindTable, nameColumn, type ObjectParts, textColumn } from '../../tables/column.ts';
-import { fieldsOf, isSet, textOf } from '../../tables/fields.ts';
+import { fieldsOf, isSet, objectsOf, textOf } from '../../tables/fields.ts';
 import { nameErrors, pathSegmentProblems } from '../../validation/fields.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, mapField } from '../fill-fields.ts';
@@ -77,7 +77,7 @@ export const apiServiceKind = defineKind<APIService>('apiservices.apiregistratio
 });
 
 function availableCell({ status }: ObjectParts): string {
-  const available = conditionOf(status.conditions, 'Available');
+  const available = conditionOf(objectsOf(status.conditions), 'Available');
   if (available === undefined) return 'Unknown';
   const [availability, reason] = [textOf(available.status), textOf(available.reason)];
   return availability === 'True' || reason === '' ? availability : `${availability} (${reason})`;

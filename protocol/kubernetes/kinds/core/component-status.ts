@@ -2,7 +2,7 @@
 
 import { conditionOf } from '../../conditions.ts';
 import { kindTable, nameColumn, type ObjectParts, textColumn } from '../../tables/column.ts';
-import { textOf } from '../../tables/fields.ts';
+import { objectsOf, textOf } from '../../tables/fields.ts';
 
 /** The table of ComponentStatuses. */
 export const componentStatusTable = kindTable([
@@ -16,5 +16,5 @@ export const componentStatusTable = kindTable([
 ]);
 
 function healthOf({ object }: ObjectParts) {
-  return conditionOf(object.conditions, 'Healthy');
+  return conditionOf(objectsOf(object.conditions), 'Healthy');
 }

@@ -73,7 +73,7 @@ export const nodeKind = defineKind<Node>('nodes', {
 /** Returns the status of a node: `Ready`, `NotReady,SchedulingDisabled`. It is NotReady if its condition is Unknown. */
 export function nodeStatus(node: object): string {
   const { spec, status } = node as JsonObject;
-  const ready = conditionOf(fieldsOf(status).conditions, 'Ready');
+  const ready = conditionOf(objectsOf(fieldsOf(status).conditions), 'Ready');
   const readiness = ready === undefined ? 'Unknown' : ready.status === 'True' ? 'Ready' : 'NotReady';
   return fieldsOf(spec).unschedulable === true ? `${readiness},SchedulingDisabled` : readiness;
 }

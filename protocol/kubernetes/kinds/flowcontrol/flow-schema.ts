@@ -6,7 +6,7 @@ import { conditionOf } from '../../conditions.ts';
 import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain } from '../../names.ts';
 import { ageColumn, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
-import { countOf, fieldsOf, isSet, textOf } from '../../tables/fields.ts';
+import { countOf, fieldsOf, isSet, objectsOf, textOf } from '../../tables/fields.ts';
 import { nameErrors } from '../../validation/fields.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, fillZeros, mapField } from '../fill-fields.ts';
@@ -42,7 +42,7 @@ export const flowSchemaKind = defineKind<FlowSchema>('flowschemas.flowcontrol.ap
       ),
       ageColumn,
       textColumn('MissingPL', 'Whether its priority level does not exist.', ({ status }) => {
-        const dangling = conditionOf(status.conditions, 'Dangling');
+        const dangling = conditionOf(objectsOf(status.conditions), 'Dangling');
         return dangling === undefined ? '?' : textOf(dangling.status);
       }),
     ]),

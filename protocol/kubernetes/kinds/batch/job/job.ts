@@ -11,7 +11,7 @@ import { dns1123Label, dns1123Subdomain } from '../../../names.ts';
 import { matchesLabels } from '../../../selectors/label-selectors.ts';
 import { humanDuration, timeOf } from '../../../tables/age.ts';
 import { ageColumn, kindTable, nameColumn, type ObjectParts, textColumn } from '../../../tables/column.ts';
-import { countOf, isBeingDeleted, isSet } from '../../../tables/fields.ts';
+import { countOf, isBeingDeleted, isSet, objectsOf } from '../../../tables/fields.ts';
 import { validateImmutableField } from '../../../validation/fields.ts';
 import { validateLabelSelector } from '../../../validation/label-selector.ts';
 import { containersColumn, selectorColumn } from '../../../workloads/columns.ts';
@@ -221,7 +221,7 @@ function withResourcesOf(old: PodSpec = { containers: [] }, next: PodSpec = { co
 }
 
 function statusCell({ metadata, status }: ObjectParts): string {
-  const hasCondition = (type: string) => conditionOf(status.conditions, type)?.status === 'True';
+  const hasCondition = (type: string) => conditionOf(objectsOf(status.conditions), type)?.status === 'True';
   if (hasCondition('Complete')) return 'Complete';
   if (hasCondition('Failed')) return 'Failed';
   if (isBeingDeleted(metadata)) return 'Terminating';

@@ -105,7 +105,7 @@ function sumInitContainers(spec: JsonObject, status: JsonObject, sidecars: Reado
 }
 
 function firstReason(status: JsonObject): string {
-  const isGated = conditionOf(status.conditions, 'PodScheduled')?.reason === 'SchedulingGated';
+  const isGated = conditionOf(objectsOf(status.conditions), 'PodScheduled')?.reason === 'SchedulingGated';
   return isGated ? 'SchedulingGated' : textOf(status.reason) || textOf(status.phase);
 }
 
@@ -147,5 +147,5 @@ function sumContainers(status: JsonObject, firstReason: string, sidecars: Restar
 }
 
 function isTrue({ conditions }: JsonObject, type: string): boolean {
-  return conditionOf(conditions, type)?.status === 'True';
+  return conditionOf(objectsOf(conditions), type)?.status === 'True';
 }

@@ -125,7 +125,7 @@ function gatesCell({ spec, status }: ObjectParts): string {
   const gates = objectsOf(spec.readinessGates);
   if (gates.length === 0) return '<none>';
   const open = gates.filter(
-    ({ conditionType }) => conditionOf(status.conditions, textOf(conditionType))?.status === 'True',
+    ({ conditionType }) => conditionOf(objectsOf(status.conditions), textOf(conditionType))?.status === 'True',
   );
   return `${open.length}/${gates.length}`;
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { ArgsDef } from 'citty';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
-import { bugPatterns } from '../../lab/controller/plan.ts';
+import { bugPatterns } from '../../lab/controller/patterns.ts';
 import { parseDuration } from '../../protocol/flags.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';

@@ -1,10 +1,11 @@
 /** The faults of plans in a run: when each begins, what it does, and when it is over. */
 
-import type { ApiError } from '../../deploy/faults/api-errors.ts';
 import type { FrozenKindObserver } from '../../deploy/faults/client-faults.ts';
 import type { ClientWrite } from '../../deploy/faults/client-write.ts';
 import { FaultReach } from '../../lab/controller/fault-reach.ts';
-import type { LagPlan, StalePlan, TestPlan, WritePlan } from '../../lab/controller/plan.ts';
+import { PlannedFault, patterns } from '../../lab/controller/patterns.ts';
+import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../../lab/controller/plan.ts';
+import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
 import type { ControllerReplicas } from './controller-replicas.ts';
 import { type ControllerRecorder, controllerUser, outsideClients } from './run-recorder.ts';
@@ -20,21 +21,6 @@ export interface DisturbedRun {
   readonly becomeIdle: (hasHeard?: () => boolean) => Promise<void>;
 }
 
-/** The fault of a plan in one run. Its functions are called as the run gets there. */
-export interface PlannedFault {
-  /** Whether the fault came about. */
-  readonly isPlayed: boolean;
-  /** Whether it has begun and is not over. */
-  readonly isInForce: boolean;
-  /** Why it came about and has not reached the controller; undefined where it has. */
-  readonly missed?: string | undefined;
-  beforeStep?(step: number): void;
-  afterStep?(step: number): Promise<void>;
-  end(): void;
-}
-
-/** The errors of the patterns in which a write gets one. */
-const errors = { timeout: 504, conflict: 409, error: 500 } as const satisfies Record<string, ApiError>;
 /** ms of real time that another replica has to take over. */
 const takeOverMs = 15_000;
 
@@ -44,7 +30,7 @@ export function prepareFault(plan: TestPlan, run: DisturbedRun): PlannedFault {
     case 'hidden':
       return new HiddenTransition(plan, run);
     case 'stale':
-      return { isPlayed: false, isInForce: false, end: () => {} };
+      return new PlannedFault();
     case 'replicas':
       return new SecondReplica(run);
     case 'lag':
@@ -55,13 +41,11 @@ export function prepareFault(plan: TestPlan, run: DisturbedRun): PlannedFault {
 }
 
 /** A second replica that runs from the beginning. Started late, it would find all work done. */
-export class SecondReplica implements PlannedFault {
-  isPlayed = false;
-  readonly isInForce = false;
-  missed: string | undefined;
+export class SecondReplica extends PlannedFault {
   readonly #run: DisturbedRun;
 
   constructor(run: DisturbedRun) {
+    super();
     this.#run = run;
   }
 
@@ -74,48 +58,40 @@ export class SecondReplica implements PlannedFault {
     replicas.start();
     await becomeIdle();
     this.isPlayed = true;
-    if (!recorder.hasStarted) this.missed = 'the second replica reads nothing';
+    if (!recorder.hasStarted) this.whyMissed = 'the second replica reads nothing';
   }
-
-  end(): void {}
 }
 
 /** A fault at one write of the controller. */
-class FaultAtWrite implements PlannedFault {
-  isPlayed = false;
-  isInForce = false;
-  missed: string | undefined;
+class FaultAtWrite extends PlannedFault {
   readonly #run: DisturbedRun;
   readonly #endSelection: () => void;
 
   constructor(plan: WritePlan, run: DisturbedRun) {
+    super();
     this.#run = run;
     const { pattern, nth } = plan;
-    const text = plan.write;
+    const { error, isRejected } = patterns[pattern];
     const { clientFaults } = run.cluster;
     const selected = {
       client: outsideClients,
       nth,
-      // These two are refused, the others are done first.
       matches: (write: ClientWrite) =>
-        text ===
-        (pattern === 'conflict' || pattern === 'error'
-          ? run.recorder.describe(write)
-          : run.recorder.describeDone(write)),
+        plan.write === (isRejected ? run.recorder.describe(write) : run.recorder.describeDone(write)),
     };
     this.#endSelection =
-      pattern === 'crash' || pattern === 'lease'
+      error === undefined
         ? clientFaults.withhold({
             ...selected,
             onDone: () => void this.#begin(pattern),
             onGone: () => {
-              this.missed = undefined;
+              this.whyMissed = undefined;
             },
           })
         : clientFaults.failWrite({
             ...selected,
-            error: errors[pattern],
-            isCarriedOut: pattern === 'timeout',
+            error,
+            isCarriedOut: !isRejected,
             onDone: () => {
               this.isPlayed = true;
               run.recorder.noteFault();
@@ -124,25 +100,25 @@ class FaultAtWrite implements PlannedFault {
           });
   }
 
-  end(): void {
+  override end(): void {
     this.#endSelection();
   }
 
-  async #begin(pattern: 'crash' | 'lease'): Promise<void> {
+  async #begin(pattern: WritePlan['pattern']): Promise<void> {
     const { replicas, recorder } = this.#run;
     recorder.noteFault();
     this.isPlayed = true;
     this.isInForce = true;
     if (pattern === 'crash') {
       // Its connection closes as soon as it is dead.
-      this.missed = 'the process that wrote this was not killed';
+      this.whyMissed = 'the process that wrote this was not killed';
       await replicas.restart();
     } else {
       const resume = await replicas.replace();
       const { watch } = recorder;
       const hasTakenOver = () => replicas.hasNewLeader() && watch.quietMs() >= takeOverRestMs;
       await watch.until(() => recorder.hasStarted && hasTakenOver(), takeOverMs);
-      if (!replicas.hasNewLeader()) this.missed = 'no other replica became the leader while it was paused';
+      if (!replicas.hasNewLeader()) this.whyMissed = 'no other replica became the leader while it was paused';
       this.#endSelection();
       resume();
       watch.restart();
@@ -157,57 +133,50 @@ const withholdMs = 5_000;
 const takeOverRestMs = 1_500;
 
 /** A change that the controller never sees. */
-class HiddenTransition implements PlannedFault {
-  isPlayed = false;
-  isInForce = false;
-  readonly #plan: Extract<TestPlan, { pattern: 'hidden' }>;
+class HiddenTransition extends PlannedFault {
+  readonly #plan: HiddenPlan;
   readonly #run: DisturbedRun;
-  readonly #reach: FaultReach;
+  protected override readonly reach: FaultReach;
   #showAll = () => {};
 
-  constructor(plan: Extract<TestPlan, { pattern: 'hidden' }>, run: DisturbedRun) {
+  constructor(plan: HiddenPlan, run: DisturbedRun) {
+    super();
     this.#plan = plan;
     this.#run = run;
-    this.#reach = new FaultReach(plan.name, 'withheld');
+    this.reach = new FaultReach(plan.name, 'withheld');
   }
 
-  get missed(): string | undefined {
-    return this.#reach.missed;
-  }
-
-  beforeStep(step: number): void {
+  override beforeStep(step: number): void {
     const { from, resource } = this.#plan;
-    const options = { isSkipped: true, observe: this.#reach.observe };
+    const options = { isSkipped: true, observe: this.reach.observe };
     if (step !== from) return;
     this.#run.recorder.noteFault();
     this.#showAll = this.#run.cluster.clientFaults.freeze(outsideClients, resource, options);
   }
 
-  async afterStep(step: number): Promise<void> {
+  override async afterStep(step: number): Promise<void> {
     // If the next step came at once, the controller might get both changes.
-    if (step === this.#plan.from) await this.#run.recorder.watch.until(() => this.#reach.isReached, withholdMs);
+    if (step === this.#plan.from) await this.#run.recorder.watch.until(() => this.reach.isReached, withholdMs);
     if (step !== this.#plan.to) return;
     this.#showAll();
     this.#run.recorder.watch.restart();
     this.isPlayed = true;
   }
 
-  end(): void {
+  override end(): void {
     this.#showAll();
   }
 }
 
 /** A cache that gets no events of a kind for a while, and then all of them in order. */
-class LaggingCache implements PlannedFault {
-  isPlayed = false;
-  isInForce = false;
+class LaggingCache extends PlannedFault {
   readonly #plan: LagPlan;
   readonly #run: DisturbedRun;
-  #reach: FaultReach | undefined;
   #showAll = () => {};
   readonly #endSelection: () => void = () => {};
 
   constructor(plan: LagPlan, run: DisturbedRun) {
+    super();
     this.#plan = plan;
     this.#run = run;
     if (!('write' in plan)) return;
@@ -223,26 +192,22 @@ class LaggingCache implements PlannedFault {
       isCarriedOut: false,
       onDone: () => {
         const { resource, namespace, name } = selected as ClientWrite;
-        if (!this.#begin(resource, namespace === '' ? name : `${namespace}/${name}`)) return;
+        if (!this.#begin(resource, keyOf(namespace, name))) return;
         // What ends the run is thrown to the workload, too.
         this.#catchUp().catch(() => {});
       },
     });
   }
 
-  get missed(): string | undefined {
-    return this.#reach?.missed;
-  }
-
-  beforeStep(step: number): void {
+  override beforeStep(step: number): void {
     if (!('write' in this.#plan) && step === this.#plan.step) this.#begin(this.#plan.resource, this.#plan.name);
   }
 
-  async afterStep(step: number): Promise<void> {
+  override async afterStep(step: number): Promise<void> {
     if (this.isInForce && !('write' in this.#plan) && step === this.#plan.step) await this.#catchUp();
   }
 
-  end(): void {
+  override end(): void {
     this.#endSelection();
     this.#showAll();
   }
@@ -256,7 +221,7 @@ class LaggingCache implements PlannedFault {
     // The first change that does not come is that of the plan. The name of a new object may not be known yet.
     const observe: FrozenKindObserver = (event, includes) =>
       reach.observe(event, event === 'withheld' ? () => true : includes);
-    this.#reach = reach;
+    this.reach = reach;
     this.#showAll = clientFaults.freeze(outsideClients, resource, { observe });
     recorder.noteFault();
     this.isPlayed = true;
@@ -266,7 +231,7 @@ class LaggingCache implements PlannedFault {
 
   /** Waits until the controller has done all that it does with the old objects, and shows it the rest. */
   async #catchUp(): Promise<void> {
-    await this.#run.becomeIdle(() => this.#reach?.isReached === true);
+    await this.#run.becomeIdle(() => this.reach?.isReached === true);
     this.#showAll();
     this.#run.recorder.watch.restart();
     this.isInForce = false;

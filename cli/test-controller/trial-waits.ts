@@ -2,14 +2,14 @@
 
 import { compareObjects } from '../../lab/controller/differences.ts';
 import { restlessWrites } from '../../lab/controller/judge.ts';
+import type { PlannedFault } from '../../lab/controller/patterns.ts';
 import type { StuckStep } from '../../lab/controller/recorded-run.ts';
 import { stableObjects } from '../../lab/controller/stable-objects.ts';
+import { stuckError, TrialError, UnfairTrialError } from '../../lab/controller/trial-error.ts';
 import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
 import type { ControllerReplicas } from './controller-replicas.ts';
 import type { ControllerTest } from './controller-test.ts';
-import type { PlannedFault } from './planned-fault.ts';
 import type { ControllerRecorder } from './run-recorder.ts';
-import { TrialError, UnfairTrialError } from './trial-error.ts';
 
 /** ms of real time that a controller has to come to rest. */
 export const restTimeoutMs = 60_000;
@@ -45,9 +45,7 @@ export class TrialWaits {
   /** Waits until something holds. `why` says what was waited for in vain. */
   async until(holds: () => boolean, timeoutMs: number, why: string | (() => StuckStep)): Promise<void> {
     if (await this.#recorder.watch.until(() => this.#isOver() || holds(), timeoutMs)) return;
-    if (typeof why === 'string') throw new TrialError(why);
-    const stuck = why();
-    throw new TrialError(`${stuck.step} waits in vain: ${stuck.seen}`, stuck);
+    throw typeof why === 'string' ? new TrialError(why) : stuckError(why());
   }
 
   /** The time after which nobody writes any more. */

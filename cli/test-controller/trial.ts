@@ -7,14 +7,21 @@ import { join } from 'node:path';
 import { errorStatusOf } from '../../gateway/http/status-error.ts';
 import { failureCauses } from '../../lab/controller/failure-causes.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
+import type { PlannedFault } from '../../lab/controller/patterns.ts';
 import { planName, type StalePlan, type TestPlan } from '../../lab/controller/plan.ts';
 import type { PassedHandler } from '../../lab/controller/play.ts';
 import type { RecordedRun, StuckStep } from '../../lab/controller/recorded-run.ts';
-import { userMessage } from '../../lab/controller/user-message.ts';
+import { stuckError, TrialError, UnfairTrialError } from '../../lab/controller/trial-error.ts';
+import {
+  describeRejection,
+  isGone,
+  stuckDeletion,
+  userMessage,
+  writtenKinds,
+} from '../../lab/controller/user-message.ts';
 import type { UserWrite, Workload, WorkloadStep } from '../../lab/controller/workload.ts';
 import { WorkloadConditions } from '../../lab/controller/workload-conditions.ts';
 import { describeCondition } from '../../lab/story/conditions/conditions.ts';
-import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused } from '../../protocol/messages/api.ts';
 import { EphemeralCluster } from '../live/ephemeral-cluster.ts';
@@ -24,9 +31,8 @@ import { ControllerReplicas } from './controller-replicas.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
 import { hasCounters } from './go-coverage.ts';
 import { accountFolder, isIsolated } from './isolated-process.ts';
-import { type PlannedFault, prepareFault, restartStale, SecondReplica } from './planned-fault.ts';
+import { prepareFault, restartStale, SecondReplica } from './planned-fault.ts';
 import { ControllerRecorder, controllerUser } from './run-recorder.ts';
-import { TrialError, UnfairTrialError } from './trial-error.ts';
 import { restTimeoutMs, TrialWaits } from './trial-waits.ts';
 
 /** Plays one run. `signal` ends it early. `onPassed` is called with each plan of several that the run has passed. */
@@ -153,7 +159,7 @@ class ControllerTrial {
       if (!this.#wasDisturbed || isUnfair) problem = { problem: error.message, ...(isUnfair && { isUnfair }) };
       else stuck = error.stuck;
     } finally {
-      for (const fault of this.#faults) fault.end();
+      for (const fault of this.#faults) fault.end?.();
     }
     const run = this.#record({ isSettled, ...problem, ...(stuck !== undefined && { stuck }) });
     this.#recorder.detach();
@@ -254,24 +260,17 @@ class ControllerTrial {
     for (const fault of this.#faults) fault.beforeStep?.(i);
     await this.#write(writes, `step ${i + 1}`);
     for (const fault of this.#faults) await fault.afterStep?.(i);
-    await this.#waitForDeletions(writes, withinMs / speed, i);
+    for (const write of writes) if (write.verb === 'delete') await this.#waitForDeletion(write, withinMs / speed, i);
   }
 
-  /** Waits as kubectl does until deleted objects are gone: a controller may have to remove its finalizers first. */
-  async #waitForDeletions(writes: WorkloadStep['writes'], timeoutMs: number, step: number): Promise<void> {
-    for (const { verb, kind, namespace, name } of writes) {
-      if (verb !== 'delete') continue;
-      const key = namespace === '' ? name : `${namespace}/${name}`;
-      const isGone = () =>
-        this.#cluster.etcd.objects.of(groupResource(kind)).get(key)?.metadata.deletionTimestamp === undefined;
-      const isOver = () => {
-        const quietMs = this.#waits.quietMs();
-        return isGone() || (this.#plans.length > 0 && quietMs >= this.#waits.patienceMs);
-      };
-      const stuck = { step: `step ${step + 1}`, seen: `${kind.resource}/${name} is still being deleted` };
-      await this.#waits.until(isOver, timeoutMs, () => stuck);
-      if (!isGone()) throw new TrialError(`${stuck.step} waits in vain: ${stuck.seen}`, stuck);
-    }
+  async #waitForDeletion(write: UserWrite, timeoutMs: number, step: number): Promise<void> {
+    const isDeleted = () => isGone(this.#cluster.etcd.objects, write);
+    const isOver = () => {
+      const quietMs = this.#waits.quietMs();
+      return isDeleted() || (this.#plans.length > 0 && quietMs >= this.#waits.patienceMs);
+    };
+    await this.#waits.until(isOver, timeoutMs, () => stuckDeletion(write, step));
+    if (!isDeleted()) throw stuckError(stuckDeletion(write, step));
   }
 
   async #write(writes: Workload['first'], step = '--crds'): Promise<void> {
@@ -290,9 +289,8 @@ class ControllerTrial {
   /** Returns whether all kinds of the workload are served. */
   #isServed(): boolean {
     const { kinds } = this.#cluster.gateway;
-    const { first, steps } = this.#test.workload;
-    return [...first, ...steps.flatMap(({ writes }) => writes)].every(
-      ({ kind }) => kinds.find(kind.group, kind.version, kind.resource) !== undefined,
+    return writtenKinds(this.#test.workload).every(
+      ({ group, version, resource }) => kinds.find(group, version, resource) !== undefined,
     );
   }
 }
@@ -302,10 +300,8 @@ async function performUserWrite({ gateway, live }: EphemeralCluster, write: User
   const { type, body } = userMessage(write);
   const reply = await gateway.client.request<Message>(live.cluster.apiserver, type, body);
   if (reply.type === 'request.succeeded') return;
-  const { message, reason } = errorStatusOf(reply as RequestRefused);
-  // What is to be deleted may be gone already.
-  if (write.verb === 'delete' && reason === 'NotFound') return;
-  throw new Error(`${write.verb} ${write.kind.resource}/${write.name}: ${message}`);
+  const rejection = describeRejection(write, errorStatusOf(reply as RequestRefused));
+  if (rejection !== undefined) throw new Error(rejection);
 }
 
 /** The token of the controller's user, in the clusters of this process. */

@@ -5,34 +5,16 @@ import { closestWord } from '../../protocol/spelling.ts';
 import { describeValue } from './describe-error.ts';
 import { compareObjects } from './differences.ts';
 import { formatNumbered, type NumberedWrite, numberWrites, type Reference } from './learn.ts';
+import { type BugPattern, bugPatterns, patterns } from './patterns.ts';
 import type { ObjectVersion } from './recorded-run.ts';
 import { isBeingDeleted } from './stable-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
-
-/** The patterns of bugs that plans look for, the most fruitful first. */
-export const bugPatterns = [
-  'crash',
-  'stale',
-  'lag',
-  'hidden',
-  'timeout',
-  'conflict',
-  'error',
-  'lease',
-  'replicas',
-] as const;
-export type BugPattern = (typeof bugPatterns)[number];
 
 /** The patterns in which something happens to a write. */
 type WritePattern = 'crash' | 'timeout' | 'conflict' | 'error' | 'lease';
 
 /** A fault at one write of the controller. */
-export type WritePlan =
-  /** `crash`: it is killed as soon as the write is done, before it hears of it. */
-  /** `timeout`: the write is done, but the controller gets an error. */
-  /** `conflict`, `error`: the write is refused, with 409 or with 500. */
-  /** `lease`: it is paused after the write, and a second replica takes over before it goes on. */
-  { readonly pattern: WritePattern } & NumberedWrite;
+export type WritePlan = { readonly pattern: WritePattern } & NumberedWrite;
 
 /** At the end the controller restarts, and first sees objects as they were after an earlier change. */
 export type StalePlan = Pick<ObjectVersion, 'resource' | 'key' | 'nth'> & {
@@ -193,11 +175,9 @@ export function describePlan(plan: TestPlan): string {
     case 'crash':
       return `crash after ${formatNumbered(plan)}`;
     case 'timeout':
-      return `done, but answered with an error: ${formatNumbered(plan)}`;
     case 'conflict':
-      return `refused with a conflict: ${formatNumbered(plan)}`;
     case 'error':
-      return `refused with an error: ${formatNumbered(plan)}`;
+      return `${patterns[plan.pattern].mark}: ${formatNumbered(plan)}`;
     case 'lease':
       return `paused after ${formatNumbered(plan)}, while another replica takes over`;
     case 'replicas':

@@ -2,7 +2,8 @@
 
 import { type ControllerError, commonErrors, errorSignature, judgeRun } from './judge.ts';
 import type { Reference } from './learn.ts';
-import { bugPatterns, planName, type TestPlan } from './plan.ts';
+import { bugPatterns, patterns } from './patterns.ts';
+import { planName, type TestPlan } from './plan.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 /** The result of a plan. `unsure`: an error came, but not each time. */
@@ -40,8 +41,7 @@ export interface PlayOptions {
   readonly onResult: (result: PlanResult) => void;
 }
 
-/** The patterns whose plans share runs, and how many share one. */
-const sharedPatterns: readonly string[] = ['lag', 'timeout', 'conflict', 'error'];
+/** How many plans share a run, where their pattern allows it. */
 const sharedFaults = 6;
 /** How often an error must come to count. */
 const confirmingRuns = 3;
@@ -76,15 +76,13 @@ export async function playPlans(plans: readonly TestPlan[], options: PlayOptions
 
 /**
  * Groups the plans that share a run: stale restarts come one after the other, with a part for each job, and lagging caches
- * and failed writes together. A controller has to bear these anyway. All others have a run of their own.
+ * and failed writes together. All others have a run of their own.
  */
 function groupPlans(plans: readonly TestPlan[], jobs: number): (readonly TestPlan[])[] {
   return bugPatterns.flatMap((pattern) => {
     const all = plans.filter((plan) => plan.pattern === pattern);
     if (pattern === 'stale') return deal(all, Math.min(jobs, all.length));
-    return sharedPatterns.includes(pattern)
-      ? deal(all, Math.ceil(all.length / sharedFaults))
-      : all.map((plan) => [plan]);
+    return patterns[pattern].sharesRuns ? deal(all, Math.ceil(all.length / sharedFaults)) : all.map((plan) => [plan]);
   });
 }
 

@@ -4,35 +4,14 @@ import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
 import { formatNumbered, numberWrites, type Reference } from './learn.ts';
-import { type BugPattern, bugPatterns, describePlan, planName, type TestPlan, type TestPlans } from './plan.ts';
+import { bugPatterns, patterns } from './patterns.ts';
+import { describePlan, planName, type TestPlan, type TestPlans } from './plan.ts';
 import type { PlanResult } from './play.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { describeDifference, type WriteDifference } from './write-difference.ts';
 
 /** Fields that are named of those that differ by themselves. */
 const shownMasks = 8;
-
-const patternNames: Readonly<Record<BugPattern, readonly [one: string, many: string]>> = {
-  crash: ['crash', 'crashes'],
-  stale: ['stale restart', 'stale restarts'],
-  lag: ['lagging cache', 'lagging caches'],
-  hidden: ['hidden transition', 'hidden transitions'],
-  timeout: ['lost answer', 'lost answers'],
-  conflict: ['conflict', 'conflicts'],
-  error: ['refusal', 'refusals'],
-  lease: ['lost lease', 'lost leases'],
-  replicas: ['run with two replicas', 'runs with two replicas'],
-};
-
-/** What stands beside the write of a plan. */
-const marks = {
-  crash: 'killed here',
-  lag: 'its cache of this kind is behind from here on',
-  timeout: 'done, but answered with an error',
-  conflict: 'refused with a conflict',
-  error: 'refused with an error',
-  lease: 'paused here, while another replica takes over',
-} as const;
 
 /** Describes fields that differ by themselves, one a line. */
 export function describeMasks(masks: readonly string[]): string[] {
@@ -86,7 +65,7 @@ export function describeReference({ writes, masked }: Reference): string {
 /** Describes the plans by their patterns: `23 crashes, 1 hidden transition`. */
 export function describePlans({ plans, omitted, irregularWrites }: TestPlans): string {
   const parts = bugPatterns.flatMap((pattern) => {
-    const [one, many] = patternNames[pattern];
+    const [one, many] = patterns[pattern].names;
     const number = plans.filter((plan) => plan.pattern === pattern).length;
     return number === 0 ? [] : [count(number, one, many)];
   });
@@ -113,7 +92,7 @@ export function describeResult(
   return [
     describePlan(plan),
     ...describeErrors(errors),
-    ...('write' in plan ? [`    between:  ${formatNumbered(plan)}   ← ${marks[plan.pattern]}`] : []),
+    ...('write' in plan ? [`    between:  ${formatNumbered(plan)}   ← ${patterns[plan.pattern].mark}`] : []),
     ...(missing === undefined ? [] : [`              ${missing}   never came`]),
     // What never came is named already.
     ...differing.slice(missing !== undefined && difference?.write === missing ? 1 : 0),

@@ -8,6 +8,7 @@ import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
@@ -75,7 +76,7 @@ export function writtenObjects({ steps }: Workload): WrittenObject[] {
       step,
       verb,
       resource: groupResource(kind),
-      name: namespace === '' ? name : `${namespace}/${name}`,
+      name: keyOf(namespace, name),
     })),
   );
 }

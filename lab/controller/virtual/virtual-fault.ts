@@ -1,29 +1,18 @@
 /** The faults of plans in virtual time. */
 
-import { type ApiError, type ErrorSubject, statusOf } from '../../../deploy/faults/api-errors.ts';
+import { type ErrorSubject, statusOf } from '../../../deploy/faults/api-errors.ts';
 import { writeOf } from '../../../deploy/faults/client-write.ts';
 import type { FakeAnswer } from '../../../engine/core/faults.ts';
+import { keyOf } from '../../../protocol/kubernetes/meta.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectGet, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { Status } from '../../../protocol/objects.ts';
 import { FaultReach } from '../fault-reach.ts';
 import { formatNumbered, type NumberedWrite, numberWrites } from '../learn.ts';
+import { PlannedFault, patterns } from '../patterns.ts';
 import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../plan.ts';
 import type { VirtualRun, VirtualTrial } from './virtual-trial.ts';
-
-/** The fault of a plan in one run. Its functions are called as the run gets there. */
-export interface VirtualFault {
-  readonly isPlayed: boolean;
-  /** Why it came about and has not reached the controller; undefined where it has. */
-  readonly missed?: string | undefined;
-  /** Whether it has begun and is not over. */
-  readonly isInForce: boolean;
-  beforeStep?(step: number): void;
-  afterStep?(step: number): void;
-  /** Called at the end. Returns whether the cluster came to rest again. */
-  afterWorkload?(): boolean;
-}
 
 /** A moment of the undisturbed run, by what has come before it. */
 export interface RunMoment {
@@ -32,8 +21,6 @@ export interface RunMoment {
   /** How many requests the controller has sent to write something. */
   readonly requests: number;
 }
-
-const errors = { timeout: 504, conflict: 409, error: 500 } as const satisfies Record<string, ApiError>;
 
 /** Returns whether the fault of a plan begins after a moment, so that the run is undisturbed until then. */
 export function beginsAfter(plan: TestPlan, { steps, requests }: RunMoment, undisturbed: VirtualRun): boolean {
@@ -51,11 +38,11 @@ export function beginsAfter(plan: TestPlan, { steps, requests }: RunMoment, undi
 }
 
 /** Prepares the fault of a plan. `undisturbed` says which request the plan's write is. */
-export function prepareVirtualFault(plan: TestPlan, trial: VirtualTrial, undisturbed: VirtualRun): VirtualFault {
+export function prepareVirtualFault(plan: TestPlan, trial: VirtualTrial, undisturbed: VirtualRun): PlannedFault {
   switch (plan.pattern) {
     case 'replicas':
       trial.controller.start();
-      return { isPlayed: true, isInForce: false };
+      return Object.assign(new PlannedFault(), { isPlayed: true });
     case 'stale':
       return new StaleRestart(plan, trial);
     case 'hidden':
@@ -74,19 +61,18 @@ function requestOf(plan: NumberedWrite, { writes, requests }: VirtualRun): numbe
 }
 
 /** A fault at one write of the controller. */
-class FaultAtRequest implements VirtualFault {
-  isPlayed = false;
-  isInForce = false;
-
+class FaultAtRequest extends PlannedFault {
   constructor({ pattern }: WritePlan, trial: VirtualTrial, selected: number | undefined) {
+    super();
     const { controller, engine, cluster } = trial;
+    const { error, isRejected } = patterns[pattern];
     if (selected === undefined) return;
     controller.fault = (message, isSent, number) => {
       // A crash comes with the answer, all others come with the request.
       if (number !== selected || this.isPlayed || isSent !== (pattern !== 'crash')) return 'pass';
       this.isPlayed = true;
       trial.noteActivity();
-      if (pattern === 'crash' || pattern === 'lease') {
+      if (error === undefined) {
         this.isInForce = true;
         controller.restart(() => {
           this.isInForce = false;
@@ -96,8 +82,8 @@ class FaultAtRequest implements VirtualFault {
       }
       const { type, body } = message;
       // Carried out all the same: somebody else sends it in its place.
-      if (pattern === 'timeout') engine.after(0, cluster.apiserver, () => engine.inject(cluster.apiserver, type, body));
-      return refusal(statusOf(errors[pattern], undefined, body as ErrorSubject));
+      if (!isRejected) engine.after(0, cluster.apiserver, () => engine.inject(cluster.apiserver, type, body));
+      return refusal(statusOf(error, undefined, body as ErrorSubject));
     };
   }
 }
@@ -106,42 +92,36 @@ class FaultAtRequest implements VirtualFault {
 const lagMs = 30_000;
 
 /** The informer of a kind gets its changes late, and in order. */
-class LaggingCache implements VirtualFault {
-  isPlayed = false;
-  isInForce = false;
+class LaggingCache extends PlannedFault {
   readonly #plan: LagPlan;
   readonly #trial: VirtualTrial;
   /** The kind that is behind. */
   #resource = '';
-  #reach: FaultReach | undefined;
 
   /** `selected` is the number of the request of the plan's write, if it has one. */
   constructor(plan: LagPlan, trial: VirtualTrial, selected: number | undefined) {
+    super();
     this.#plan = plan;
     this.#trial = trial;
     trial.controller.fault = (message, isSent, number) => {
       const { resource } = (message.body ?? {}) as { readonly resource?: string };
-      if (isSent && this.#reach !== undefined && resource === this.#resource) observeRequest(this.#reach, message);
+      if (isSent && this.reach !== undefined && resource === this.#resource) observeRequest(this.reach, message);
       const isSelected = isSent && !this.isPlayed && number !== undefined && number === selected;
       const write = isSelected ? writeOf(message.type, message.body as object) : undefined;
-      if (write !== undefined) this.#begin(write.resource, keyOf(write));
+      if (write !== undefined) this.#begin(write.resource, keyOf(write.namespace, write.name));
       return 'pass';
     };
   }
 
-  get missed(): string | undefined {
-    return this.#reach?.missed;
-  }
-
-  beforeStep(step: number): void {
+  override beforeStep(step: number): void {
     if (!('write' in this.#plan) && step === this.#plan.step) this.#begin(this.#plan.resource, this.#plan.name);
   }
 
   #begin(resource: string, key: string): void {
     const { controller, engine, cluster } = this.#trial;
     this.#resource = resource;
-    this.#reach = new FaultReach(key, 'withheld');
-    this.#reach.observe('withheld', () => true);
+    this.reach = new FaultReach(key, 'withheld');
+    this.reach.observe('withheld', () => true);
     this.isPlayed = true;
     this.isInForce = true;
     const hold = engine.intercept(controller.holdChanges([resource]));
@@ -154,19 +134,17 @@ class LaggingCache implements VirtualFault {
 }
 
 /** At the end, the controller restarts with old objects. */
-class StaleRestart implements VirtualFault {
-  isPlayed = false;
-  isInForce = false;
-  missed: string | undefined;
+class StaleRestart extends PlannedFault {
   readonly #plan: StalePlan;
   readonly #trial: VirtualTrial;
 
   constructor(plan: StalePlan, trial: VirtualTrial) {
+    super();
     this.#plan = plan;
     this.#trial = trial;
   }
 
-  afterWorkload(): boolean {
+  override afterWorkload(): boolean {
     const { controller, history, engine } = this.#trial;
     const { key, nth, kinds } = this.#plan;
     const stale = this.#plan.resource;
@@ -185,7 +163,7 @@ class StaleRestart implements VirtualFault {
     this.#trial.noteActivity();
     this.#trial.comeToRest(false);
     this.isPlayed = true;
-    this.missed = reach.missed;
+    this.whyMissed = reach.missed;
     controller.fault = () => 'pass';
     hold.heal();
     this.#trial.noteActivity();
@@ -200,38 +178,33 @@ class StaleRestart implements VirtualFault {
 }
 
 /** The controller never sees one change of an object: its informer has no watch until the next change. */
-class HiddenTransition implements VirtualFault {
-  isPlayed = false;
-  isInForce = false;
+class HiddenTransition extends PlannedFault {
   readonly #plan: HiddenPlan;
   readonly #trial: VirtualTrial;
-  readonly #reach: FaultReach;
+  protected override readonly reach: FaultReach;
 
   constructor(plan: HiddenPlan, trial: VirtualTrial) {
+    super();
     this.#plan = plan;
     this.#trial = trial;
-    this.#reach = new FaultReach(plan.name, 'withheld');
+    this.reach = new FaultReach(plan.name, 'withheld');
   }
 
-  get missed(): string | undefined {
-    return this.#reach.missed;
-  }
-
-  beforeStep(step: number): void {
+  override beforeStep(step: number): void {
     const { controller } = this.#trial;
     if (step !== this.#plan.from) return;
     controller.fault = (message, isSent) => {
       const { resource = '' } = (message.body ?? {}) as { readonly resource?: string };
-      if (isSent && resource === this.#plan.resource) observeRequest(this.#reach, message);
+      if (isSent && resource === this.#plan.resource) observeRequest(this.reach, message);
       return isSent && this.#isRead(message) ? 'drop' : 'pass';
     };
     controller.resetStreams();
   }
 
-  afterStep(step: number): void {
+  override afterStep(step: number): void {
     const { controller } = this.#trial;
     // Its informer, which watches all objects of this kind, has no watch now.
-    if (step === this.#plan.from) this.#reach.observe('withheld', () => true);
+    if (step === this.#plan.from) this.reach.observe('withheld', () => true);
     if (step !== this.#plan.to) return;
     this.isPlayed = true;
     this.isInForce = true;
@@ -254,14 +227,11 @@ class HiddenTransition implements VirtualFault {
 
 /** Tells what a request of the controller means for a fault. Only the informers list. */
 function observeRequest(reach: FaultReach, { type, body }: Message): void {
-  const isAbout = (key: string) => key === keyOf(body as ObjectGet['body']);
+  const { namespace, name = '' } = body as Partial<ObjectGet['body']>;
+  const isAbout = (key: string) => key === keyOf(namespace, name);
   if (type === 'object.list') reach.observe('old', () => true);
   else if (type === 'object.get') reach.observe('present', isAbout);
   else if (writeOf(type, body as object) !== undefined) reach.observe('write', isAbout);
-}
-
-function keyOf({ namespace = '', name = '' }: Partial<ObjectGet['body']>): string {
-  return namespace === '' ? name : `${namespace}/${name}`;
 }
 
 const expired = failure.expired('too old resource version');

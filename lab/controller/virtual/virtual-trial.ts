@@ -22,16 +22,18 @@ import type { Reference } from '../learn.ts';
 import { errorText } from '../logged-error.ts';
 import { hasMovingPods } from '../moving-pods.ts';
 import { ObjectHistory } from '../object-history.ts';
+import type { PlannedFault } from '../patterns.ts';
 import { planName, type TestPlan } from '../plan.ts';
 import type { RecordedRun } from '../recorded-run.ts';
 import { stableObjects } from '../stable-objects.ts';
-import { userMessage } from '../user-message.ts';
+import { stuckError, TrialError } from '../trial-error.ts';
+import { describeRejection, isGone, stuckDeletion, userMessage, writtenKinds } from '../user-message.ts';
 import type { UserWrite, Workload, WorkloadStep } from '../workload.ts';
 import { WorkloadConditions } from '../workload-conditions.ts';
 import type { ControllerFunction } from './controller-function.ts';
 import { controllerActors } from './controller-process.ts';
 import { VirtualController } from './virtual-controller.ts';
-import { beginsAfter, prepareVirtualFault, type RunMoment, type VirtualFault } from './virtual-fault.ts';
+import { beginsAfter, prepareVirtualFault, type RunMoment } from './virtual-fault.ts';
 
 /** What all runs of a test have in common. */
 export interface VirtualTest {
@@ -55,11 +57,6 @@ const restTimeoutMs = 600_000;
 /** A controller that sends so many writes after the last step of an undisturbed run does not come to rest. */
 const undisturbedWritesMax = 10_000;
 const readyTimeoutMs = 60_000;
-
-/** Thrown where a run cannot go on. */
-class TrialError extends Error {
-  override readonly name = 'TrialError';
-}
 
 /** A moment of the undisturbed run, to which the runs of plans go back. */
 interface SavedMoment extends RunMoment {
@@ -97,7 +94,7 @@ export class VirtualTrial {
   #undisturbed: VirtualRun | undefined;
   /** What belongs to the plan that is played. */
   #reference: Reference | undefined;
-  #fault: VirtualFault | undefined;
+  #fault: PlannedFault | undefined;
   #isSettled = false;
   /** The first error that the function has thrown. */
   #firstError: string | undefined;
@@ -293,7 +290,7 @@ export class VirtualTrial {
       return result.holds || this.#hasGivenUp();
     };
     if (!this.#until(holds, withinMs))
-      throw new TrialError(`step ${i + 1} waits in vain: ${condition}: ${result.seen}`);
+      throw stuckError({ step: `step ${i + 1}`, seen: `${condition}: ${result.seen}` });
   }
 
   #writeAll({ withinMs, writes }: WorkloadStep, i: number): void {
@@ -310,23 +307,18 @@ export class VirtualTrial {
     return this.#fault !== undefined && this.#quietMs() >= patienceMs;
   }
 
-  /** Waits as kubectl does: a controller may have to remove its finalizers first. */
-  #waitForDeletion({ kind, namespace, name }: UserWrite, withinMs: number, step: number): void {
-    const key = namespace === '' ? name : `${namespace}/${name}`;
-    const isGone = () => this.etcd.objects.of(groupResource(kind)).get(key)?.metadata.deletionTimestamp === undefined;
-    if (!this.#until(() => isGone() || this.#hasGivenUp(), withinMs) || !isGone())
-      throw new TrialError(`step ${step + 1} waits in vain: ${kind.resource}/${name} is still being deleted`);
+  #waitForDeletion(write: UserWrite, withinMs: number, step: number): void {
+    const isDeleted = () => isGone(this.etcd.objects, write);
+    this.#until(() => isDeleted() || this.#hasGivenUp(), withinMs);
+    if (!isDeleted()) throw stuckError(stuckDeletion(write, step));
   }
 
   #write(write: UserWrite): void {
     const { type, body } = userMessage(write);
     const reply = this.ask(type, body);
-    if (reply.type !== 'request.succeeded') {
-      const { message, reason } = (reply as RequestRefused).body.status ?? {};
-      // What is to be deleted may be gone already.
-      if (write.verb !== 'delete' || reason !== 'NotFound')
-        throw new TrialError(`${write.verb} ${write.kind.resource}/${write.name}: ${message}`);
-    }
+    const isDone = reply.type === 'request.succeeded';
+    const rejection = isDone ? undefined : describeRejection(write, (reply as RequestRefused).body.status);
+    if (rejection !== undefined) throw new TrialError(rejection);
     this.conditions.noteWrite(write);
   }
 
@@ -340,8 +332,7 @@ export class VirtualTrial {
 
   /** Returns whether the API server serves all kinds of the workload. */
   #isServed(): boolean {
-    const { first, steps } = this.test.workload;
-    const kinds = new Set([...first, ...steps.flatMap(({ writes }) => writes)].map(({ kind }) => groupResource(kind)));
+    const kinds = new Set(writtenKinds(this.test.workload).map(groupResource));
     return [...kinds].every((resource) => this.ask('object.list', { resource, limit: 1 }).type === 'request.succeeded');
   }
 

@@ -1,6 +1,6 @@
 /** The errors that end a run of a controller test. */
 
-import type { StuckStep } from '../../lab/controller/recorded-run.ts';
+import type { StuckStep } from './recorded-run.ts';
 
 /** Thrown where a run cannot go on. */
 export class TrialError extends Error {
@@ -15,3 +15,8 @@ export class TrialError extends Error {
 
 /** Thrown where a run says nothing about the controller, whatever came before. */
 export class UnfairTrialError extends TrialError {}
+
+/** Makes the error for a step that has timed out. */
+export function stuckError(stuck: StuckStep): TrialError {
+  return new TrialError(`${stuck.step} timed out: ${stuck.seen}`, stuck);
+}

@@ -1,6 +1,7 @@
 /** Translation of HTTP requests about objects into messages to the API server. */
 
 import { ownField } from '../protocol/copy-object.ts';
+import { isJsonObject } from '../protocol/json-object.ts';
 import { apiVersionOf, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
 import { verbsOf } from '../protocol/kubernetes/served-verbs.ts';
 import { failure } from '../protocol/kubernetes/status.ts';
@@ -9,14 +10,7 @@ import type { Status } from '../protocol/objects.ts';
 import type { HttpRequest } from './http/http.ts';
 import { deleteOptions, listOptions, watchOptions, writeOptions } from './http/options.ts';
 import { isTrue, type ResourceRequest } from './http/request-attributes.ts';
-import {
-  contentType,
-  type ExpectedObject,
-  isRecord,
-  readObject,
-  readPatch,
-  unsupportedFormat,
-} from './http/request-body.ts';
+import { contentType, type ExpectedObject, readObject, readPatch, unsupportedFormat } from './http/request-body.ts';
 import { StatusError } from './http/status-error.ts';
 import { layoutOfKind } from './protobuf/layout.ts';
 
@@ -168,5 +162,5 @@ function unknownPatch(kind: ResourceKind): Status {
 async function readDeleteOptions(request: HttpRequest, query: URLSearchParams) {
   if (request.body.length === 0) return deleteOptions(undefined, query);
   const { value } = await readObject(request, { apiVersion: 'v1', kind: 'DeleteOptions', takesProtobuf: true });
-  return deleteOptions(isRecord(value) ? value : undefined, query);
+  return deleteOptions(isJsonObject(value) ? value : undefined, query);
 }

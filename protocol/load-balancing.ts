@@ -1,5 +1,7 @@
 /** How the load balancers of clouds behave: the known kinds, and settings of one's own. */
 
+import { tryParseJson } from './json-object.ts';
+
 /** How a load balancer chooses targets, checks them, and treats the connections to them. */
 export interface BalancerBehaviour {
   /** Whether it chooses a target for each connection, or as a proxy for each request. */
@@ -112,7 +114,7 @@ function isNumber(value: unknown, least: number): boolean {
 /** Reads settings: the name of a kind, or an object, which may be written as JSON. Returns what is wrong as a text. */
 export function readBalancerSettings(given: unknown): BalancerSettings | string {
   if (typeof given === 'string' && Object.hasOwn(balancerKinds, given)) return { like: given as BalancerKind };
-  const value = typeof given === 'string' ? parseJson(given) : given;
+  const value = typeof given === 'string' ? tryParseJson(given) : given;
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return `is neither a kind (${kindNames.join(', ')}) nor an object such as {"like": "aws-nlb", "drainMs": 60000}`;
   for (const [name, setting] of Object.entries(value)) {
@@ -122,12 +124,4 @@ export function readBalancerSettings(given: unknown): BalancerSettings | string 
     if (!isValid(setting)) return `has a wrong ${name}: ${JSON.stringify(setting)}; write ${form}`;
   }
   return value;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

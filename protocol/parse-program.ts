@@ -2,17 +2,12 @@
 
 import type { ContainerProgram } from './container-program.ts';
 import { findSchemaError } from './find-schema-error.ts';
+import { isJsonObject, tryParseJson } from './json-object.ts';
 import { programSchema } from './program-schema.ts';
 
 /** Parses the annotation, such as `{"exitAfterMs": 30000}`. Returns an error text if it is invalid. */
 export function parseProgram(text: string): ContainerProgram | string {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    value = undefined;
-  }
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return 'must be a JSON object such as {"exitAfterMs": 30000}';
+  const value = tryParseJson(text);
+  if (!isJsonObject(value)) return 'must be a JSON object such as {"exitAfterMs": 30000}';
   return findSchemaError(programSchema, value) ?? value;
 }

@@ -1,6 +1,6 @@
 /** A heap of keys ordered by deadline, as plain data. */
 
-import { popHeap, pushHeap } from './heap.ts';
+import { popHeap, pushHeap } from '../../protocol/heap.ts';
 
 /** The deadline of a key. `order` decides between equal deadlines. */
 interface DueEntry {

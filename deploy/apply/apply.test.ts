@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { lastAppliedAnnotation } from '../../protocol/kubernetes/apply/last-applied.ts';
 import { strategicMerge } from '../../protocol/kubernetes/patch/strategic-merge.ts';
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { lastAppliedKey, planApply, withLastApplied } from './apply.ts';
+import { planApply, withLastApplied } from './apply.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -16,7 +17,7 @@ function patchOf(manifest: KubernetesObject, live: KubernetesObject): unknown {
   const plan = planApply(manifest, live);
   if (plan.do !== 'patch') return plan.do;
   const { metadata, ...patch } = plan.patch as { metadata?: { annotations?: Fields } };
-  const { [lastAppliedKey]: _, ...annotations } = metadata?.annotations ?? {};
+  const { [lastAppliedAnnotation]: _, ...annotations } = metadata?.annotations ?? {};
   const { annotations: __, ...others } = metadata ?? {};
   const meta = { ...others, ...(Object.keys(annotations).length > 0 && { annotations }) };
   return Object.keys(meta).length > 0 ? { ...patch, metadata: meta } : patch;
@@ -41,12 +42,12 @@ describe('the last-applied annotation', () => {
     const text =
       '{"apiVersion":"v1","kind":"Service","metadata":{"annotations":{"note":"x"},"name":"web","namespace":"default"},"spec":{"selector":{"a":"\\u003c\\u0026\\u003e","b":"1"}}}\n';
     const once = withLastApplied(manifest);
-    expect(once.metadata.annotations).toEqual({ note: 'x', [lastAppliedKey]: text });
+    expect(once.metadata.annotations).toEqual({ note: 'x', [lastAppliedAnnotation]: text });
     expect(withLastApplied(once)).toEqual(once);
   });
 
   test('contains `annotations` even where the manifest has none, as kubectl writes it', () => {
-    const text = withLastApplied(object('Service', {})).metadata.annotations?.[lastAppliedKey];
+    const text = withLastApplied(object('Service', {})).metadata.annotations?.[lastAppliedAnnotation];
     expect(text).toContain('"metadata":{"annotations":{},"name":"web"');
   });
 });
@@ -166,7 +167,7 @@ describe('an object that exists', () => {
     expect(patchOf(manifest, live)).toEqual({});
     expect(patched(live, manifest)).toMatchObject({
       spec: { sessionAffinity: 'None' },
-      metadata: { annotations: { [lastAppliedKey]: expect.any(String) } },
+      metadata: { annotations: { [lastAppliedAnnotation]: expect.any(String) } },
     });
   });
 });

@@ -1,7 +1,7 @@
 /** The strategic merge patch of `kubectl apply`, made from the last applied, the wanted and the live object. */
 
 import { ownField, setField } from '../../protocol/copy-object.ts';
-import type { JsonObject } from '../../protocol/json-object.ts';
+import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { fieldOf, mergeKeyOf, type SchemaNode } from '../../protocol/kubernetes/schema/schema.ts';
 
 type Patch = Record<string, unknown>;
@@ -43,7 +43,7 @@ interface Sides<T = unknown> {
 
 function diffField(patch: Patch, field: string, sides: Sides, node: SchemaNode | undefined): void {
   const { last, wanted, live } = sides;
-  if (isFields(wanted) && isFields(live) && node?.patchStrategy !== 'replace') {
+  if (isJsonObject(wanted) && isJsonObject(live) && node?.patchStrategy !== 'replace') {
     const inner = diffMaps({ last, wanted, live }, node, isRetaining(node));
     if (Object.keys(inner).length > 0) setField(patch, field, inner);
   } else if (Array.isArray(wanted) && Array.isArray(live) && node?.patchStrategy?.includes('merge')) {
@@ -58,7 +58,7 @@ function diffMaps(
   node: SchemaNode | undefined,
   isRetaining: boolean,
 ): Patch {
-  const patch = threeWayPatch(isFields(last) ? last : {}, wanted, live, node);
+  const patch = threeWayPatch(isJsonObject(last) ? last : {}, wanted, live, node);
   if (!isRetaining) return patch;
   // Only the wanted members of a union stay, even against members that nobody ever applied.
   const kept = Object.keys(wanted).filter((field) => wanted[field] !== null);
@@ -72,7 +72,7 @@ function diffLists(patch: Patch, field: string, sides: Sides<List>, node: Schema
   const key = mergeKeyOf(node);
   if (live.length === 0) {
     if (wanted.length > 0) setField(patch, field, wanted);
-  } else if (key === undefined || !isFields(wanted[0] ?? live[0])) {
+  } else if (key === undefined || !isJsonObject(wanted[0] ?? live[0])) {
     diffScalars(patch, field, { last, wanted, live });
   } else {
     diffItems(patch, field, { last, wanted, live }, node, key);
@@ -123,14 +123,10 @@ function isRetaining(node: SchemaNode | undefined): boolean {
   return node?.patchStrategy?.includes('retainKeys') ?? false;
 }
 
-function isFields(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
-  if (!isFields(a) || !isFields(b)) return false;
+  if (!isJsonObject(a) || !isJsonObject(b)) return false;
   const fields = Object.keys(a);
   return (
     fields.length === Object.keys(b).length &&

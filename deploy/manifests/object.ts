@@ -1,9 +1,11 @@
 /** The API objects of a manifest: taken out of lists, and checked for a served kind and a name. */
 
 import { textBefore } from '../../protocol/cut-text.ts';
+import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { apiVersionOf, groupResource, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
+import { textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { titleOf } from '../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord, editsBetween } from '../../protocol/spelling.ts';
@@ -21,12 +23,10 @@ export interface Manifest {
   readonly locate: (field: string) => FilePosition;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** Splits a list of objects: `kind: List`, or the list of one kind, whose items need not name their kind. */
 export function flattenList(located: LocatedValue, kinds: KindLookup): LocatedValue[] {
   const { value } = located;
-  if (!isFields(value) || typeof value.kind !== 'string' || !Array.isArray(value.items)) return [located];
+  if (!isJsonObject(value) || typeof value.kind !== 'string' || !Array.isArray(value.items)) return [located];
   const itemKind = value.kind.endsWith('List') ? value.kind.slice(0, -'List'.length) : undefined;
   if (itemKind === undefined || (itemKind !== '' && kinds.find(String(value.apiVersion), itemKind) === undefined)) {
     return [located];
@@ -35,7 +35,7 @@ export function flattenList(located: LocatedValue, kinds: KindLookup): LocatedVa
   return value.items.flatMap((item, i) =>
     flattenList(
       {
-        value: isFields(item) ? { ...inheritedType, ...item } : item,
+        value: isJsonObject(item) ? { ...inheritedType, ...item } : item,
         position: located.locate(`items[${i}]`),
         locate: (field) => located.locate(`items[${i}].${field}`),
       },
@@ -49,7 +49,7 @@ export function readObject(
   { value, position, locate }: LocatedValue,
   kinds: KindLookup,
 ): { manifests: Manifest[]; problems: ManifestProblem[] } {
-  if (!isFields(value)) {
+  if (!isJsonObject(value)) {
     const what = `an object is a map, not ${kindOfValue(value)}`;
     const problem = { ...position, object: '', field: '', what, fix: 'write its apiVersion, kind and metadata' };
     return { manifests: [], problems: [problem] };
@@ -85,7 +85,7 @@ export function readObject(
 }
 
 /** Returns whether a file is a story of Troupe, which may be in the folder of its manifests. */
-function isStory(value: Fields): boolean {
+function isStory(value: JsonObject): boolean {
   return (
     value.apiVersion === undefined &&
     value.kind === undefined &&
@@ -111,7 +111,7 @@ interface FieldProblem {
   fix: string;
 }
 
-function kindProblems(value: Fields, kinds: KindLookup): FieldProblem[] {
+function kindProblems(value: JsonObject, kinds: KindLookup): FieldProblem[] {
   const { apiVersion, kind } = value;
   const complaints: FieldProblem[] = [];
   if (typeof apiVersion !== 'string' || apiVersion === '') {
@@ -126,7 +126,7 @@ function kindProblems(value: Fields, kinds: KindLookup): FieldProblem[] {
 }
 
 /** Reports a missing field of the top level as kubectl does: `apiVersion not set`. */
-function missingField(value: Fields, field: string, line: string): FieldProblem {
+function missingField(value: JsonObject, field: string, line: string): FieldProblem {
   const current = value[field];
   if (current !== undefined && current !== null && current !== '') {
     return { field, what: `must be a text, not ${kindOfValue(current)}`, fix: `write it as in "${line}"` };
@@ -178,8 +178,8 @@ function nearestKind(
   };
 }
 
-function nameProblems({ metadata }: Fields): FieldProblem[] {
-  if (!isFields(metadata)) {
+function nameProblems({ metadata }: JsonObject): FieldProblem[] {
+  if (!isJsonObject(metadata)) {
     if (metadata === undefined || metadata === null) return [missingName];
     return [{ field: 'metadata', what: `must be a map, not ${kindOfValue(metadata)}`, fix: missingName.fix }];
   }
@@ -202,18 +202,10 @@ const missingName: FieldProblem = {
 };
 
 /** Names an object that may lack any of its fields. */
-function shortName({ kind, metadata }: Fields): string {
-  const name = isFields(metadata) && typeof metadata.name === 'string' ? metadata.name : '';
+function shortName({ kind, metadata }: JsonObject): string {
+  const name = isJsonObject(metadata) && typeof metadata.name === 'string' ? metadata.name : '';
   if (typeof kind !== 'string' || kind === '') return name;
   return name === '' ? kind : `${kind} "${name}"`;
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }
 
 function kindOfValue(value: unknown): string {

@@ -1,5 +1,6 @@
 /** Text files that users bring: in UTF-8 or UTF-16, with or without a byte order mark, with line ends of any system. */
 
+import { countLines } from '../../protocol/texts.ts';
 import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 
@@ -47,11 +48,11 @@ class FileDecoder {
     this.#decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
     try {
       const text = this.#withLineEnds(this.#decoder.decode(chunk, { stream: true }));
-      this.#line += lineEndsIn(text);
+      this.#line += countLines(text);
       return text;
     } catch {
       const [before = ''] = new TextDecoder(this.#decoder.encoding).decode(chunk).split('\uFFFD', 1);
-      throw this.#error(this.#line + lineEndsIn(before));
+      throw this.#error(this.#line + countLines(before));
     }
   }
 
@@ -74,12 +75,6 @@ class FileDecoder {
     const encoding = this.#decoder?.encoding.toUpperCase().slice(0, 6).replace(/-$/, '');
     return new FileError(this.#path, `is no ${encoding} text: look at line ${line}`, 'save it as UTF-8');
   }
-}
-
-function lineEndsIn(text: string): number {
-  let count = 0;
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
-  return count;
 }
 
 /** One line of a text, with its number from 1. */

@@ -4,6 +4,7 @@
  */
 
 import type { Disk, FileName } from '../../protocol/actor.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { ActorOutput } from './actor-output.ts';
 
 /** The contents of an actor's disk, by file. */
@@ -52,9 +53,7 @@ export class IsolatedActorDisk implements Disk {
 
   append(file: FileName, record: unknown): void {
     this.#write('append', file, [record]);
-    const records = this.#files.get(file);
-    if (records === undefined) this.#files.set(file, [record]);
-    else records.push(record);
+    appendTo(this.#files, file, record);
   }
 
   replace(file: FileName, records: readonly unknown[]): void {

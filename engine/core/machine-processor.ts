@@ -1,8 +1,7 @@
 /** The processor of a machine in the run: it tells actors when their work is done. */
 
 import type { ProcessorGroup, ProcessorWork } from '../../protocol/actor.ts';
-import type { ControlGroup } from '../processor/control-group.ts';
-import { ProcessorJob } from '../processor/job.ts';
+import { type ControlGroup, ProcessorJob } from '../processor/control-group.ts';
 import { SimulatedProcessor } from '../processor/processor.ts';
 import { type ProcessorReading, readTotals } from '../processor/reading.ts';
 import { type ActorInstance, ActorSlot } from './actor-slot.ts';

@@ -1,6 +1,5 @@
 /** A control group: its place in the tree, its weight and limit, its jobs, and what it has used and suffered. */
 
-import type { ProcessorJob } from './job.ts';
 import type { QuotaAccount } from './quota-account.ts';
 
 /** The weight of a group that nobody has set (cgroup v2, `cpu.weight`). */
@@ -82,4 +81,25 @@ export function outermostLimited(group: ControlGroup): ControlGroup | undefined 
 export function addToQuotas(group: ControlGroup, ms: number): void {
   for (let at: ControlGroup | undefined = group; at !== undefined; at = at.parent)
     if (at.quota !== undefined) at.quota.usedMs = Math.max(0, at.quota.usedMs + ms);
+}
+
+/** Work of a known length that one thread does. */
+export class ProcessorJob {
+  readonly group: ControlGroup;
+  /** When it is done, in ms on the processor's clock; Infinity while that depends on others. */
+  endMs = Number.POSITIVE_INFINITY;
+  /** What the group's clock shows when it is done, while it shares the processor. */
+  mark = 0;
+  /** The jobs of one processor in the order in which they began. */
+  order = 0;
+  isCancelled = false;
+
+  constructor(group: ControlGroup) {
+    this.group = group;
+  }
+}
+
+/** The order of the heap of a group: the job that is done next is the first. */
+export function endsBefore(a: ProcessorJob, b: ProcessorJob): boolean {
+  return a.mark < b.mark || (a.mark === b.mark && a.order < b.order);
 }

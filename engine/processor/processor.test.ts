@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { type Random, seedOf, splitRandom } from '../hash/random.ts';
-import { ProcessorJob } from './job.ts';
+import { ProcessorJob } from './control-group.ts';
 import { SimulatedProcessor } from './processor.ts';
 
 /** A job of a test. */

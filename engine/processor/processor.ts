@@ -3,9 +3,16 @@
  */
 
 import type { ProcessorGroup, ProcessorUsage } from '../../protocol/actor.ts';
-import { ControlGroup, isWithin, outermostLimited, settleGroup } from './control-group.ts';
+import { popHeap } from '../../protocol/heap.ts';
+import {
+  ControlGroup,
+  endsBefore,
+  isWithin,
+  outermostLimited,
+  type ProcessorJob,
+  settleGroup,
+} from './control-group.ts';
 import { grantCores, joinDivision, reckonDemand } from './division.ts';
-import { type ProcessorJob, popJob } from './job.ts';
 import { isOver, periodMs, QuotaAccount, settleQuota, toleranceMs } from './quota-account.ts';
 import { RunningJobs, remove } from './running-jobs.ts';
 
@@ -152,7 +159,7 @@ export class SimulatedProcessor extends RunningJobs {
       settleGroup(group, nowMs);
       for (let job = jobs[0]; job !== undefined; job = jobs[0]) {
         if (!job.isCancelled && job.mark > group.clock + toleranceMs) break;
-        popJob(jobs);
+        popHeap(jobs, endsBefore);
         if (job.isCancelled) continue;
         job.endMs = nowMs;
         this.done.push(job);

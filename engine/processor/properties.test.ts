@@ -3,8 +3,7 @@
 import { expect, test } from 'vitest';
 import { SavedState } from '../../deploy/cluster/saved-state.ts';
 import { type Random, seedOf, splitRandom } from '../hash/random.ts';
-import type { ControlGroup } from './control-group.ts';
-import { ProcessorJob } from './job.ts';
+import { type ControlGroup, ProcessorJob } from './control-group.ts';
 import { SimulatedProcessor } from './processor.ts';
 import { readTotals } from './reading.ts';
 

@@ -6,8 +6,16 @@
  * or ends.
  */
 
-import { addToQuotas, type ControlGroup, isWithin, outermostLimited, settleGroup } from './control-group.ts';
-import { type ProcessorJob, pushJob } from './job.ts';
+import { pushHeap } from '../../protocol/heap.ts';
+import {
+  addToQuotas,
+  type ControlGroup,
+  endsBefore,
+  isWithin,
+  outermostLimited,
+  type ProcessorJob,
+  settleGroup,
+} from './control-group.ts';
 import {
   enterPeriod,
   isOver,
@@ -133,7 +141,7 @@ export class RunningJobs {
     group.jobs ??= [];
     job.endMs = Number.POSITIVE_INFINITY;
     job.mark = group.clock + ms;
-    pushJob(group.jobs, job);
+    pushHeap(group.jobs, job, endsBefore);
     this.countThreads(group, 1, nowMs);
     this.isStale = true;
   }

@@ -1,6 +1,7 @@
 /** The schemas of the kinds that a server behind an APIService serves, from its OpenAPI document. */
 
 import { ownField } from '../../protocol/copy-object.ts';
+import { tryParseJson } from '../../protocol/json-object.ts';
 import type { JsonSchema } from '../kinds/json-schema.ts';
 import type { APIService } from './api-service.ts';
 
@@ -36,11 +37,7 @@ export async function readSchemas(
 }
 
 function parse(text = ''): object {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(text));
 }
 
 /** Returns the schema of each kind of a version, without references. */

@@ -1,6 +1,7 @@
 /** Audit events: one `audit.k8s.io/v1` Event per line, as JSON. */
 
-import type { Authorization, Requester, UserInfo } from '../../protocol/messages/api.ts';
+import { userFields } from '../../protocol/kubernetes/authorization/subjects.ts';
+import type { Authorization, Requester } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
 import { toRfc3339Micro } from '../../protocol/time.ts';
 import type { AuditDecision, AuditedRequest, AuditStage } from './policy.ts';
@@ -72,15 +73,6 @@ function includesRequest({ decision: { level }, requestObject }: AuditRecord): b
 
 function includesResponse({ decision: { level }, responseObject }: AuditRecord): boolean {
   return responseObject !== undefined && level === 'RequestResponse';
-}
-
-function userFields({ name, uid, groups, extra }: UserInfo): object {
-  return {
-    username: name,
-    ...(uid && { uid }),
-    ...(groups && groups.length > 0 && { groups }),
-    ...(extra && Object.keys(extra).length > 0 && { extra }),
-  };
 }
 
 /** Returns the object reference. A create request has no name in its path, so the name comes from the object. */

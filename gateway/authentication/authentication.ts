@@ -3,6 +3,7 @@
  * impersonation, token requests and token reviews.
  */
 
+import { userFields } from '../../protocol/kubernetes/authorization/subjects.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Requester, RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';
@@ -111,13 +112,4 @@ function statusOf(result: TokenResult): object {
   if ('error' in result) return { user: {}, error: result.error };
   const { user, audiences } = result;
   return { authenticated: true, user: userFields(user), audiences };
-}
-
-function userFields({ name, uid, groups, extra }: UserInfo): object {
-  return {
-    username: name,
-    ...(uid && { uid }),
-    ...(groups && groups.length > 0 && { groups }),
-    ...(extra && Object.keys(extra).length > 0 && { extra }),
-  };
 }

@@ -1,5 +1,6 @@
 /** Request bodies in JSON, YAML or protobuf, as `Content-Type` says. */
 
+import { isJsonObject } from '../../protocol/json-object.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Status } from '../../protocol/objects.ts';
 import { parseJson } from '../json/parse-json.ts';
@@ -70,7 +71,7 @@ function unrecognized({ kind }: ExpectedObject, problem: string, body: Uint8Arra
 /** Returns why Go's decoder cannot learn the kind of a body; undefined if it can, even if the body names none. */
 function kindProblem(value: unknown): string | undefined {
   const cannotUnmarshal = (found: unknown) => `json parse error: json: cannot unmarshal ${jsonKind(found)} into Go`;
-  if (!isRecord(value)) return `${cannotUnmarshal(value)} value of type ${typeOfKinds}`;
+  if (!isJsonObject(value)) return `${cannotUnmarshal(value)} value of type ${typeOfKinds}`;
   const wrong = ['apiVersion', 'kind'].find((name) => typeof (value[name] ?? '') !== 'string');
   return wrong && `${cannotUnmarshal(value[wrong])} struct field .${wrong} of type string`;
 }
@@ -121,9 +122,4 @@ function jsonKind(value: unknown): string {
   if (Array.isArray(value)) return 'array';
   if (typeof value === 'boolean') return 'bool';
   return value === null ? 'null' : typeof value;
-}
-
-/** Returns whether a value is a JSON object. */
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

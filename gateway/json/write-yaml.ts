@@ -16,9 +16,11 @@ export function writeYaml(value: unknown): string {
   return isFilled(value) ? block(value, '') : `${flow(value)}\n`;
 }
 
-type Filled = readonly unknown[] | Readonly<Record<string, unknown>>;
+/** A list or map with something in it. */
+export type Filled = readonly unknown[] | Readonly<Record<string, unknown>>;
 
-function isFilled(value: unknown): value is Filled {
+/** Returns whether a value is written as a block. */
+export function isFilled(value: unknown): value is Filled {
   if (typeof value !== 'object' || value === null) return false;
   return Array.isArray(value) ? value.length > 0 : Object.values(value).some((field) => field !== undefined);
 }

@@ -1,6 +1,7 @@
 /** The requests about resources that the API serves, as routes for both OpenAPI versions. */
 
 import type { Subresource } from '../../protocol/kubernetes/served-verbs.ts';
+import { capitalized } from '../../protocol/texts.ts';
 import { nextTurn } from '../json/next-turn.ts';
 import type { GroupVersionKind, JsonSchema } from '../kinds/json-schema.ts';
 import type { ServedResource } from '../kinds/served-resource.ts';
@@ -301,10 +302,6 @@ function tagOf({ group, version }: ServedResource): string {
 export function groupTag(group: string): string {
   const name = groupWord(group);
   return name.charAt(0).toLowerCase() + name.slice(1);
-}
-
-function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** Adds an article. Endpoints is a plural and gets none. */

@@ -1,22 +1,22 @@
 /** An encoder from JSON objects of the API to protobuf messages, byte for byte as Kubernetes writes them. */
 
 import protobuf from 'protobufjs';
+import type { JsonObject } from '../../protocol/json-object.ts';
 import { type FieldLayout, type FieldType, layoutOf, type MessageLayout, type OrderedFields } from './layout.ts';
 import { unionToMessage } from './schema-unions.ts';
 import { writeSpecial } from './special-values.ts';
 import { fixed64, lengthDelimited, varint } from './wire-tags.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
 type Writer = protobuf.Writer;
 
 /** Encodes a message. Fields that the layout does not have are left out. */
 export function writeMessage(object: object, layout: MessageLayout): Uint8Array {
   const writer = protobuf.Writer.create();
-  writeFields(writer, object as Fields, layout.outline);
+  writeFields(writer, object as JsonObject, layout.outline);
   return writer.finish();
 }
 
-function writeFields(writer: Writer, object: Fields, outline: OrderedFields): void {
+function writeFields(writer: Writer, object: JsonObject, outline: OrderedFields): void {
   for (const part of outline) {
     if ('inlined' in part) {
       openMessage(writer, part.number);
@@ -27,18 +27,18 @@ function writeFields(writer: Writer, object: Fields, outline: OrderedFields): vo
 }
 
 /** Encodes a field. Go writes empty fields too, except for pointers, lists and maps. */
-function writeField(writer: Writer, field: FieldLayout, object: Fields): void {
+function writeField(writer: Writer, field: FieldLayout, object: JsonObject): void {
   const { number, type, name, isPointer } = field;
   const value = object[name] ?? undefined;
   if (type.is === 'list')
     for (const item of (value as unknown[] | undefined) ?? []) writeValue(writer, number, type.items, item);
-  else if (type.is === 'map') writeMap(writer, number, type.items, (value as Fields | undefined) ?? {});
+  else if (type.is === 'map') writeMap(writer, number, type.items, (value as JsonObject | undefined) ?? {});
   // Bytes that were never set are absent, not empty.
   else if (value !== undefined || !(isPointer || type.is === 'bytes')) writeValue(writer, number, type, value);
 }
 
 /** Encodes a map, with sorted keys as in Go. */
-function writeMap(writer: Writer, number: number, items: FieldType, map: Fields): void {
+function writeMap(writer: Writer, number: number, items: FieldType, map: JsonObject): void {
   for (const key of Object.keys(map).sort()) {
     openMessage(writer, number);
     writer.uint32(lengthDelimited(1)).string(key);
@@ -75,7 +75,7 @@ function writeValue(writer: Writer, number: number, type: FieldType, value: unkn
 /** Encodes the content of a value that is a message on the wire. */
 function writeInside(writer: Writer, type: FieldType, value: unknown): void {
   if (type.is === 'message')
-    writeFields(writer, unionToMessage(type.name, value ?? {}) as Fields, layoutOf(type.name).outline);
+    writeFields(writer, unionToMessage(type.name, value ?? {}) as JsonObject, layoutOf(type.name).outline);
   else if (type.is === 'boxed')
     for (const item of (value as unknown[] | undefined) ?? []) writeValue(writer, 1, type.items, item);
   else writeSpecial(writer, type.is as Parameters<typeof writeSpecial>[1], value);

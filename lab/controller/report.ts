@@ -1,5 +1,6 @@
 /** Tells the results of a controller's test: as lines for people, and as a JUnit report for CI systems. */
 
+import { plural } from '../../deploy/text/counts.ts';
 import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
@@ -59,7 +60,7 @@ export function describeWarnings(runs: readonly RecordedRun[]): string[] {
 
 /** Describes what the undisturbed runs had: `23 writes from 2 runs; 5 fields differ by themselves`. */
 export function describeReference({ writes, masked }: Reference): string {
-  return `${count(writes.length, 'write', 'writes')} from 2 runs; ${count(masked.size, 'field differs by itself', 'fields differ by themselves')}`;
+  return `${plural(writes.length, 'write', 'writes')} from 2 runs; ${plural(masked.size, 'field differs by itself', 'fields differ by themselves')}`;
 }
 
 /** Describes the plans by their patterns: `23 crashes, 1 hidden transition`. */
@@ -67,7 +68,7 @@ export function describePlans({ plans, omitted, irregularWrites }: TestPlans): s
   const parts = bugPatterns.flatMap((pattern) => {
     const [one, many] = patterns[pattern].names;
     const number = plans.filter((plan) => plan.pattern === pattern).length;
-    return number === 0 ? [] : [count(number, one, many)];
+    return number === 0 ? [] : [plural(number, one, many)];
   });
   const has = (isOne: (plan: TestPlan) => boolean) => plans.some(isOne);
   const left = Object.values(omitted).reduce((sum, number) => sum + number, 0);
@@ -164,10 +165,6 @@ export function selectPatterns(all: TestPlans, patterns: readonly string[]): Tes
   const omitted = Object.entries(all.omitted).filter(([pattern]) => patterns.includes(pattern));
   const plans = all.plans.filter(({ pattern }) => patterns.includes(pattern));
   return { ...all, plans, omitted: Object.fromEntries(omitted) };
-}
-
-function count(number: number, one: string, many: string): string {
-  return `${number} ${number === 1 ? one : many}`;
 }
 
 /** Returns the word for a whole test. It has not passed if no plan has, such as where none could be played. */

@@ -4,6 +4,7 @@ import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
 import { withoutTrailing } from '../../protocol/cut-text.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Node } from '../../protocol/objects.ts';
+import { compareTexts } from '../../protocol/texts.ts';
 import type { Step } from '../story/format/step.ts';
 
 /** Labels with the name of a node's pool, by which clouds and tools mark their machines. */
@@ -53,10 +54,6 @@ export function groupIntoPools(
   }
   const pools = [...alike.values()].flat().sort((a, b) => compareTexts(titleOf(a), titleOf(b)) || b.length - a.length);
   return { groups: pools.map(mergePool), steps: cordonSteps(pools, cordonTime), droppedLabels };
-}
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 function titleOf([first]: readonly PoolMember[]): string {

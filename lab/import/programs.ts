@@ -7,6 +7,7 @@ import {
   programListLabel,
 } from '../../protocol/container-program.ts';
 import { withoutTrailing } from '../../protocol/cut-text.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { PodLifetime } from './pod-lifetimes.ts';
 import type { ImportedRecording, ObjectVersion } from './recording.ts';
@@ -33,9 +34,7 @@ export function lifetimesByOwner(
     // In a damaged recording an object may own itself, which would make this loop endless.
     for (let level = 0; key !== undefined && !played.has(key) && level < 10; level++) key = controllers.get(key);
     if (key === undefined || played.get(key) !== true) continue;
-    const existing = found.get(key);
-    if (existing === undefined) found.set(key, [instance]);
-    else existing.push(instance);
+    appendTo(found, key, instance);
   }
   for (const some of found.values()) some.sort((a, b) => a.startMs - b.startMs);
   return found;

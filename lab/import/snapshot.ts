@@ -1,6 +1,7 @@
 /** What counts for the objects of a real cluster at one moment: which are left out, their order, and no secrets. */
 
 import { withFields } from '../../protocol/copy-object.ts';
+import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { localPathProvisioner } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { Job, KubernetesObject, Pod } from '../../protocol/objects.ts';
@@ -22,13 +23,8 @@ const kindsLeftOut: Readonly<Record<string, string>> = {
 export function whyNotInSnapshot(recording: ImportedRecording, version: ObjectVersion): string | undefined {
   const { kind } = version;
   const whole = recording.find(version);
-  if (whole !== undefined && isStaticPod(whole)) return 'as they are static pods: their nodes have less room instead';
+  if (whole !== undefined && isMirror(whole)) return 'as they are static pods: their nodes have less room instead';
   return hasEnded(whole) ? 'as they had ended' : kindsLeftOut[kind.kind];
-}
-
-/** Returns whether an object stands for a pod that a kubelet has from its own files. */
-function isStaticPod({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
 }
 
 /** Returns what the static pods of each node ask for, by the name of the node. */
@@ -37,7 +33,7 @@ export function staticPodRequests(recording: ImportedRecording): Map<string, Res
   for (const version of recording.versions) {
     const pod = version.kind.kind === 'Pod' ? (recording.find(version) as Pod | undefined) : undefined;
     const node = pod?.spec?.nodeName;
-    if (pod === undefined || node === undefined || !isStaticPod(pod) || templateOf(pod) === undefined) continue;
+    if (pod === undefined || node === undefined || !isMirror(pod) || templateOf(pod) === undefined) continue;
     const sum: Record<string, number> = { ...requests.get(node) };
     for (const [resource, amount] of Object.entries({ ...podRequests(pod), pods: 1 }))
       sum[resource] = (sum[resource] ?? 0) + amount;

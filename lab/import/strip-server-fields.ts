@@ -1,11 +1,10 @@
 /** Removes from a recorded object what its cluster had set, so that it is as a client wrote it. */
 
 import { withFields } from '../../protocol/copy-object.ts';
+import type { JsonObject } from '../../protocol/json-object.ts';
 import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { changeTemplate } from './templates.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The metadata that is kept. Owners and finalizers are not: the controllers that handle them may not exist here. */
 const keptMetadata = ['name', 'namespace', 'labels', 'annotations'];
@@ -24,10 +23,10 @@ const machineLabels = /^(beta\.)?kubernetes\.io\/(hostname|arch|os)$/;
 export function stripServerFields(object: KubernetesObject, kind: ResourceKind): KubernetesObject {
   const { apiVersion, kind: _kind, metadata, status, ...rest } = object as KubernetesObject & { status?: unknown };
   const written = { apiVersion: apiVersionOf(kind), kind: kind.kind, metadata: metadataOf(metadata), ...rest };
-  const own = serverFieldStrippers[kind.kind]?.(written as unknown as Fields) ?? written;
+  const own = serverFieldStrippers[kind.kind]?.(written as unknown as JsonObject) ?? written;
   return changeTemplate(own as unknown as KubernetesObject, ({ metadata, spec }) => ({
     ...(metadata !== undefined && { metadata: metadataOf(metadata) }),
-    spec: stripPodSpec(spec as object as Fields),
+    spec: stripPodSpec(spec as object as JsonObject),
   }));
 }
 
@@ -53,7 +52,7 @@ function withoutKeys<T>(
 }
 
 /** Removes, by kind, what an API server, an allocator or a controller sets in the spec. */
-const serverFieldStrippers: Readonly<Record<string, (object: Fields) => Fields>> = {
+const serverFieldStrippers: Readonly<Record<string, (object: JsonObject) => JsonObject>> = {
   Service: (service) =>
     withSpec(service, (spec) => {
       const isHeadless = spec.clusterIP === 'None';
@@ -67,18 +66,18 @@ const serverFieldStrippers: Readonly<Record<string, (object: Fields) => Fields>>
   Job: (job) => withSpec(job, ({ manualSelector }) => (manualSelector === true ? {} : { selector: undefined })),
 };
 
-function withSpec(object: Fields, change: (spec: Fields) => Fields): Fields {
-  const spec = (object.spec ?? {}) as Fields;
+function withSpec(object: JsonObject, change: (spec: JsonObject) => JsonObject): JsonObject {
+  const spec = (object.spec ?? {}) as JsonObject;
   return withFields(object, { spec: withFields(spec, change(spec)) });
 }
 
 /** Returns a pod's spec from before it was scheduled, and before admission added a token, a priority and an account. */
-function stripPodSpec(spec: Fields): Fields {
+function stripPodSpec(spec: JsonObject): JsonObject {
   const volumes = (spec.volumes ?? []) as readonly { name: string }[];
   const isToken = ({ name }: { name: string }) => /^kube-api-access-/.test(name) || /^default-token-/.test(name);
   const kept = volumes.filter((volume) => !isToken(volume));
   const withoutTokenMounts = (containers: unknown) =>
-    (containers as readonly Fields[] | undefined)?.map((container) => {
+    (containers as readonly JsonObject[] | undefined)?.map((container) => {
       const mounts = (container.volumeMounts ?? []) as readonly { name: string }[];
       if (!mounts.some(isToken)) return container;
       const left = mounts.filter((mount) => !isToken(mount));
@@ -102,14 +101,14 @@ interface NodeTerm {
   readonly matchExpressions?: readonly { readonly key: string }[];
 }
 
-interface Affinity extends Fields {
+interface Affinity extends JsonObject {
   readonly nodeAffinity?: {
     readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly NodeTerm[] };
   };
 }
 
 /** Removes from node affinity what binds a pod to one node by name, or to a platform. What it says of other labels stays. */
-function stripHostAffinity(affinity: Affinity | undefined): Fields | undefined {
+function stripHostAffinity(affinity: Affinity | undefined): JsonObject | undefined {
   const { nodeAffinity } = affinity ?? {};
   const { nodeSelectorTerms } = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? {};
   if (affinity === undefined || nodeAffinity === undefined || nodeSelectorTerms === undefined) return affinity;
@@ -119,6 +118,6 @@ function stripHostAffinity(affinity: Affinity | undefined): Fields | undefined {
   // One term is enough for a node, and one without conditions is true of each.
   const isFree = terms.some(({ matchExpressions }) => matchExpressions.length === 0);
   const required = isFree ? undefined : { nodeSelectorTerms: terms };
-  const left = withFields(nodeAffinity as Fields, { requiredDuringSchedulingIgnoredDuringExecution: required });
+  const left = withFields(nodeAffinity as JsonObject, { requiredDuringSchedulingIgnoredDuringExecution: required });
   return withFields(affinity, { nodeAffinity: Object.keys(left).length === 0 ? undefined : left });
 }

@@ -1,5 +1,6 @@
 /** The pod templates of objects: a pod is its own template, and a CronJob has its template two levels down. */
 
+import type { JsonObject } from '../../protocol/json-object.ts';
 import type { KubernetesObject, PodSpec } from '../../protocol/objects.ts';
 
 /** The template of a pod. */
@@ -7,8 +8,6 @@ export interface RecordedPodTemplate {
   readonly metadata?: KubernetesObject['metadata'];
   readonly spec: PodSpec;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The path from an object to its template, by kind. */
 const templatePaths: Readonly<Record<string, readonly string[]>> = {
@@ -26,7 +25,7 @@ const templatePaths: Readonly<Record<string, readonly string[]>> = {
 export function templateOf(object: KubernetesObject): RecordedPodTemplate | undefined {
   const path = templatePaths[object.kind];
   let value: unknown = path && object;
-  for (const field of path ?? []) value = (value as Fields | undefined)?.[field];
+  for (const field of path ?? []) value = (value as JsonObject | undefined)?.[field];
   return !Array.isArray((value as RecordedPodTemplate | undefined)?.spec?.containers)
     ? undefined
     : (value as RecordedPodTemplate);
@@ -40,10 +39,10 @@ export function changeTemplate<T extends KubernetesObject>(
   const path = templatePaths[object.kind];
   const template = templateOf(object);
   if (path === undefined || template === undefined) return object;
-  return changeAt(object as unknown as Fields, path, { ...template, ...change(template) }) as unknown as T;
+  return changeAt(object as unknown as JsonObject, path, { ...template, ...change(template) }) as unknown as T;
 }
 
-function changeAt(object: Fields, [field, ...rest]: readonly string[], value: Fields): Fields {
+function changeAt(object: JsonObject, [field, ...rest]: readonly string[], value: JsonObject): JsonObject {
   if (field === undefined) return value;
-  return { ...object, [field]: changeAt(object[field] as Fields, rest, value) };
+  return { ...object, [field]: changeAt(object[field] as JsonObject, rest, value) };
 }

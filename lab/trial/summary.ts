@@ -1,5 +1,6 @@
 /** Summarizes many trials. */
 
+import { groupBy } from '../../protocol/multimap.ts';
 import { type AssumptionSummary, commonAssumptions } from '../assumptions/assumption.ts';
 import type { InjectedFault } from '../story/outcome.ts';
 import { describeCauses, sumCauses } from '../story/play/causes/cause-counts.ts';
@@ -102,7 +103,7 @@ export function summarize(trials: readonly Trial[]): Summary {
 
 function sometimesOf(trials: readonly Trial[]): SometimesCount[] {
   const all = trials.flatMap(({ sometimes = [] }) => sometimes);
-  return groupBy(all, ({ what }) => what).map((group) => ({
+  return [...groupBy(all, ({ what }) => what).values()].map((group) => ({
     what: group[0]?.what ?? '',
     trials: group.filter(({ wasSo }) => wasSo).length,
   }));
@@ -114,7 +115,7 @@ function bySeed(a: Trial, b: Trial): number {
 
 function failuresOf(trials: readonly Trial[]): FailureGroup[] {
   const failed = trials.filter(({ reasons }) => reasons.length > 0);
-  const groups = groupBy(failed, ({ reasons }) => reasons[0]?.group ?? '');
+  const groups = [...groupBy(failed, ({ reasons }) => reasons[0]?.group ?? '').values()];
   return groups
     .map((group) => ({ what: group[0]?.reasons[0]?.what ?? '', seeds: group.map(({ seed }) => seed) }))
     .sort((a, b) => b.seeds.length - a.seeds.length);
@@ -122,7 +123,7 @@ function failuresOf(trials: readonly Trial[]): FailureGroup[] {
 
 function faultsOf(trials: readonly Trial[]): FaultGroup[] {
   const all = trials.flatMap(({ seed, faults }) => faults.map((fault) => ({ seed, ...fault })));
-  return groupBy(all, ({ what, unit }) => `${unit} ${withoutNames(what)}`).map((group) => {
+  return [...groupBy(all, ({ what, unit }) => `${unit} ${withoutNames(what)}`).values()].map((group) => {
     const [{ what, unit } = { what: '', unit: 'messages' as const }] = group;
     const isSame = group.every((other) => other.what === what);
     return {
@@ -139,12 +140,12 @@ function faultsOf(trials: readonly Trial[]): FaultGroup[] {
 /** Returns the distribution of each measure, in the order in which the trials name them. */
 function measuresOf(trials: readonly Trial[]): Distribution[] {
   const all = trials.flatMap((trial) => measurementsOf(trial).map((one) => ({ ...one, seed: trial.seed })));
-  return groupBy(all, ({ name }) => name).flatMap((group) => distribution(group) ?? []);
+  return [...groupBy(all, ({ name }) => name).values()].flatMap((group) => distribution(group) ?? []);
 }
 
 function waitsOf(trials: readonly Trial[]): string[] {
   const all = trials.flatMap(({ measures }) => measures.traffic);
-  return groupBy(all, ({ name }) => name).flatMap((group) => {
+  return [...groupBy(all, ({ name }) => name).values()].flatMap((group) => {
     const failed = group.reduce((sum, { requests, success }) => sum + requests * (1 - success), 0);
     const { waits, errors } = sumCauses(group);
     return describeCauses(group[0]?.name ?? '', failed, { waits: mergeNames(waits), errors: mergeNames(errors) });
@@ -153,7 +154,7 @@ function waitsOf(trials: readonly Trial[]): string[] {
 
 /** Adds up causes that differ only in numbered names: each seed loses another node. */
 function mergeNames(counts: Readonly<Record<string, number>> = {}): Record<string, number> {
-  const groups = groupBy(Object.entries(counts), ([text]) => withoutNames(text));
+  const groups = [...groupBy(Object.entries(counts), ([text]) => withoutNames(text)).values()];
   return Object.fromEntries(
     groups.map((group) => {
       const text = group[0]?.[0] ?? '';
@@ -192,18 +193,6 @@ function distribution(group: readonly (Measurement & MeasuredValue)[]): Distribu
   const median = medianOf(measured.map(({ value }) => value));
   const quantiles = { median, p90: at(0.9), p99: at(0.99), worst: worst.value, worstSeed: worst.seed };
   return { name, unit, trials: measured.length, ...quantiles, measured };
-}
-
-/** Groups items by a key, in the order of the first occurrence. */
-function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const one of all) {
-    const key = keyOf(one);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [one]);
-    else group.push(one);
-  }
-  return [...groups.values()];
 }
 
 /** A score with its claims. */

@@ -1,13 +1,10 @@
 /** How the page writes times, numbers and names. */
 
+import { formatElapsed } from '../../deploy/text/text-output.ts';
+
 /** Writes a time since the start: `2:37.6`. */
 export function formatTime(ms: number): string {
-  const tenths = Math.floor(Math.max(0, ms) / 100);
-  const seconds = `${String(Math.floor(tenths / 10) % 60).padStart(2, '0')}.${tenths % 10}`;
-  const minutes = Math.floor(tenths / 600);
-  return minutes < 60
-    ? `${minutes}:${seconds}`
-    : `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, '0')}:${seconds}`;
+  return formatElapsed(Math.max(0, ms));
 }
 
 /** Reads a time as `formatTime` writes it: `2:37.6`, or seconds. Returns undefined for anything else. */

@@ -1,5 +1,6 @@
 /** Compares what happened in two runs, sentence by sentence. */
 
+import { appendTo } from '../../protocol/multimap.ts';
 import type { TrackLine } from '../snapshot/cluster-change.ts';
 import type { MovedSentence } from '../snapshot/page-messages.ts';
 
@@ -33,9 +34,7 @@ function byText(lines: readonly TrackLine[], fromMs: number): Map<string, number
   const times = new Map<string, number[]>();
   for (const { atMs, text } of lines) {
     if (atMs < fromMs) continue;
-    const those = times.get(text);
-    if (those === undefined) times.set(text, [atMs]);
-    else those.push(atMs);
+    appendTo(times, text, atMs);
   }
   return times;
 }

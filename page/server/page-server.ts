@@ -11,6 +11,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { textBefore } from '../../protocol/cut-text.ts';
+import { tryParseJson } from '../../protocol/json-object.ts';
 import { type OpenPage, RunSession, type RunSessionOptions } from '../session/run-session.ts';
 import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
 import { builtFolder, pageFile } from './page-files.ts';
@@ -98,7 +99,7 @@ export class PageServer {
     socket.on('error', () => socket.terminate());
     socket.on('close', () => this.session.close(page));
     socket.on('message', (data) => {
-      const message = parseMessage(String(data));
+      const message = tryParseJson(String(data)) as PageMessage | undefined;
       if (message === undefined) socket.close(1003, 'this is no JSON');
       else this.session.handle(page, message);
     });
@@ -130,14 +131,6 @@ function textOf(message: ServerMessage): string {
   const text = texts.get(message) ?? JSON.stringify(message);
   texts.set(message, text);
   return text;
-}
-
-function parseMessage(text: string): PageMessage | undefined {
-  try {
-    return JSON.parse(text) as PageMessage;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns whether a request names the server by an address or as localhost: another name may be another site's. */

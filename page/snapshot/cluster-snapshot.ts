@@ -1,5 +1,6 @@
 /** A cluster at one moment, as the page shows it: the sum of all changes until then. */
 
+import { addToSet } from '../../protocol/multimap.ts';
 import {
   type ClusterChange,
   type MessageCount,
@@ -140,9 +141,7 @@ export class ClusterSnapshot {
     else if (before !== undefined) this.podCounts[before.health]--;
     this.podCounts[pod.health]++;
     this.pods.set(pod.id, pod);
-    const pods = this.#podsOnNodes.get(pod.node);
-    if (pods === undefined) this.#podsOnNodes.set(pod.node, new Set([pod.id]));
-    else pods.add(pod.id);
+    addToSet(this.#podsOnNodes, pod.node, pod.id);
     this.#podLists.delete(pod.node);
     this.changedNodes.add(pod.node);
   }

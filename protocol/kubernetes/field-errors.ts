@@ -119,7 +119,7 @@ function isTextMap(value: unknown): value is Readonly<Record<string, string>> {
 }
 
 /** Sorts the keys of a map, as Go does. */
-function sortedMap(map: Readonly<Record<string, string>>): object {
+export function sortedMap(map: object): object {
   return Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 

@@ -131,3 +131,8 @@ export const staleVersion =
 function causeOf(error: FieldError): StatusCause {
   return { reason: causeReason(error), message: errorBody(error), field: error.field === '' ? '<nil>' : error.field };
 }
+
+/** Makes the Status for an error without a reason, which Kubernetes returns as a 500 with the error's text. */
+export function errorWithoutReason(message: string): Status {
+  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code: 500 };
+}

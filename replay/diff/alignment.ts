@@ -7,6 +7,7 @@
  * its run only.
  */
 
+import { appendTo } from '../../protocol/multimap.ts';
 import type { CausalEvent } from './causal-event.ts';
 
 /** How long, in ms of the runs' time, an event waits for its match. Only events younger than this are in memory. */
@@ -61,8 +62,8 @@ class RecentEvents {
     this.lateMs.set(event.who, event.atMs - dueMs);
     if (event.id !== '') this.byId.set(event.id, aligned);
     if (partner !== undefined) return;
-    append(this.#byCauseKey, causeKey, aligned);
-    append(this.#byKey, event.key, aligned);
+    appendTo(this.#byCauseKey, causeKey, aligned);
+    appendTo(this.#byKey, event.key, aligned);
   }
 
   /** Returns the event that waits for such a match, and removes it from those that wait. */
@@ -210,12 +211,6 @@ function positionOf({ id, atMs }: CausalEvent): CausePosition {
 
 function otherRun(which: RunIndex): RunIndex {
   return which === 0 ? 1 : 0;
-}
-
-function append(lists: Map<string, AlignedEvent[]>, key: string, aligned: AlignedEvent): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [aligned]);
-  else list.push(aligned);
 }
 
 function remove(lists: Map<string, AlignedEvent[]>, key: string, aligned: AlignedEvent): void {

@@ -1,6 +1,7 @@
 /** The fields in which two values differ. For API objects, effects of chance, time and order do not count. */
 
 import { ownField } from '../../protocol/copy-object.ts';
+import { isJsonObject } from '../../protocol/json-object.ts';
 import type { FieldDifference } from '../rerun/field-difference.ts';
 
 /** Fields that differ in every run and mean nothing. */
@@ -65,7 +66,7 @@ export function differingFields(
   if (typeof one === 'string' && typeof other === 'string' && rules.normalize(one) === rules.normalize(other))
     return [];
   if (Array.isArray(one) && Array.isArray(other)) return differingItems(one, other, rules, path);
-  if (!isRecord(one) || !isRecord(other)) return [{ path, one, other }];
+  if (!isJsonObject(one) || !isJsonObject(other)) return [{ path, one, other }];
   const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
   return [...keys]
     .filter((key) => !rules.ignoredFields.has(key))
@@ -81,7 +82,9 @@ function differingItems(
   rules: ComparisonRules,
   path: string,
 ): FieldDifference[] {
-  const identity = identityFields.find((field) => [...one, ...other].every((item) => isRecord(item) && field in item));
+  const identity = identityFields.find((field) =>
+    [...one, ...other].every((item) => isJsonObject(item) && field in item),
+  );
   if (identity === undefined) {
     const [rest, others] = [itemsMissingFrom(one, other, rules), itemsMissingFrom(other, one, rules)];
     const longer = rest.length > others.length ? rest : others;
@@ -106,8 +109,4 @@ function itemsMissingFrom(items: readonly unknown[], others: readonly unknown[],
     left.set(text, count - 1);
     return count <= 0;
   });
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,6 @@
 /** Pairs of corresponding objects of two runs: with the same name, or with names generated for the same owner. */
 
+import { groupBy } from '../../protocol/multimap.ts';
 import { normalizeJson, normalizeText } from './fields.ts';
 import type { ObjectLifetime } from './object-history.ts';
 
@@ -52,19 +53,6 @@ function pairGroup(first: readonly ObjectLifetime[], second: readonly ObjectLife
     ...left.map((instance): ObjectPair => [instance, undefined]),
     ...right.map((instance): ObjectPair => [undefined, instance]),
   ];
-}
-
-function groupBy(
-  lifetimes: readonly ObjectLifetime[],
-  keyOf: (life: ObjectLifetime) => string,
-): Map<string, ObjectLifetime[]> {
-  const groups = new Map<string, ObjectLifetime[]>();
-  for (const instance of lifetimes) {
-    const group = groups.get(keyOf(instance));
-    if (group === undefined) groups.set(keyOf(instance), [instance]);
-    else group.push(instance);
-  }
-  return groups;
 }
 
 function lastState({ last, node }: ObjectLifetime): string {

@@ -2,6 +2,7 @@
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { copyOf, copyWith } from '../../../protocol/copy-object.ts';
+import { versionOf } from '../../../protocol/kubernetes/storage/resource-version.ts';
 import type {
   KubernetesList,
   ObjectChanged,
@@ -25,7 +26,7 @@ import { listObjects } from '../api-calls.ts';
 import { type Backoff, makeBackoff, stepBackoff } from '../backoff.ts';
 import { maxRetries } from '../rest.ts';
 import { passingChanges } from './change-filter.ts';
-import { applyEvent, type LocalStore, replaceAll, versionOf } from './local-store.ts';
+import { applyEvent, type LocalStore, replaceAll } from './local-store.ts';
 import { machine } from './machine.ts';
 
 /** The state of an informer. */

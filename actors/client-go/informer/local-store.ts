@@ -1,6 +1,7 @@
 /** The informer's copy of a collection, updated by lists and watch events. It never goes back to an older version. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { versionOf } from '../../../protocol/kubernetes/storage/resource-version.ts';
 import type { WatchEventType } from '../../../protocol/messages/api.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -9,11 +10,6 @@ import type { KubernetesObject } from '../../../protocol/objects.ts';
 export interface LocalStore {
   objects: Map<string, KubernetesObject>;
   version: number;
-}
-
-/** Parses a resourceVersion as a number, as Kubernetes's own API server uses it. Returns 0 if there is none. */
-export function versionOf(resourceVersion: string | undefined): number {
-  return resourceVersion === undefined || resourceVersion === '' ? 0 : Number(resourceVersion);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The file `/etc/hosts` of a pod, as the kubelet writes it. */
 
 import type { PodNames } from '../../../protocol/messages/cri.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 
 const local = `127.0.0.1\tlocalhost
 ::1\tlocalhost ip6-localhost ip6-loopback
@@ -27,11 +28,7 @@ export function parseHostsFile(text: string): Map<string, string[]> {
   for (const line of text.split('\n')) {
     const [ip = '', ...names] = (line.split('#', 1)[0] ?? '').trim().split(/\s+/);
     if (ip.includes(':')) continue;
-    for (const name of names) {
-      const known = addresses.get(name.toLowerCase());
-      if (known === undefined) addresses.set(name.toLowerCase(), [ip]);
-      else known.push(ip);
-    }
+    for (const name of names) appendTo(addresses, name.toLowerCase(), ip);
   }
   return addresses;
 }

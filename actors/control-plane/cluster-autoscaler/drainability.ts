@@ -1,5 +1,6 @@
 /** Which pods may be moved from a node that is removed, and which keep it: the rules of the real one, in their order. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { controllerOf, keyOf } from '../../../protocol/kubernetes/meta.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { KubernetesObject, Pod, PodDisruptionBudget } from '../../../protocol/objects.ts';
@@ -7,7 +8,7 @@ import { fromRfc3339 } from '../../../protocol/time.ts';
 import type { Store } from '../../client-go/store.ts';
 import type { ClusterAutoscalerConfig } from './flags.ts';
 import { createdMs } from './readiness.ts';
-import { isDaemonPod, isMirrorPod } from './templates.ts';
+import { isDaemonPod } from './templates.ts';
 
 /** Why a pod keeps its node. The names are the real one's. */
 export type BlockingReason =
@@ -71,7 +72,7 @@ const annotation = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
 const replicatedKinds = ['ReplicationController', 'Job', 'ReplicaSet', 'StatefulSet'];
 
 function judge(pod: Pod, { controllers, budgets, config, nowMs }: DrainContext): Verdict {
-  if (isMirrorPod(pod) || isLongTerminating(pod, nowMs)) return 'stays';
+  if (isMirror(pod) || isLongTerminating(pod, nowMs)) return 'stays';
   const skipsCustom = config['skip-nodes-with-custom-controller-pods'];
   const lacking = skipsCustom && controllers !== undefined && lackOfController(pod, controllers, config);
   if (lacking) return lacking;

@@ -1,5 +1,6 @@
 /** The removal of nodes that were not needed for long enough, as many at a time as may go. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { byteCount, cpuMilli } from '../../../protocol/kubernetes/quantity.ts';
 import type { Node, PodDisruptionBudget } from '../../../protocol/objects.ts';
@@ -19,7 +20,7 @@ import {
 } from './scale-down.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { ClusterAutoscalerState } from './state.ts';
-import { candidateTaint, deletionTaint, isDaemonPod, isMirrorPod } from './templates.ts';
+import { candidateTaint, deletionTaint, isDaemonPod } from './templates.ts';
 
 /** Finds the nodes that are not needed, and removes those that were not for long enough. */
 export function removeUnneeded(
@@ -184,7 +185,7 @@ export function planRemoval(state: ClusterAutoscalerState, name: string, nowMs: 
   const evictsDaemons = config[`daemonset-eviction-for-${isEmpty ? 'empty' : 'occupied'}-nodes`];
   const daemonPods = own.filter((pod) => {
     const wanted = pod.metadata.annotations?.['cluster-autoscaler.kubernetes.io/enable-ds-eviction'];
-    return isDaemonPod(pod) && !isMirrorPod(pod) && (wanted === undefined ? evictsDaemons : wanted === 'true');
+    return isDaemonPod(pod) && !isMirror(pod) && (wanted === undefined ? evictsDaemons : wanted === 'true');
   });
   let message: string | undefined;
   if (blocking !== undefined) message = `pod ${objectKey(blocking.pod)} keeps the node: ${blocking.reason}`;

@@ -1,5 +1,6 @@
 /** The decision which nodes are not needed: little is requested of them, and their pods fit on others. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { amountsOf, podRequests } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { CloudNodeGroupStatus as NodeGroup } from '../../../protocol/messages/cloud.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
@@ -19,7 +20,7 @@ import {
   takeNode,
   takePod,
 } from './snapshot.ts';
-import { deletionTaint, isDaemonPod, isMirrorPod } from './templates.ts';
+import { deletionTaint, isDaemonPod } from './templates.ts';
 
 /** Why a node stays. The names are the real one's. */
 export type UnremovableReason =
@@ -80,7 +81,7 @@ export function utilizationOf(
   const gpu = gpuNames.find((name) => allocatable[name]);
   const leavesOut = (pod: Pod) =>
     (config['ignore-daemonsets-utilization'] && isDaemonPod(pod)) ||
-    (config['ignore-mirror-pods-utilization'] && isMirrorPod(pod));
+    (config['ignore-mirror-pods-utilization'] && isMirror(pod));
   const shareOf = (resource: string) => {
     let [requested, all] = [0, allocatable[resource] ?? 0];
     for (const { pod } of pods.values()) {

@@ -1,5 +1,6 @@
 /** One look at the cluster: nodes are added for pods that find none, and those that are not needed are removed. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import type { CloudNodeGroupStatus, GroupMachine } from '../../../protocol/messages/cloud.ts';
 import type { DaemonSet, Node, Pod } from '../../../protocol/objects.ts';
 import { arePoolsReady, copyDevices, freeDevices, slicesOn } from './devices.ts';
@@ -12,7 +13,7 @@ import { gpuNames, hasGpuLabel } from './scale-down.ts';
 import { scaleUp } from './scale-up.ts';
 import { addNode, type Candidate, candidateOf, makeSnapshot, placeAgain, type Snapshot, takeNode } from './snapshot.ts';
 import type { ClusterAutoscalerState } from './state.ts';
-import { firstNodeOf, isDaemonPod, isMirrorPod, newNodeOf, templatesOf } from './templates.ts';
+import { firstNodeOf, isDaemonPod, newNodeOf, templatesOf } from './templates.ts';
 
 /** What a look found: the state of the groups, for the ConfigMap, and what is to do. */
 export interface ScanResult {
@@ -147,7 +148,7 @@ function podsToHelp(state: ClusterAutoscalerState, snapshot: Snapshot, nowMs: nu
     isEmpty ? [] : [...(snapshot.cache.nodes.get(name)?.pods.values() ?? [])],
   );
   const recreated = leaving
-    .filter(({ pod }) => pod.metadata.deletionTimestamp === undefined && !isMirrorPod(pod) && !isDaemonPod(pod))
+    .filter(({ pod }) => pod.metadata.deletionTimestamp === undefined && !isMirror(pod) && !isDaemonPod(pod))
     .map(({ pod, key }) =>
       candidateOf({ ...pod, spec: { ...pod.spec, nodeName: undefined as never } }, `${key}-again`),
     );

@@ -1,5 +1,6 @@
 /** The node that each group would add, with the pods that run on every new node. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { CloudNodeGroupStatus as NodeGroup } from '../../../protocol/messages/cloud.ts';
 import type { DaemonSet, Node, Pod, Taint } from '../../../protocol/objects.ts';
@@ -49,11 +50,6 @@ export function isDaemonPod(pod: Pod): boolean {
     controllerOf(pod)?.kind === 'DaemonSet' ||
     pod.metadata.annotations?.['cluster-autoscaler.kubernetes.io/daemonset-pod'] === 'true'
   );
-}
-
-/** Returns whether a pod stands for a static pod of its node. */
-export function isMirrorPod({ metadata }: Pod): boolean {
-  return metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
 }
 
 /** A node has to be ready for this long before it stands for others. */
@@ -152,7 +148,7 @@ function makeTemplate(
     const pod = newPod(set, name, '');
     return { ...pod, metadata: { ...pod.metadata, name: `${set.metadata.name}-pod` } };
   });
-  const first = [...staying.filter((pod) => isMirrorPod(pod) || isDaemonPod(pod)), ...daemons];
+  const first = [...staying.filter((pod) => isMirror(pod) || isDaemonPod(pod)), ...daemons];
   return { node, pods: first.map((pod) => candidateOf(pod)), ...(slices.length > 0 && { slices }) };
 }
 

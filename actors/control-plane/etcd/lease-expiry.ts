@@ -1,5 +1,7 @@
 /** The expiry times of leases. Only the leader keeps them, and they are never written to disk. */
 
+import { popHeap, pushHeap } from '../../../protocol/heap.ts';
+
 /** The entry of a lease in the queue of expiry times. It is stale when `dueAt` has another time for the lease. */
 interface ExpiryEntry {
   readonly at: number;
@@ -37,7 +39,7 @@ export function setExpiry(clock: LeaseExpiry, id: number, at: number): boolean {
   const before = clock.dueAt.get(id);
   clock.dueAt.set(id, at);
   if (before !== undefined && before <= at) return false;
-  push(clock.queue, { at, id });
+  pushHeap(clock.queue, { at, id }, isBefore);
   return clock.queue[0]!.id === id && clock.queue[0]!.at === at;
 }
 
@@ -57,7 +59,7 @@ export function nextExpiry(clock: LeaseExpiry): number | undefined {
 export function takeExpired(clock: LeaseExpiry, now: number, limit: number): number[] {
   const ids: number[] = [];
   for (let at = nextExpiry(clock); at !== undefined && at <= now && ids.length < limit; at = nextExpiry(clock)) {
-    const { id } = pop(clock.queue);
+    const { id } = popHeap(clock.queue, isBefore)!;
     ids.push(id);
     clock.revoking.add(id);
     clock.dueAt.delete(id);
@@ -71,38 +73,11 @@ function isStale(clock: LeaseExpiry, entry: ExpiryEntry): boolean {
 }
 
 function dropStaleHead(clock: LeaseExpiry): void {
-  const { id, at } = pop(clock.queue);
+  const { id, at } = popHeap(clock.queue, isBefore)!;
   const later = clock.dueAt.get(id);
-  if (later !== undefined && later > at) push(clock.queue, { at: later, id });
+  if (later !== undefined && later > at) pushHeap(clock.queue, { at: later, id }, isBefore);
 }
 
 function isBefore(a: ExpiryEntry, b: ExpiryEntry): boolean {
   return a.at < b.at || (a.at === b.at && a.id < b.id);
-}
-
-function push(heap: ExpiryEntry[], entry: ExpiryEntry): void {
-  let at = heap.length;
-  heap.push(entry);
-  while (at > 0) {
-    const up = (at - 1) >>> 1;
-    if (!isBefore(entry, heap[up]!)) break;
-    heap[at] = heap[up]!;
-    at = up;
-  }
-  heap[at] = entry;
-}
-
-function pop(heap: ExpiryEntry[]): ExpiryEntry {
-  const first = heap[0]!;
-  const last = heap.pop()!;
-  if (heap.length === 0) return first;
-  let at = 0;
-  for (let down = 1; down < heap.length; down = 2 * at + 1) {
-    if (down + 1 < heap.length && isBefore(heap[down + 1]!, heap[down]!)) down++;
-    if (!isBefore(heap[down]!, last)) break;
-    heap[at] = heap[down]!;
-    at = down;
-  }
-  heap[at] = last;
-  return first;
 }

@@ -3,6 +3,7 @@
 import type { Self } from '../../../protocol/actor.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { LeaseDescribe, LeaseDescribed, LeaseKeepAlive } from '../../../protocol/messages/etcd.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 import { clearExpiry, nextExpiry, revokeBatch, setExpiry, takeExpired } from './lease-expiry.ts';
 import { propose } from './propose.ts';
 import { isLeading } from './raft/raft.ts';
@@ -61,9 +62,7 @@ export function renewLease(self: EtcdSelf, event: LeaseKeepAlive): void {
   const { id } = event.body;
   const lease = store.leases.get(id);
   if (lease !== undefined && isExpired(self, id)) {
-    const waiting = lateRenewals.get(id);
-    if (waiting === undefined) lateRenewals.set(id, [event]);
-    else waiting.push(event);
+    appendTo(lateRenewals, id, event);
     return;
   }
   if (lease !== undefined) setExpiry(leaseClock, id, self.monotonic() + lease.ttlSeconds * 1000);

@@ -1,5 +1,8 @@
 /** The index of watchers by key: the key space is split wherever a watched range begins or ends. */
 
+import { countBefore } from '../../../protocol/binary-search.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
+
 /**
  * Watchers by the keys they watch. Plain data.
  *
@@ -21,9 +24,7 @@ export function emptyWatchIndex(): WatchIndex {
 /** Adds a watcher of [key, rangeEnd). An empty end selects the single key, and `'\0'` all keys from `key` on. */
 export function addWatcher(index: WatchIndex, id: string, key: string, rangeEnd: string): void {
   if (rangeEnd === '') {
-    const watchers = index.single.get(key);
-    if (watchers === undefined) index.single.set(key, [id]);
-    else watchers.push(id);
+    appendTo(index.single, key, id);
     return;
   }
   const first = splitAt(index, key);
@@ -82,14 +83,7 @@ function joinAt(index: WatchIndex, at: number): void {
 /** Returns the index of the segment that contains a key; -1 before the first. */
 function segmentOf(index: WatchIndex, key: string): number {
   const { bounds } = index;
-  let low = 0;
-  let high = bounds.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (bounds[middle]! <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return countBefore(bounds.length, (i) => bounds[i]! <= key) - 1;
 }
 
 function removeId(ids: string[], id: string): void {

@@ -1,6 +1,7 @@
 /** The scheduler's cache of nodes and their pods, including assumed ones. Each change updates it incrementally. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import type { PodMatch } from './affinity.ts';
 import { dataDiffers, isWeightChanged } from './cluster-events.ts';
@@ -263,9 +264,7 @@ function interleave(nodes: Iterable<NodeInfo>): NodeInfo[] {
   for (const entry of nodes) {
     if (entry.node === undefined) continue;
     const zone = zoneOf(entry.node);
-    const there = zones.get(zone);
-    if (there === undefined) zones.set(zone, [entry]);
-    else there.push(entry);
+    appendTo(zones, zone, entry);
     count += 1;
   }
   const order: NodeInfo[] = [];

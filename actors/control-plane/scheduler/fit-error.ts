@@ -1,5 +1,6 @@
 /** The message that explains why no node fits a pod, in the words of kube-scheduler. */
 
+import { compareTexts } from '../../../protocol/texts.ts';
 import type { FilterRefusal } from './plugin.ts';
 
 /** The message that `kubectl describe` shows if there is no node at all. */
@@ -24,17 +25,13 @@ export function fitErrorMessage(
     for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }
   if (nodeCount > refusals.size) counts.set(uncheckedReason, nodeCount - refusals.size);
-  const texts = [...counts].map(([reason, count]) => `${count} ${reason}`).sort(byBytes);
+  const texts = [...counts].map(([reason, count]) => `${count} ${reason}`).sort(compareTexts);
   return formatMessage(nodeCount, texts, postFilter);
 }
 
 function formatMessage(nodeCount: number, reasons: readonly string[], postFilter: string): string {
   const reasonText = reasons.length === 0 ? '' : ` ${reasons.join(', ')}.`;
   return `0/${nodeCount} nodes are available:${reasonText}${postFilter === '' ? '' : ` ${postFilter}`}`;
-}
-
-function byBytes(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** The most characters of an Event's message. */

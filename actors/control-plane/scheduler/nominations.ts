@@ -3,6 +3,7 @@
  */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { removeFrom } from '../../../protocol/multimap.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { addPodToNode, removePodFromNode, type SchedulerCache } from './cache.ts';
 import type { NodeInfo, PodInfo } from './node-pods.ts';
@@ -43,9 +44,7 @@ export function removeNomination(nominations: Nominations, key: string): void {
   const nomination = nominations.byPod.get(key);
   if (nomination === undefined) return;
   nominations.byPod.delete(key);
-  const there = nominations.byNode.get(nomination.node);
-  there?.delete(key);
-  if (there?.size === 0) nominations.byNode.delete(nomination.node);
+  removeFrom(nominations.byNode, nomination.node, key);
 }
 
 /**

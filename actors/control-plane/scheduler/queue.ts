@@ -1,5 +1,6 @@
 /** The scheduling queue: active pods, pods in backoff, and unschedulable pods that wait for an event. */
 
+import { popHeap, pushHeap } from '../../../protocol/heap.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import {
@@ -10,7 +11,6 @@ import {
   removeDeadline,
   setDeadline,
 } from '../../client-go/deadline-heap.ts';
-import { popHeap, pushHeap } from '../../client-go/heap.ts';
 import type { PodRequirements } from './pod-requirements.ts';
 
 /**

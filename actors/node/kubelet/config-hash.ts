@@ -1,16 +1,14 @@
 /** The hash that identifies the configuration of a static pod. */
 
+import { fnv1a } from '../../../protocol/texts.ts';
+
 /** Hashes plain data to 32 hexadecimal digits. The order of an object's fields makes no difference. */
 export function configHash(value: unknown): string {
   const text = canonicalText(value);
   // Four FNV-1a hashes with different offsets: 128 bits, the size of the MD5 hash that Kubernetes uses.
-  return [0x811c9dc5, 0x01000193, 0x9e3779b9, 0x85ebca6b].map((basis) => fnv1a(text, basis)).join('');
-}
-
-function fnv1a(text: string, basis: number): string {
-  let hash = basis;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return (hash >>> 0).toString(16).padStart(8, '0');
+  return [0x811c9dc5, 0x01000193, 0x9e3779b9, 0x85ebca6b]
+    .map((basis) => fnv1a(text, basis).toString(16).padStart(8, '0'))
+    .join('');
 }
 
 function canonicalText(value: unknown): string {

@@ -1,9 +1,9 @@
 /** The changes of the pods that are bound to this node, as the informer reports them. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { InformerChanged, ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { Pod } from '../../../protocol/objects.ts';
-import { isMirror } from './admission/admission.ts';
 import { handlePodRemoval, syncPod } from './pods.ts';
 import type { KubeletSelf } from './state.ts';
 import { handleMirrorChange, handleMirrorDeletion } from './static-pods/static-pod-source.ts';

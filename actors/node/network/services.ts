@@ -1,6 +1,7 @@
 /** The forwarding table that kube-proxy writes: it maps addresses to Service ports, and connections to endpoints. */
 
 import type { ForwardingRule, Packet, SocketAddress } from '../../../protocol/messages/network.ts';
+import { fnv1a } from '../../../protocol/texts.ts';
 
 /** A Service port in the table, with the kernel's state for it. */
 export interface ServicePort {
@@ -153,7 +154,7 @@ function chooseEndpoint(
   if (endpoints.length === 0) return undefined;
   const { balancing } = port.rule;
   if (balancing === 'random') return endpoints[Math.floor(stream.random() * endpoints.length)];
-  if (balancing === 'sh') return endpoints[hashOf(clientIP) % endpoints.length];
+  if (balancing === 'sh') return endpoints[fnv1a(clientIP) % endpoints.length];
   const first = port.turn % endpoints.length;
   port.turn = first + 1;
   return balancing === 'rr' ? endpoints[first] : leastLoaded(port, endpoints, first);
@@ -182,10 +183,4 @@ export function countConnection(port: ServicePort, endpoint: SocketAddress, by: 
   const load = (port.load.get(key) ?? 0) + by;
   if (load > 0) port.load.set(key, load);
   else port.load.delete(key);
-}
-
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
 }

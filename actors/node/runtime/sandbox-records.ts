@@ -1,6 +1,7 @@
 /** The records of sandboxes, in memory and on disk. */
 
 import type { SandboxStatus } from '../../../protocol/messages/cri.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 import { clusterOf, pauseAddress } from '../../../protocol/subjects.ts';
 import { forgetContainer as dropContainer } from './container-end.ts';
 import { deleteFiles } from './file-systems/stored-files.ts';
@@ -28,9 +29,7 @@ export function makeSandbox(self: RuntimeSelf, record: SandboxRecord, phase: San
 export function addSandbox({ state }: RuntimeSelf, sandbox: Sandbox): void {
   const { sandboxId, podUid } = sandbox.record.status;
   state.sandboxes.set(sandboxId, sandbox);
-  const ids = state.byPod.get(podUid);
-  if (ids === undefined) state.byPod.set(podUid, [sandboxId]);
-  else ids.push(sandboxId);
+  appendTo(state.byPod, podUid, sandboxId);
 }
 
 /** Writes a sandbox's record. It is durable after the next sync. */

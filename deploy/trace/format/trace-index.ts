@@ -1,5 +1,6 @@
 /** What is known about a trace without reading its records: its blocks, the actors in them, and counts. */
 
+import { appendTo } from '../../../protocol/multimap.ts';
 import { recordKinds, type TraceRecord } from '../../../protocol/trace/records.ts';
 import type { BlockTables } from './block-writer.ts';
 import type { FoundBlock } from './frame.ts';
@@ -40,8 +41,8 @@ export class IndexBuilder {
   add({ number, at, end, records, fromMs, toMs }: BlockLocation, tables: BlockTables): void {
     const kinds = tables.kinds.reduce((bits, count, kind) => (count > 0 ? bits | (1 << kind) : bits), 0);
     const place = this.#blocks.push({ number, at, end, records, fromMs, toMs, kinds }) - 1;
-    for (const address of tables.actors) addPlace(this.#actors, address, place);
-    for (const address of tables.saved) addPlace(this.#saved, address, place);
+    for (const address of tables.actors) appendTo(this.#actors, address, place);
+    for (const address of tables.saved) appendTo(this.#saved, address, place);
     for (const [type, count] of tables.types) this.#types.set(type, (this.#types.get(type) ?? 0) + count);
     for (const [i, kind] of recordKinds.entries()) {
       const count = tables.kinds[i] ?? 0;
@@ -65,12 +66,6 @@ export class IndexBuilder {
 /** Returns the bits of some kinds of records, as in `BlockPlace.kinds`. */
 export function bitsOf(kinds: readonly TraceRecord['what'][]): number {
   return kinds.reduce((bits, kind) => bits | (1 << recordKinds.indexOf(kind)), 0);
-}
-
-function addPlace(places: Map<string, number[]>, address: string, place: number): void {
-  const existing = places.get(address);
-  if (existing === undefined) places.set(address, [place]);
-  else existing.push(place);
 }
 
 function sortByAddress(places: ReadonlyMap<string, number[]>): Map<string, number[]> {

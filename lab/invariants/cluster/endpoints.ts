@@ -6,6 +6,7 @@ import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isEndpointReady, serviceKeyOf } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { controllerOf, keyOf } from '../../../protocol/kubernetes/meta.ts';
 import { memoizeByObject } from '../../../protocol/memoize.ts';
+import { addToSet } from '../../../protocol/multimap.ts';
 import type { Endpoint, EndpointSlice, Pod, Service } from '../../../protocol/objects.ts';
 import type { Invariant } from './invariant.ts';
 import { controllerManagerLease } from './leader-leases.ts';
@@ -40,9 +41,9 @@ export const endpoints: Invariant = {
     function compare(key: string, is: EndpointSlice | undefined, was: EndpointSlice | undefined): void {
       const [now, before] = [readyEndpoints(is), readyEndpoints(was)];
       if (was !== undefined) slicesOfService.get(serviceKeyOf(was) ?? '')?.delete(key);
-      if (is !== undefined) addTo(slicesOfService, serviceKeyOf(is) ?? '', key);
+      if (is !== undefined) addToSet(slicesOfService, serviceKeyOf(is) ?? '', key);
       for (const pod of before.keys()) if (!now.has(pod)) slicesOfPod.get(pod)?.delete(key);
-      for (const pod of now.keys()) addTo(slicesOfPod, pod, key);
+      for (const pod of now.keys()) addToSet(slicesOfPod, pod, key);
       for (const pod of new Set([...before.keys(), ...now.keys()])) checkAddress(pod, key);
     }
 
@@ -73,10 +74,6 @@ export const endpoints: Invariant = {
     };
   },
 };
-
-function addTo(sets: Map<string, Set<string>>, key: string, item: string): void {
-  sets.set(key, (sets.get(key) ?? new Set()).add(item));
-}
 
 /** Returns the endpoints that receive requests, by the key of their pod. It is cached, since many pods can share one. */
 const readyEndpointsOf = memoizeByObject(({ endpoints = [] }: EndpointSlice) => {

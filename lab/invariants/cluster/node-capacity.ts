@@ -3,6 +3,7 @@
  * delay.
  */
 
+import { isEnded } from '../../../actors/control-plane/controller-manager/pods/pod-state.ts';
 import {
   amountsOf,
   podRequests,
@@ -62,9 +63,9 @@ export const nodeCapacity: Invariant = {
         const { resource, key } = write;
         if (resource !== 'pods') return;
         const [pod, old] = [write.now as Pod | undefined, write.before as Pod | undefined];
-        if (old !== undefined && (pod === undefined || hasEnded(pod) || old.metadata.uid !== pod.metadata.uid))
+        if (old !== undefined && (pod === undefined || isEnded(pod) || old.metadata.uid !== pod.metadata.uid))
           removePod(old);
-        if (pod?.spec.nodeName === undefined || hasEnded(pod)) return;
+        if (pod?.spec.nodeName === undefined || isEnded(pod)) return;
         const podsOnNode = podsByNode.get(pod.spec.nodeName) ?? new Map<string, PodOnNode>();
         podsByNode.set(pod.spec.nodeName, podsOnNode);
         const uid = pod.metadata.uid ?? '';
@@ -78,7 +79,3 @@ export const nodeCapacity: Invariant = {
     };
   },
 };
-
-function hasEnded({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
-}

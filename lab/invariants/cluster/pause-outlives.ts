@@ -3,6 +3,7 @@
  * it is killed.
  */
 
+import { addToSet } from '../../../protocol/multimap.ts';
 import type { Invariant } from './invariant.ts';
 import { podTitle, podUidOf } from './pod-process.ts';
 
@@ -16,9 +17,7 @@ export const pauseOutlives: Invariant = {
       spawned: ({ kind, address }) => {
         if (kind !== 'container') return;
         const pause = pauseOf(address);
-        const containers = containersOfPause.get(pause);
-        if (containers === undefined) containersOfPause.set(pause, new Set([address]));
-        else containers.add(address);
+        addToSet(containersOfPause, pause, address);
       },
       ended: ({ kind, address, reason }) => {
         if (kind === 'container') containersOfPause.get(pauseOf(address))?.delete(address);

@@ -4,6 +4,7 @@ import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
 import type { TrafficReported, TrafficSecond } from '../../../protocol/messages/traffic.ts';
+import { groupBy } from '../../../protocol/multimap.ts';
 import { type CauseCounts, describeCauses, sumCauses } from '../../story/play/causes/cause-counts.ts';
 import { FailureCauses } from '../../story/play/causes/failure-causes.ts';
 import type { RunObserver } from '../../story/play/run-observer.ts';
@@ -80,13 +81,7 @@ function splitIntoParts(
   partMs: number,
   epochMs: number,
 ): FlowInterval[] {
-  const parts = new Map<number, ExplainedSecond[]>();
-  for (const second of seconds) {
-    const atMs = Math.floor((second.at - epochMs) / partMs) * partMs;
-    const part = parts.get(atMs);
-    if (part === undefined) parts.set(atMs, [second]);
-    else part.push(second);
-  }
+  const parts = groupBy(seconds, ({ at }) => Math.floor((at - epochMs) / partMs) * partMs);
   return [...parts].sort(([a], [b]) => a - b).map(([atMs, those]) => ({ atMs, ...sumOf(name, those) }));
 }
 

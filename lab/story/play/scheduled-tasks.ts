@@ -1,6 +1,6 @@
 /** Schedules tasks that run by themselves while the story continues with its next steps. */
 
-import { popHeap, pushHeap } from '../../../actors/client-go/heap.ts';
+import { popHeap, pushHeap } from '../../../protocol/heap.ts';
 
 interface ScheduledTask {
   readonly atMs: number;

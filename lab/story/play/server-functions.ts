@@ -5,6 +5,7 @@
 
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import { tryParseJson } from '../../../protocol/json-object.ts';
 import { encodeBase64 } from '../../../protocol/kubernetes/base64.ts';
 import type { ServerCall, ServerResponded } from '../../../protocol/messages/egress.ts';
 
@@ -58,7 +59,7 @@ function respond(
   server: ServerFunction,
   { method, path, headers, content }: ServerCall['body'],
 ): ServerResponded['body'] {
-  const body = parse(content);
+  const body = tryParseJson(content);
   const isReview = body?.kind === 'AdmissionReview' || body?.kind === 'ConversionReview';
   const { uid } = body?.request ?? {};
   const result = server(isReview ? body.request : { method, path, headers, body: body ?? content });
@@ -68,14 +69,6 @@ function respond(
   const isText = typeof answer === 'string';
   const type = isText ? 'text/plain; charset=utf-8' : 'application/json';
   return { status: 200, headers: { 'content-type': type }, content: isText ? answer : JSON.stringify(answer ?? null) };
-}
-
-function parse(content: string): ServerRequest {
-  try {
-    return JSON.parse(content);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns the response of a review from its short form. */

@@ -1,7 +1,7 @@
 /** Formats tables as kubectl does: columns as wide as their widest cell, separated by three spaces. */
 
 import { showControls } from '../../../deploy/text/visible-text.ts';
-import type { KindTable, TableCell } from '../../../protocol/kubernetes/tables/column.ts';
+import type { KindTable } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 
 /** Options of a table. */
@@ -30,13 +30,15 @@ export function fillTable(
       'NAMESPACE',
       columns.filter(isShown).map(({ name }) => name.toUpperCase()),
     ),
-    ...objects.map((object) => row(object.metadata.namespace ?? '', cells(object, nowMs).filter(isShown).map(printed))),
+    ...objects.map((object) =>
+      row(object.metadata.namespace ?? '', cells(object, nowMs).filter(isShown).map(formatCell)),
+    ),
   ];
 }
 
 /** Formats a cell. Text ends at its first line break, as in kubectl's printer; null becomes empty. */
-function printed(cell: TableCell): string {
-  if (typeof cell !== 'string') return cell === null ? '' : String(cell);
+export function formatCell(cell: unknown): string {
+  if (typeof cell !== 'string') return String(cell ?? '');
   const end = cell.search(/[\f\n\r]/);
   return end < 0 ? cell : `${cell.slice(0, end)}...`;
 }

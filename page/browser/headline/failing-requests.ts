@@ -41,15 +41,25 @@ function isRecent(count: RequestCount, atMs: number): boolean {
   return count.atMs >= atMs - recentMs - 1000 && count.atMs <= atMs;
 }
 
-/** Sums up the requests of now. All shares of the page are made of them, so that they agree. */
-export function sumRecent(counts: readonly RequestCount[], atMs: number): { answered: number; failed: number } {
+/** Sums up counts of requests. */
+export function sumOf(counts: readonly RequestCount[]): RequestSum {
   let [answered, failed] = [0, 0];
   for (const count of counts) {
-    if (!isRecent(count, atMs)) continue;
     answered += count.answered;
     failed += count.failed;
   }
   return { answered, failed };
+}
+
+/** How many requests were answered, and how many failed. */
+export interface RequestSum {
+  readonly answered: number;
+  readonly failed: number;
+}
+
+/** Sums up the requests of now. All shares of the page are made of them, so that they agree. */
+export function sumRecent(counts: readonly RequestCount[], atMs: number): RequestSum {
+  return sumOf(counts.filter((count) => isRecent(count, atMs)));
 }
 
 /** Writes a share in the words that are grasped at once: `1 in 4 requests fails`. */

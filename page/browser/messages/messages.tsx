@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { countBefore } from '../../../protocol/binary-search.ts';
 import { nowMs, run, snapshotVersion } from '../viewer.ts';
 import { formatCount } from '../words.ts';
 import { loadEvents, openedMessage } from './event-loading.ts';
@@ -76,13 +77,7 @@ function MessageList({ events }: { events: RecordedEvents }) {
 
 /** Returns how many of the sorted numbers are below a limit. */
 function countBelow(numbers: Int32Array, limit: number): number {
-  let [low, high] = [0, numbers.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (numbers[middle]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(numbers.length, (i) => numbers[i]! < limit);
 }
 
 /**

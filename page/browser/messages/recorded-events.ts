@@ -1,6 +1,7 @@
 /** All messages, timers, log lines and transitions of a run, with their causes and effects. */
 
 import type { LoggedActivity } from '../../../engine/activity-log.ts';
+import { countBefore } from '../../../protocol/binary-search.ts';
 import { type EventIndex, eventRoles, lifeRole, logRole, timerRole } from '../../exported/record-tables.ts';
 import type { ActorEvent } from '../../snapshot/page-messages.ts';
 import type { FindRequest, FoundMoment } from '../../snapshot/recording-requests.ts';
@@ -181,13 +182,7 @@ export class RecordedEvents {
 
   /** Returns the number of events before a time in ms. */
   countBefore(ms: number): number {
-    let [low, high] = [0, this.count];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.atUs[middle]! <= ms * 1000) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.count, (i) => this.atUs[i]! <= ms * 1000);
   }
 
   /** Returns the last transitions and messages of an actor before a time, as a server would. */

@@ -4,6 +4,7 @@
  */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { groupBy } from '../../../protocol/multimap.ts';
 import type { ShownNode } from '../../snapshot/cluster-change.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import { colourOf } from '../colours.ts';
@@ -67,12 +68,7 @@ function describeZone(nodes: readonly ShownNode[]): string {
 }
 
 function zonesOf(nodes: readonly ShownNode[]): [zone: string, nodes: ShownNode[]][] {
-  const zones = new Map<string, ShownNode[]>();
-  for (const node of nodes) {
-    const those = zones.get(node.zone);
-    if (those === undefined) zones.set(node.zone, [node]);
-    else those.push(node);
-  }
+  const zones = groupBy(nodes, ({ zone }) => zone);
   return [...zones].sort(([a], [b]) => byName(a, b));
 }
 

@@ -2,17 +2,12 @@
 
 import type { RequestCount, ShownService } from '../../snapshot/cluster-change.ts';
 import { requestsShownMs } from '../../snapshot/cluster-snapshot.ts';
-import { sumRecent } from '../headline/failing-requests.ts';
+import { type RequestSum, sumOf, sumRecent } from '../headline/failing-requests.ts';
 import { playhead, select, selection, shownMs, snapshotVersion } from '../viewer.ts';
 import { byName, formatDuration, formatShare } from '../words.ts';
 
 /** The Services that there is room for: those in trouble first, then the busiest. */
 const servicesShown = 6;
-
-interface Sum {
-  readonly answered: number;
-  readonly failed: number;
-}
 
 /** Draws the Services. */
 export function Services() {
@@ -35,7 +30,15 @@ export function Services() {
   );
 }
 
-function ServiceCard({ service, counts, sum }: { service: ShownService; counts: readonly RequestCount[]; sum: Sum }) {
+function ServiceCard({
+  service,
+  counts,
+  sum,
+}: {
+  service: ShownService;
+  counts: readonly RequestCount[];
+  sum: RequestSum;
+}) {
   const { key, ports } = service;
   const selected = selection.value;
   const last = counts.at(-1);
@@ -91,13 +94,4 @@ function RequestChart({ counts }: { counts: readonly RequestCount[] }) {
 
 function round(length: number): number {
   return Math.round(length * 100) / 100;
-}
-
-export function sumOf(counts: readonly RequestCount[]): Sum {
-  let [answered, failed] = [0, 0];
-  for (const count of counts) {
-    answered += count.answered;
-    failed += count.failed;
-  }
-  return { answered, failed };
 }

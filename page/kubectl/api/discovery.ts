@@ -1,6 +1,7 @@
 /** The kinds that the API server serves, and how a user names them: `po`, `deployments.apps`, `Pod`, `all`. */
 
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { CommandError } from '../kubectl-errors.ts';
 import type { JsonFields, RestClient } from './rest-client.ts';
 
@@ -132,19 +133,9 @@ function findByName(resources: readonly ResourceMapping[], text: string): Resour
   );
 }
 
-/** Returns the apiVersion of a resource: `v1`, `apps/v1`. */
-export function apiVersionOf({ group, version }: Pick<ResourceMapping, 'group' | 'version'>): string {
-  return group === '' ? version : `${group}/${version}`;
-}
-
 /** Returns the resource as in Go's messages: `/v1, Resource=pods`, `apps/v1, Resource=deployments`. */
 export function longNameOf({ group, version, resource }: ResourceMapping): string {
   return `${group}/${version}, Resource=${resource}`;
-}
-
-/** Returns the resource with its group, as in messages: `pods`, `deployments.apps`. */
-export function groupResourceOf({ group, resource }: ResourceMapping): string {
-  return group === '' ? resource : `${resource}.${group}`;
 }
 
 /** Returns the path of a collection, or of an object in it, or of a subresource. */

@@ -1,7 +1,8 @@
 /** Objects of kinds without a description of their own, as custom resources: all their fields. */
 
-import type { JsonObject } from '../../../protocol/json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { capitalized } from '../../../protocol/texts.ts';
 import { goText, headLines, indentOf, keysOf } from './lines.ts';
 
 /** The fields that the first lines already show, and one that nobody reads. */
@@ -17,18 +18,14 @@ function fieldLines(fields: JsonObject, level: number): string {
   const texts = keysOf(fields).map((key) => {
     const [title, value] = [`${indentOf(level)}${titleOf(key)}:`, fields[key]];
     if (Array.isArray(value)) return `${title}\n${value.map((item) => itemLines(item, level + 1)).join('')}`;
-    if (isObject(value)) return `${title}\n${fieldLines(value, level + 1)}`;
+    if (isJsonObject(value)) return `${title}\n${fieldLines(value, level + 1)}`;
     return `${title}\t${valueText(value)}\n`;
   });
   return texts.join('');
 }
 
 function itemLines(item: unknown, level: number): string {
-  return isObject(item) ? fieldLines(item, level) : `${indentOf(level)}${valueText(item)}\n`;
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonObject(item) ? fieldLines(item, level) : `${indentOf(level)}${valueText(item)}\n`;
 }
 
 function valueText(value: unknown): string {
@@ -45,8 +42,4 @@ function titleOf(field: string): string {
   return words
     .map((word) => (acronyms.includes(word.toUpperCase()) ? word.toUpperCase() : capitalized(word)))
     .join(' ');
-}
-
-function capitalized(word: string): string {
-  return word.charAt(0).toUpperCase() + word.slice(1);
 }

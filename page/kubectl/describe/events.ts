@@ -1,5 +1,6 @@
 /** The events of an object, as they stand at the end of its description. */
 
+import { mirrorKey } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { ageSince, timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { KubernetesEvent, KubernetesObject } from '../../../protocol/objects.ts';
 import type { ClusterReader } from './cluster-reader.ts';
@@ -12,9 +13,6 @@ export interface EventSubject {
   readonly kind?: string;
   readonly uid?: string;
 }
-
-/** The annotation of the pods that a kubelet has from its files. Events name them by it. */
-const mirrorKey = 'kubernetes.io/config.mirror';
 
 /** Returns the events about an object. */
 export async function findEvents(object: KubernetesObject, cluster: ClusterReader): Promise<KubernetesEvent[]> {

@@ -1,5 +1,6 @@
 /** The lines that all descriptions are made of. Their cells end with tabs, which `printing/tab-writer.ts` replaces. */
 
+import { lastAppliedAnnotation } from '../../../protocol/kubernetes/apply/last-applied.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { ObjectMeta } from '../../../protocol/objects.ts';
 import { toRfc1123 } from '../../../protocol/time.ts';
@@ -51,14 +52,12 @@ export function labelLines(title: string, labels: TextMap = {}, level = 0): stri
   );
 }
 
-/** The annotation in which `kubectl apply` keeps the last manifest. It is not shown. */
-const appliedManifest = 'kubectl.kubernetes.io/last-applied-configuration';
 /** Longest annotation that is shown beside its key, and longest line of one, in characters. */
 const annotationMax = 140;
 
 /** Writes annotations below each other. A long one begins on its own line and is cut. */
 export function annotationLines(title: string, annotations: TextMap = {}): string {
-  const keys = keysOf(annotations).filter((key) => key !== appliedManifest);
+  const keys = keysOf(annotations).filter((key) => key !== lastAppliedAnnotation);
   return linesOf(
     title,
     keys.map((key) => annotationText(key, annotations[key]!.replace(/\n$/, ''))),

@@ -1,8 +1,8 @@
 /** `kubectl events`: what happened, the latest last. */
 
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
-import { apiVersionOf } from '../api/discovery.ts';
 import { booleanFlag, listFlag, numberFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
 import { CommandError } from '../kubectl-errors.ts';

@@ -1,6 +1,7 @@
 /** `kubectl explain`: the fields of a kind, from the OpenAPI documents of the API server. */
 
-import { apiVersionOf, type ResourceMapping } from '../api/discovery.ts';
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
+import type { ResourceMapping } from '../api/discovery.ts';
 import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
 import { CommandError, isReason, ServerError } from '../kubectl-errors.ts';

@@ -1,5 +1,7 @@
 /** The parts of an OpenAPI document (version 3) that `explain` reads. */
 
+import type { GroupVersionKind } from '../../../gateway/kinds/json-schema.ts';
+
 /** The schema of an object or field. */
 export interface ApiSchema {
   readonly $ref?: string;
@@ -11,14 +13,7 @@ export interface ApiSchema {
   readonly additionalProperties?: ApiSchema | boolean;
   readonly allOf?: readonly ApiSchema[];
   readonly enum?: readonly unknown[];
-  readonly 'x-kubernetes-group-version-kind'?: readonly DescribedKind[];
-}
-
-/** A kind that a schema describes. */
-export interface DescribedKind {
-  readonly group: string;
-  readonly version: string;
-  readonly kind: string;
+  readonly 'x-kubernetes-group-version-kind'?: readonly GroupVersionKind[];
 }
 
 /** A document for one version of a group. */
@@ -43,8 +38,8 @@ export function contentOf({ items, additionalProperties }: ApiSchema): ApiSchema
 }
 
 /** Finds the schema of a kind. */
-export function findKind(document: ApiDocument, { group, version, kind }: DescribedKind): ApiSchema | undefined {
-  const isKind = (one: DescribedKind) => one.group === group && one.version === version && one.kind === kind;
+export function findKind(document: ApiDocument, { group, version, kind }: GroupVersionKind): ApiSchema | undefined {
+  const isKind = (one: GroupVersionKind) => one.group === group && one.version === version && one.kind === kind;
   return Object.values(document.components?.schemas ?? {}).find((schema) =>
     schema['x-kubernetes-group-version-kind']?.some(isKind),
   );

@@ -1,5 +1,6 @@
 /** Prints the tables of the API server, with the columns that the user added. */
 
+import { formatCell } from '../../../lab/story/tables/table.ts';
 import { ownField } from '../../../protocol/copy-object.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
 import type { JsonFields } from '../api/rest-client.ts';
@@ -85,13 +86,6 @@ export class TablePrinter {
 
 function kindPrefix({ kind, group }: ResourceMapping): string {
   return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
-}
-
-/** A cell has one line; a longer text is cut. */
-function formatCell(cell: unknown): string {
-  if (typeof cell !== 'string') return String(cell ?? '');
-  const end = cell.search(/[\f\n\r]/);
-  return end < 0 ? cell : `${cell.slice(0, end)}...`;
 }
 
 /** Formats labels as `a=1,b=2`. */

@@ -1,5 +1,7 @@
 /** Writes objects as `kubectl get -o yaml` does: sorted keys, Go's quotes, and long texts folded after 80 characters. */
 
+import { type Filled, isFilled } from '../../../gateway/json/write-yaml.ts';
+
 const widthMax = 80;
 /** A longer key is written after a question mark. */
 const keyLengthMax = 128;
@@ -19,13 +21,6 @@ const printable = /^[\n\x20-\x7e\u00a0-\u2027\u202a-\ud7ff\ue000-\ufefe\uff00-\u
 /** Writes a value as a document. */
 export function writeYaml(value: unknown): string {
   return isFilled(value) ? writeBlock(value, '') : `${writeScalar(value, '', 0)}\n`;
-}
-
-type Filled = readonly unknown[] | Readonly<Record<string, unknown>>;
-
-function isFilled(value: unknown): value is Filled {
-  if (typeof value !== 'object' || value === null) return false;
-  return Array.isArray(value) ? value.length > 0 : Object.values(value).some((field) => field !== undefined);
 }
 
 /** Writes a list or map, each line with its indentation. */

@@ -45,3 +45,17 @@ function splitTuple(word: string): { type: string; name: string } {
     throw new CommandError('arguments in resource/name form must have a single resource and name');
   return { type, name };
 }
+
+/** Splits the arguments into those that name objects, and the `key=value` pairs after them. @throws CommandError */
+export function splitPairs(
+  words: readonly string[],
+  kind: string,
+  removes = false,
+): { args: string[]; pairs: string[] } {
+  const isPair = (word: string) => word.indexOf('=') > 0 || (removes && word.length > 1 && word.endsWith('-'));
+  const first = words.findIndex(isPair);
+  const pairs = first < 0 ? [] : words.slice(first);
+  const stray = pairs.find((word) => !isPair(word));
+  if (stray !== undefined) throw new CommandError(`all resources must be specified before ${kind} changes: ${stray}`);
+  return { args: first < 0 ? [...words] : words.slice(0, first), pairs };
+}

@@ -1,8 +1,9 @@
 /** The objects that a command line names: by type and name, by a selector, or in files. */
 
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { apiVersionOf, longNameOf, pathOf, type ResourceMapping } from '../api/discovery.ts';
+import { longNameOf, pathOf, type ResourceMapping } from '../api/discovery.ts';
 import type { JsonFields, Query } from '../api/rest-client.ts';
 import type { FlagValues } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';

@@ -1,8 +1,8 @@
 /** `kubectl rollout`: history, undo, restart, pause and resume of Deployments, DaemonSets and StatefulSets. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
-import { groupResourceOf } from '../api/discovery.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import { templateLines } from '../describe/pod.ts';
 import { type FlagTable, type FlagValues, numberFlag } from '../flags.ts';
@@ -140,7 +140,7 @@ function deploymentPatch({ metadata }: JsonFields, { object }: WorkloadRevision,
 
 /** Returns the error for an object that cannot be changed like this: `deployments.apps "web" is already paused`. */
 function refusal({ mapping, name }: SelectedObject, why: string): CommandError {
-  return new CommandError(`error: ${groupResourceOf(mapping)} "${name}" ${why}`);
+  return new CommandError(`error: ${groupResource(mapping)} "${name}" ${why}`);
 }
 
 const changeFlags = { ...outputFlags, 'field-manager': writeFlags['field-manager'] };

@@ -1,6 +1,7 @@
 /** `kubectl autoscale`: makes a HorizontalPodAutoscaler for a workload. */
 
-import { apiVersionOf, longNameOf } from '../api/discovery.ts';
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
+import { longNameOf } from '../api/discovery.ts';
 import { createAndPrint } from '../create/creation.ts';
 import { booleanFlag, numberFlag, required, textFlag } from '../flags.ts';
 import { CommandError } from '../kubectl-errors.ts';

@@ -1,6 +1,8 @@
 /** `kubectl version`, `cluster-info`, `api-resources` and `api-versions`: what the API server says of itself. */
 
-import { apiVersionOf, groupResourceOf, type ResourceMapping } from '../api/discovery.ts';
+import { apiVersionOf, groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { compareTexts } from '../../../protocol/texts.ts';
+import type { ResourceMapping } from '../api/discovery.ts';
 import { booleanFlag, listFlag, textFlag } from '../flags.ts';
 import { CommandError, usageMessage } from '../kubectl-errors.ts';
 import { formatJson } from '../printing/json-path.ts';
@@ -80,7 +82,7 @@ export const apiResources = defineVerb({
     const sorted = all
       .filter(isShown)
       .sort((a, b) => compareTexts(keyOf(a), keyOf(b)) || compareTexts(a.resource, b.resource));
-    if (output === 'name') return call.write(sorted.map((one) => `${groupResourceOf(one)}\n`).join(''));
+    if (output === 'name') return call.write(sorted.map((one) => `${groupResource(one)}\n`).join(''));
     const isWide = output === 'wide';
     const headers = [
       'NAME',
@@ -102,10 +104,6 @@ export const apiResources = defineVerb({
     call.write(alignColumns(lines.map((cells) => `${cells.join('\t')}\n`).join('')));
   },
 });
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}
 
 export const apiVersions = defineVerb({
   name: 'api-versions',

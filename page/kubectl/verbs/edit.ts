@@ -1,6 +1,6 @@
 /** `kubectl edit`: lets the user edit objects, and sends what was changed. */
 
-import { groupResourceOf } from '../api/discovery.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
@@ -129,7 +129,7 @@ function isSame(a: JsonFields, b: JsonFields): boolean {
 }
 
 function subjectOf({ mapping, name }: SelectedObject): string {
-  return `${groupResourceOf(mapping)} "${name}"`;
+  return `${groupResource(mapping)} "${name}"`;
 }
 
 /** Prints what was refused, and returns the comment for the editor. @throws CommandError where editing does not help */

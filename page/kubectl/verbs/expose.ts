@@ -1,6 +1,6 @@
 /** `kubectl expose`: makes a Service for the pods of an object. */
 
-import { apiVersionOf } from '../api/discovery.ts';
+import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import { createAndPrint, pairsOf } from '../create/creation.ts';
 import { booleanFlag, textFlag } from '../flags.ts';

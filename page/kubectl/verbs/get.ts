@@ -1,6 +1,6 @@
 /** `kubectl get`: tables of objects, or the objects themselves. */
 
-import { groupResourceOf } from '../api/discovery.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { JsonFields } from '../api/rest-client.ts';
 import { CommandError, isReason, throwErrors, usageMessage } from '../kubectl-errors.ts';
 import { objectPrinter, tableFormats } from '../printing/object-printer.ts';
@@ -95,7 +95,7 @@ function groupByKind(objects: readonly SelectedObject[]): { first: SelectedObjec
   const groups: { first: SelectedObject; tables: JsonFields[] }[] = [];
   for (const one of objects) {
     const last = groups.at(-1);
-    if (last !== undefined && groupResourceOf(last.first.mapping) === groupResourceOf(one.mapping))
+    if (last !== undefined && groupResource(last.first.mapping) === groupResource(one.mapping))
       last.tables.push(one.object);
     else groups.push({ first: one, tables: [one.object] });
   }

@@ -6,6 +6,7 @@ import type { JsonFields } from '../api/rest-client.ts';
 import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
 import { CommandError, throwErrors } from '../kubectl-errors.ts';
+import { splitPairs } from '../resources/resource-arguments.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';
@@ -133,7 +134,7 @@ function findChanged(current: Readonly<Record<string, string>>, changes: KeyChan
 }
 
 async function changeMetadata(call: MetadataCall, kind: MetadataField): Promise<void> {
-  const { args, pairs } = splitPairs(call.args, kind.word);
+  const { args, pairs } = splitPairs(call.args, kind.word, true);
   const changes = kind.parse(pairs);
   const { list, all, selector, output, filename } = call.flags;
   if (list && output !== '') throw new CommandError('--list and --output may not be specified together');
@@ -146,17 +147,6 @@ async function changeMetadata(call: MetadataCall, kind: MetadataField): Promise<
   const act = (one: SelectedObject) =>
     list ? listMetadata(call, one, kind, isSingle) : changeOne(call, one, kind, changes);
   await call.forEach(objects, act, errors);
-}
-
-/** Splits the arguments into those that name objects, and the changes after them. */
-function splitPairs(words: readonly string[], kind: string): { args: string[]; pairs: string[] } {
-  const isPair = (word: string) => word.indexOf('=') > 0 || (word.endsWith('-') && word !== '-');
-  const first = words.findIndex(isPair);
-  if (first < 0) return { args: [...words], pairs: [] };
-  const pairs = words.slice(first);
-  const stray = pairs.find((word) => !isPair(word));
-  if (stray !== undefined) throw new CommandError(`all resources must be specified before ${kind} changes: ${stray}`);
-  return { args: words.slice(0, first), pairs };
 }
 
 async function listMetadata(

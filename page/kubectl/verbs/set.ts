@@ -6,6 +6,7 @@ import { booleanFlag, type FlagTable, type FlagValues, listFlag, repeatedFlag, t
 import type { Invocation } from '../invocation.ts';
 import { CommandError, failedTo, SeveralErrors, throwErrors } from '../kubectl-errors.ts';
 import { patchBetween, withContainers, withPodSpec } from '../resources/pod-specs.ts';
+import { splitPairs } from '../resources/resource-arguments.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';
@@ -61,16 +62,6 @@ function settingVerb<F extends FlagTable>({ flags, failure, done, prepare, ...te
       });
     },
   });
-}
-
-/** Splits the arguments into those that name objects, and the `key=value` pairs after them. @throws CommandError */
-function splitPairs(words: readonly string[], kind: string, removes = false): { args: string[]; pairs: string[] } {
-  const isPair = (word: string) => word.indexOf('=') > 0 || (removes && word.length > 1 && word.endsWith('-'));
-  const first = words.findIndex(isPair);
-  const pairs = first < 0 ? [] : words.slice(first);
-  const stray = pairs.find((word) => !isPair(word));
-  if (stray !== undefined) throw new CommandError(`all resources must be specified before ${kind} changes: ${stray}`);
-  return { args: first < 0 ? [...words] : words.slice(0, first), pairs };
 }
 
 const image = settingVerb({

@@ -1,7 +1,7 @@
 /** Why an owner of pods lacks some of them, or does not get on with its rollout. */
 
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
-import { countOf, fieldsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { countOf, fieldsOf, objectsOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { explainCreationFailure } from './creation-reason.ts';
 import { type ClusterFacts, lastEvent, type Reason } from './reason.ts';
@@ -31,7 +31,7 @@ export function explainWorkload(
   // The Deployment says the same of its ReplicaSets.
   if (kind === 'ReplicaSet' && metadata.ownerReferences?.some(({ controller }) => controller)) return undefined;
   const { spec, status } = workload as { spec?: unknown; status?: unknown };
-  const conditions = fieldsOf(status).conditions;
+  const conditions = objectsOf(fieldsOf(status).conditions);
   const missing = missingPods(kind, fieldsOf(spec), fieldsOf(status));
   const refusal = conditionOf(conditions, 'ReplicaFailure');
   if (refusal?.status === 'True' && missing > 0) return { ...explainCreationFailure(textOf(refusal.message)), missing };

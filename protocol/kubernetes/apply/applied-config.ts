@@ -1,11 +1,11 @@
 /** The validation of an applied configuration against the schema of its kind, with structured-merge-diff's messages. */
 
-import type { JsonObject } from '../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { goPlain, goSyntax, goType } from './go-json.ts';
 import { itemsByElement } from './items-by-element.ts';
-import { elementOf, innerNode, isMap, isOpen, listKeysOf, namedField } from './ownership.ts';
+import { elementOf, innerNode, isOpen, listKeysOf, namedField } from './ownership.ts';
 import { fieldElement, formatElement, indexElement } from './path-element.ts';
 
 interface Problem {
@@ -38,7 +38,7 @@ function check(value: unknown, node: SchemaNode | undefined): readonly Problem[]
 }
 
 function checkMap(value: unknown, node: SchemaNode | undefined): readonly Problem[] {
-  if (!isMap(value)) return [{ path: '', message: `expected map, got &{${goPlain(value)}}` }];
+  if (!isJsonObject(value)) return [{ path: '', message: `expected map, got &{${goPlain(value)}}` }];
   let problems = noProblems;
   for (const name of keysOf(value)) {
     if (node !== undefined && namedField(node, name) === undefined && !isOpen(node)) {

@@ -1,13 +1,14 @@
 /** The refusals of an invalid apply, before conflicts are checked, in Kubernetes's words. */
 
+import { isJsonObject } from '../../json-object.ts';
 import type { ObjectPatch } from '../../messages/api.ts';
 import type { KubernetesObject, Status } from '../../objects.ts';
 import { type FieldError, forbidden, required } from '../field-errors.ts';
-import { failure } from '../status.ts';
+import { errorWithoutReason, failure } from '../status.ts';
+import { textOf } from '../tables/fields.ts';
 import { configProblem } from './applied-config.ts';
 import { goType } from './go-json.ts';
 import { managerErrors } from './manager-name.ts';
-import { isMap } from './ownership.ts';
 import type { WriteScope } from './scope.ts';
 
 /** Returns the refusal of options that do not fit the patch type (`ValidatePatchOptions`). */
@@ -24,7 +25,7 @@ export function optionsRefusal({ patchType, fieldManager = '', force }: ObjectPa
 
 /** Returns the refusal of a patch that is not a valid configuration of the kind. */
 export function configRefusal(scope: WriteScope, patch: unknown): Status | undefined {
-  if (!isMap(patch)) return failure.badRequest(notAMap(patch));
+  if (!isJsonObject(patch)) return failure.badRequest(notAMap(patch));
   const config = patch as unknown as KubernetesObject;
   const { apiVersion, kind } = config;
   if (apiVersion !== scope.apiVersion || kind !== scope.kind) {
@@ -62,18 +63,8 @@ export function duplicatesRefusal(paths: readonly string[], lines: readonly numb
   );
 }
 
-/** Makes the Status for an error without a reason, which Kubernetes returns as a 500 with the error's text. */
-function errorWithoutReason(message: string): Status {
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code: 500 };
-}
-
 function shownObject({ apiVersion, kind, metadata }: KubernetesObject): string {
   return `${textOf(metadata?.namespace)}/${textOf(metadata?.name)}; ${shownType(apiVersion, kind)}`;
-}
-
-/** Returns a text as it is. Go reads any other value as an empty one here. */
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }
 
 /** Formats a kind as Go prints a `GroupVersionKind`. */

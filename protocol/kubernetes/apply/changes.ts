@@ -2,7 +2,7 @@
 
 import { ownField } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
-import type { JsonObject } from '../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import {
@@ -17,16 +17,7 @@ import {
   unionOfNodes,
 } from './field-set.ts';
 import { itemsByElement } from './items-by-element.ts';
-import {
-  asList,
-  asMap,
-  emptyFieldsOf,
-  innerNode,
-  isEmptyMap,
-  isMap,
-  type OwnershipType,
-  ownershipOf,
-} from './ownership.ts';
+import { asList, asMap, emptyFieldsOf, innerNode, isEmptyMap, type OwnershipType, ownershipOf } from './ownership.ts';
 import { fieldElement } from './path-element.ts';
 import type { WriteScope } from './scope.ts';
 
@@ -130,9 +121,10 @@ function compareMaps(before: unknown, after: unknown, node: SchemaNode | undefin
   if (isEmptyMap(old) && isEmptyMap(updated) && isEmptyMap(empty)) return compareLeaves(before, after);
   const children = new ChildChanges();
   const visit = (name: string) => {
-    const oldValue = ownField(old, name) === undefined && isMap(before) ? ownField(empty, name) : ownField(old, name);
+    const oldValue =
+      ownField(old, name) === undefined && isJsonObject(before) ? ownField(empty, name) : ownField(old, name);
     const newValue =
-      ownField(updated, name) === undefined && isMap(after) ? ownField(empty, name) : ownField(updated, name);
+      ownField(updated, name) === undefined && isJsonObject(after) ? ownField(empty, name) : ownField(updated, name);
     if (oldValue !== newValue) children.add(fieldElement(name), compare(oldValue, newValue, innerNode(node, name)));
   };
   for (const name of keysOf(old)) visit(name);

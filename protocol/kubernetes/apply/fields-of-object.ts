@@ -1,10 +1,11 @@
 /** The fields of an object, which a manager that applies it owns (structured-merge-diff's `ToFieldSet`). */
 
+import { isJsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { type FieldNode, type FieldSet, leaf, makeNode, shareNode } from './field-set.ts';
 import { itemsByElement } from './items-by-element.ts';
-import { asList, asMap, innerNode, isEmptyMap, isMap, namedField, ownershipOf } from './ownership.ts';
+import { asList, asMap, innerNode, isEmptyMap, namedField, ownershipOf } from './ownership.ts';
 import { fieldElement } from './path-element.ts';
 import { RecentLists } from './recent-lists.ts';
 
@@ -18,7 +19,7 @@ function nodeOf(value: unknown, node: SchemaNode | undefined, isMember: boolean)
   const type = ownershipOf(value, node);
   if (type === 'leaf') return leaf;
   const fields = type === 'map' ? fieldsOfMap(value, node) : fieldsOfList(value, node as SchemaNode);
-  return fields.size === 0 && isMap(value) && isEmptyMap(value) ? leaf : makeNode(isMember, fields);
+  return fields.size === 0 && isJsonObject(value) && isEmptyMap(value) ? leaf : makeNode(isMember, fields);
 }
 
 function fieldsOfMap(value: unknown, node: SchemaNode | undefined): FieldSet {

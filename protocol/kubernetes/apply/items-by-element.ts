@@ -1,5 +1,6 @@
 /** The items of a list by their path elements. */
 
+import { appendTo } from '../../multimap.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { elementOf } from './ownership.ts';
 import { RecentLists } from './recent-lists.ts';
@@ -39,10 +40,6 @@ function elementsOf(list: readonly unknown[], node: SchemaNode): string[] | unde
 
 function groupItems(list: readonly unknown[], elements: readonly string[]): ItemsByElement {
   const items = new Map<string, unknown[]>();
-  for (const [i, element] of elements.entries()) {
-    const twins = items.get(element);
-    if (twins === undefined) items.set(element, [list[i]]);
-    else twins.push(list[i]);
-  }
+  for (const [i, element] of elements.entries()) appendTo(items, element, list[i]);
   return { elements, items };
 }

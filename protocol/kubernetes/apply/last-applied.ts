@@ -1,12 +1,12 @@
 /** The last-applied annotation of kubectl's client-side apply. It is used and kept up to date. */
 
+import { isJsonObject } from '../../json-object.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { validateAnnotations } from '../validation/metadata.ts';
 import { changesBetween } from './changes.ts';
 import { difference, type FieldSet, union } from './field-set.ts';
 import { fieldSetOf } from './fields-of-object.ts';
 import { goJson } from './go-json.ts';
-import { isMap } from './ownership.ts';
 import type { WriteScope } from './scope.ts';
 
 /** The annotation in which client-side `kubectl apply` stores the configuration. */
@@ -31,7 +31,7 @@ function readConfig(text: string | undefined): Readonly<Record<string, unknown>>
   if (!text) return undefined;
   try {
     const config: unknown = JSON.parse(text);
-    return isMap(config) ? config : undefined;
+    return isJsonObject(config) ? config : undefined;
   } catch {
     return undefined;
   }

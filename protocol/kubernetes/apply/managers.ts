@@ -1,5 +1,6 @@
 /** The field managers of an object: `metadata.managedFields` is parsed and written here. */
 
+import { compareTexts } from '../../texts.ts';
 import { fromRfc3339, isRfc3339 } from '../../time.ts';
 import { type FieldSet, parseFieldSet, union, writeFieldSet } from './field-set.ts';
 import { PathElementError } from './path-element.ts';
@@ -116,21 +117,16 @@ function writeEntry(managed: ManagedFields): ManagedFieldsEntry {
 /** Compares two managers as `sortEncodedManagedFields`. */
 function byOperationAndTime(a: ManagedFields, b: ManagedFields): number {
   return (
-    compare(a.operation, b.operation) ||
+    compareTexts(a.operation, b.operation) ||
     secondsOf(a) - secondsOf(b) ||
-    compare(a.manager, b.manager) ||
-    compare(a.apiVersion, b.apiVersion) ||
-    compare(a.subresource, b.subresource)
+    compareTexts(a.manager, b.manager) ||
+    compareTexts(a.apiVersion, b.apiVersion) ||
+    compareTexts(a.subresource, b.subresource)
   );
 }
 
 function secondsOf({ time }: ManagedFields): number {
   return time === undefined ? 0 : Math.floor(fromRfc3339(time) / 1000);
-}
-
-function compare(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }
 
 /** Returns a manager with other fields, or the same object if they are unchanged. */
@@ -146,7 +142,7 @@ export function mergeOldUpdaters(managers: FieldManagers): FieldManagers {
   const updaters = [...managers].filter(([, { operation }]) => operation === 'Update');
   let surplus = updaters.length - maxUpdaters;
   if (surplus <= 0) return managers;
-  updaters.sort(([a, one], [b, other]) => secondsOf(one) - secondsOf(other) || compare(a, b));
+  updaters.sort(([a, one], [b, other]) => secondsOf(one) - secondsOf(other) || compareTexts(a, b));
   const capped = new Map(managers);
   const firstOf = new Map<string, string>();
   for (const [id, managed] of updaters) {

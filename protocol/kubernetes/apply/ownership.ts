@@ -1,7 +1,7 @@
 /** How the values of a schema are managed: as a whole, by field, or by item (structured-merge-diff's atoms). */
 
 import { ownField } from '../../copy-object.ts';
-import type { JsonObject } from '../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { valueFields } from '../schema/value-fields.ts';
@@ -22,7 +22,7 @@ export function ownershipOf(value: unknown, node: SchemaNode | undefined): Owner
       return listKeysOf(node) === undefined ? 'leaf' : 'list';
     case undefined:
     case 'any':
-      return isMap(value) && !isRaw(node) ? 'map' : 'leaf';
+      return isJsonObject(value) && !isRaw(node) ? 'map' : 'leaf';
     default:
       return 'leaf';
   }
@@ -33,14 +33,9 @@ function isRaw(node: SchemaNode | undefined): boolean {
   return node !== undefined && (node.mapType === 'atomic' || node.goType === 'runtime.RawExtension');
 }
 
-/** Returns whether a value is a JSON object. */
-export function isMap(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** Returns a value as a map. Any other value counts as an empty one. */
 export function asMap(value: unknown): JsonObject {
-  return isMap(value) ? value : emptyMap;
+  return isJsonObject(value) ? value : emptyMap;
 }
 
 /** Returns a value as a list. Any other value counts as an empty one. */
@@ -102,7 +97,7 @@ export function elementOf(item: unknown, list: SchemaNode): string | MissingKeyE
 
 function keyedElement(item: unknown, keys: readonly string[], items: SchemaNode | undefined): string | MissingKeyError {
   if (item === null) return { problem: 'associative list with keys may not have a null element' };
-  if (!isMap(item)) return { problem: 'associative list with keys may not have non-map elements' };
+  if (!isJsonObject(item)) return { problem: 'associative list with keys may not have non-map elements' };
   const fields: KeyField[] = [];
   for (const key of keys) {
     const value = ownField(item, key) ?? items?.fields?.[key]?.default;
@@ -116,7 +111,7 @@ function keyedElement(item: unknown, keys: readonly string[], items: SchemaNode 
 }
 
 function setElement(item: unknown): string | MissingKeyError {
-  if (isMap(item)) return { problem: "associative list without keys has an element that's a map type" };
+  if (isJsonObject(item)) return { problem: "associative list without keys has an element that's a map type" };
   if (Array.isArray(item)) return { problem: 'not supported: associative list with lists as elements' };
   if (item === null) return { problem: "associative list without keys has an element that's an explicit null" };
   return valueElement(item);

@@ -1,5 +1,6 @@
 /** The elements of a path to a field, in normalized form: `f:name`, `k:{"port":80}`, `v:"value"`, `i:3`. */
 
+import { compareTexts } from '../../texts.ts';
 import { quoted } from '../field-errors.ts';
 import { goJson, goPlain } from './go-json.ts';
 
@@ -164,9 +165,4 @@ function compareValues(a: unknown, b: unknown): number {
   if (type !== typeof b) return valueRanks.indexOf(type) - valueRanks.indexOf(typeof b);
   if (type === 'number' || type === 'boolean') return Number(a) - Number(b);
   return compareTexts(type === 'string' ? (a as string) : goJson(a), type === 'string' ? (b as string) : goJson(b));
-}
-
-function compareTexts(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }

@@ -1,11 +1,12 @@
 /** The removal of fields from an object (structured-merge-diff's `RemoveItems`). */
 
 import { setField } from '../../copy-object.ts';
+import { isJsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import type { SchemaNode } from '../schema/schema.ts';
 import { childrenAt, type FieldNode, type FieldSet, hasElement, leaf, makeNode } from './field-set.ts';
 import { itemsByElement, rememberElements } from './items-by-element.ts';
-import { elementOf, innerNode, isMap, namedField, ownershipOf } from './ownership.ts';
+import { elementOf, innerNode, namedField, ownershipOf } from './ownership.ts';
 import { fieldElement, fieldName, isKeyElement } from './path-element.ts';
 
 /** Returns the object without the fields of a set, or the same object if it has none of them. */
@@ -16,7 +17,7 @@ export function withoutItems(object: object, set: FieldSet, node: SchemaNode | u
 /** Removes the fields from a value. A map or list that becomes empty is replaced by null. */
 function removeFields(value: unknown, set: FieldSet, node: SchemaNode | undefined): unknown {
   if (set.size === 0) return value;
-  if (isMap(value)) return ownershipOf(value, node) === 'map' ? removeFromMap(value, set, node) : null;
+  if (isJsonObject(value)) return ownershipOf(value, node) === 'map' ? removeFromMap(value, set, node) : null;
   if (Array.isArray(value))
     return ownershipOf(value, node) === 'list' ? removeFromList(value, set, node as SchemaNode) : null;
   return value;

@@ -44,3 +44,13 @@ function keyOfSubject({ kind, name, namespace }: Subject, bindingNamespace: stri
 function inNamespace(namespace: string, key: string): string {
   return `${namespace} ${key}`;
 }
+
+/** Returns a user in the form of the API. */
+export function userFields({ name, uid, groups, extra }: UserInfo): object {
+  return {
+    username: name,
+    ...(uid && { uid }),
+    ...(groups && groups.length > 0 && { groups }),
+    ...(extra && Object.keys(extra).length > 0 && { extra }),
+  };
+}

@@ -1,12 +1,11 @@
 /** The conversion of JSON values to CEL values, by the types of their schema (apiserver's `UnstructuredToVal`). */
 
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { type CelField, type CelType, dyn } from './cel-type.ts';
 import { findField } from './declared-type.ts';
 import { EvaluationError } from './evaluation-error.ts';
 import { parseDuration, parseTimestamp } from './timestamps.ts';
 import { Bytes, CelMap, List, type ListIdentity, type Value } from './value.ts';
-
-type Json = Readonly<Record<string, unknown>>;
 
 /** Converts a JSON value. The contents of lists and objects are converted only when an expression reads them. */
 export function toCelValue(json: unknown, type: CelType): Value {
@@ -25,9 +24,9 @@ export function toCelValue(json: unknown, type: CelType): Value {
     case 'list':
       return Array.isArray(json) ? toList(json, type) : toUntypedValue(json);
     case 'map':
-      return isObject(json) ? toMap(json, type.value) : toUntypedValue(json);
+      return isJsonObject(json) ? toMap(json, type.value) : toUntypedValue(json);
     case 'object':
-      return isObject(json) ? toObject(json, type.fields) : toUntypedValue(json);
+      return isJsonObject(json) ? toObject(json, type.fields) : toUntypedValue(json);
     default:
       return toUntypedValue(json);
   }
@@ -45,16 +44,12 @@ function toInteger(json: unknown): Value {
   return typeof json === 'number' && Number.isInteger(json) ? BigInt(json) : toUntypedValue(json);
 }
 
-function isObject(json: unknown): json is Json {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
-}
-
 /** Converts a value without a schema by its JSON type. */
 function toUntypedValue(json: unknown): Value {
   if (typeof json === 'number') return Number.isInteger(json) ? BigInt(json) : json;
   if (typeof json === 'string' || typeof json === 'boolean') return json;
   if (Array.isArray(json)) return toList(json, { kind: 'list', item: dyn });
-  return isObject(json) ? toMap(json, dyn) : null;
+  return isJsonObject(json) ? toMap(json, dyn) : null;
 }
 
 function toList(items: readonly unknown[], type: CelType & { kind: 'list' }): List {
@@ -64,7 +59,7 @@ function toList(items: readonly unknown[], type: CelType & { kind: 'list' }): Li
   return new List(items.length, (index) => toCelValue(items[index], item), facts);
 }
 
-function toMap(json: Json, type: CelType): CelMap {
+function toMap(json: JsonObject, type: CelType): CelMap {
   const names = Object.keys(json);
   return new CelMap(
     names.length,
@@ -73,7 +68,7 @@ function toMap(json: Json, type: CelType): CelMap {
   );
 }
 
-function toObject(json: Json, fields: ReadonlyMap<string, CelField>): CelMap {
+function toObject(json: JsonObject, fields: ReadonlyMap<string, CelField>): CelMap {
   const isThere = ({ name }: CelField) => Object.hasOwn(json, name);
   const keys = () => [...fields].filter(([, field]) => isThere(field)).map(([name]) => name);
   const find = (key: Value) => {

@@ -1,10 +1,9 @@
 /** The comparison of quantities by their amount: `1Ki` and `1024` are the same, but are stored as the client writes them. */
 
 import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
+import type { JsonObject } from '../../json-object.ts';
 import { isQuantity, parseQuantity } from '../quantity.ts';
 import { fieldOf, type SchemaNode, schemaOf } from '../schema/schema.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Returns the old object with each quantity written as in the new one, if both are the same amount. A comparison of the
@@ -30,7 +29,7 @@ function respellItems(old: readonly unknown[], now: readonly unknown[], items: S
   return withItems(old, (item, i) => respell(item, now[i], items));
 }
 
-function respellFields(old: Fields, now: Fields, node: SchemaNode): Fields {
+function respellFields(old: JsonObject, now: JsonObject, node: SchemaNode): JsonObject {
   let changed: Record<string, unknown> | undefined;
   for (const name in old) {
     const before = old[name];
@@ -48,6 +47,6 @@ function isSameAmount(a: unknown, b: unknown): boolean {
   return isQuantity(a) && isQuantity(b) && parseQuantity(a).nano === parseQuantity(b).nano;
 }
 
-function isFields(value: unknown): value is Fields {
+function isFields(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null;
 }

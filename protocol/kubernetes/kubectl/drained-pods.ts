@@ -1,6 +1,7 @@
 /** Which pods a drain takes from a node, and which stand in its way. */
 
 import type { Pod } from '../../objects.ts';
+import { isMirror } from '../kinds/core/pod/pod-facts.ts';
 import { controllerOf, objectKey } from '../meta.ts';
 
 /** The flags of `drain` that decide about pods. */
@@ -26,9 +27,8 @@ const left: PodVerdict = { isTaken: false };
  * Decides about a pod. `missingDaemonSet` has the message of the API server if the DaemonSet that owns the pod is gone.
  */
 export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaemonSet?: string): PodVerdict {
-  const { metadata, spec, status } = pod;
   if (isSkipped(pod, rules, nowMs)) return left;
-  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
   const owner = controllerOf(pod);
   if (owner?.kind === 'DaemonSet' && !hasEnded) {
     if (missingDaemonSet === undefined)
@@ -37,9 +37,9 @@ export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaem
         : { isTaken: false, error: 'DaemonSet-managed Pods (use --ignore-daemonsets to ignore)' };
     if (!rules.force) return { isTaken: false, error: missingDaemonSet };
   }
-  if (metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return left;
+  if (isMirror(pod)) return left;
   if (hasEnded) return taken;
-  if (!rules.deletesLocalData && spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined))
+  if (!rules.deletesLocalData && pod.spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined))
     return { isTaken: false, error: 'Pods with local storage (use --delete-emptydir-data to override)' };
   if (owner !== undefined) return taken;
   return rules.force

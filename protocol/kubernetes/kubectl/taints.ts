@@ -1,6 +1,7 @@
 /** The rules of `kubectl taint`: how it reads its arguments, and what they do to the taints of a node. */
 
 import type { Node, Taint } from '../../objects.ts';
+import { effects } from '../kinds/core/pod/taint-validation.ts';
 import { labelValue, qualifiedName } from '../names.ts';
 
 /** Makes the error to throw for one of kubectl's messages. */
@@ -11,8 +12,6 @@ export interface TaintChanges {
   readonly added: readonly Taint[];
   readonly removed: readonly Taint[];
 }
-
-const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 /** Reads arguments such as `gpu=yes:NoSchedule` and `gpu-`. */
 export function parseTaints(specs: readonly string[], refuse: Refuse): TaintChanges {

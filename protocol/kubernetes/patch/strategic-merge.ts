@@ -1,11 +1,10 @@
 /** Strategic merge patch, which merges lists by their merge keys and follows the directives in the patch. */
 
 import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
 import { keysOf } from '../../large-maps.ts';
 import { goPlain } from '../apply/go-json.ts';
 import { fieldOf, mergeKeyOf, type SchemaNode } from '../schema/schema.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
 
 type List = readonly unknown[];
 
@@ -27,16 +26,16 @@ export class PatchError extends Error {
  *
  * @throws PatchError with the messages of apimachinery's `strategicpatch`.
  */
-export function strategicMerge(original: Fields, patch: Fields, node: SchemaNode | undefined): Fields {
+export function strategicMerge(original: JsonObject, patch: JsonObject, node: SchemaNode | undefined): JsonObject {
   const operation = patch[directive];
-  if (operation === 'replace') return asWritten(patch) as Fields;
+  if (operation === 'replace') return asWritten(patch) as JsonObject;
   if (operation === 'delete') return {};
   if (operation !== undefined && operation !== 'merge')
     throw new PatchError(`unknown patch type: ${goPlain(operation)}`);
   return hasDirectives(patch) ? mergeDirected(original, patch, node) : mergePlain(original, patch, node);
 }
 
-function hasDirectives(patch: Fields): boolean {
+function hasDirectives(patch: JsonObject): boolean {
   for (const field of keysOf(patch)) if (isDirective(field)) return true;
   return false;
 }
@@ -45,7 +44,7 @@ function isDirective(field: string): boolean {
   return field[0] === '$';
 }
 
-function mergePlain(original: Fields, patch: Fields, node: SchemaNode | undefined): Fields {
+function mergePlain(original: JsonObject, patch: JsonObject, node: SchemaNode | undefined): JsonObject {
   let changed: Record<string, unknown> | undefined;
   for (const field of keysOf(patch)) {
     const old = ownField(original, field);
@@ -58,7 +57,7 @@ function mergePlain(original: Fields, patch: Fields, node: SchemaNode | undefine
   return changed === undefined ? original : withFields(original, changed);
 }
 
-function mergeDirected(original: Fields, patch: Fields, node: SchemaNode | undefined): Fields {
+function mergeDirected(original: JsonObject, patch: JsonObject, node: SchemaNode | undefined): JsonObject {
   const base = applyRetainKeys(original, patch);
   const changed: Record<string, unknown> = {};
   for (const [field, change] of fieldChanges(patch)) {
@@ -75,7 +74,7 @@ interface FieldChange {
   order?: List;
 }
 
-function fieldChanges(patch: Fields): Map<string, FieldChange> {
+function fieldChanges(patch: JsonObject): Map<string, FieldChange> {
   const changes = new Map<string, FieldChange>();
   const of = (field: string): FieldChange => {
     const change = changes.get(field) ?? {};
@@ -97,7 +96,7 @@ function listOf(key: string, value: unknown): List {
 }
 
 /** Applies `$retainKeys`: only these fields of the original stay, and the patch may not set any others. */
-function applyRetainKeys(original: Fields, patch: Fields): Fields {
+function applyRetainKeys(original: JsonObject, patch: JsonObject): JsonObject {
   const keys = patch[retainKeys];
   if (keys === undefined) return original;
   if (!Array.isArray(keys)) throw new PatchError('invalid patch format of retainKeys list');
@@ -136,12 +135,12 @@ function mergeField(old: unknown, { value, removed, order }: FieldChange, node: 
 function checkOrder(old: List, value: unknown, order: List, key: string | undefined): void {
   const all: List = Array.isArray(value) ? value : [];
   if (old.length + all.length === 0) throw new PatchError('no elements in any of the given slices');
-  const items = all.filter((item) => !isFields(item) || item[directive] !== 'delete');
-  const idOf = (item: unknown) => (key !== undefined && isFields(item) ? item[key] : item);
+  const items = all.filter((item) => !isJsonObject(item) || item[directive] !== 'delete');
+  const idOf = (item: unknown) => (key !== undefined && isJsonObject(item) ? item[key] : item);
   let [at, next] = [0, 0];
   while (at < items.length && next < order.length) {
     const item = items[at];
-    if (isFields(item) && item[directive] !== undefined) at++;
+    if (isJsonObject(item) && item[directive] !== undefined) at++;
     else if (idOf(item) === idOf(order[next++])) at++;
   }
   if (at === items.length || order.length === 0) return;
@@ -154,10 +153,10 @@ function checkOrder(old: List, value: unknown, order: List, key: string | undefi
  * old list, where new items take the places at the end that deleted ones have left.
  */
 function orderAfter(old: List, patch: unknown, key: string): List {
-  if (!Array.isArray(patch) || !isFields(old[0])) return old;
+  if (!Array.isArray(patch) || !isJsonObject(old[0])) return old;
   const { base, items } = applyItemDirectives(old, patch, key);
   if (base.length === 0 || base.length === old.length) return old;
-  const known = new Set(base.map((one) => (one as Fields)[key]));
+  const known = new Set(base.map((one) => (one as JsonObject)[key]));
   return [...base, ...items.filter((item) => !known.has(item[key]))].slice(0, old.length);
 }
 
@@ -167,7 +166,7 @@ function mergeValue(old: unknown, value: unknown, node: SchemaNode | undefined):
   if (Array.isArray(value)) {
     return Array.isArray(old) && strategy.includes('merge') ? mergeLists(old, value, node) : asWritten(value);
   }
-  if (!isFields(value) || !isFields(old)) return value;
+  if (!isJsonObject(value) || !isJsonObject(old)) return value;
   return strategy.includes('replace') ? withoutDirectives(value) : strategicMerge(old, value, node);
 }
 
@@ -175,7 +174,7 @@ function mergeLists(old: List, patch: List, node: SchemaNode | undefined): List 
   if (old.length === 0 && patch.length === 0) return old;
   const key = node === undefined ? undefined : mergeKeyOf(node);
   const first = old[0] ?? patch[0];
-  if (!isFields(first)) return orderMergedList([...new Set([...old, ...patch])], patch, old, undefined);
+  if (!isJsonObject(first)) return orderMergedList([...new Set([...old, ...patch])], patch, old, undefined);
   if (key === undefined) throw new PatchError('cannot merge lists without merge key');
   const { base, items } = applyItemDirectives(old, patch, key);
   const merged = [...base];
@@ -183,7 +182,7 @@ function mergeLists(old: List, patch: List, node: SchemaNode | undefined): List 
   const positions = new Map<unknown, number>();
   for (let i = 0; i < base.length; i++) {
     const one = base[i];
-    const name = isFields(one) ? one[key] : undefined;
+    const name = isJsonObject(one) ? one[key] : undefined;
     if (!positions.has(name)) positions.set(name, i);
   }
   let isInOrder = positions.size === base.length;
@@ -191,7 +190,7 @@ function mergeLists(old: List, patch: List, node: SchemaNode | undefined): List 
   for (const item of items) {
     const index = positions.get(item[key]) ?? -1;
     if (index < 0) positions.set(item[key], merged.push(asWritten(item)) - 1);
-    else merged[index] = strategicMerge(merged[index] as Fields, item, node?.items);
+    else merged[index] = strategicMerge(merged[index] as JsonObject, item, node?.items);
     if (index <= last) isInOrder = false;
     last = index;
   }
@@ -199,12 +198,12 @@ function mergeLists(old: List, patch: List, node: SchemaNode | undefined): List 
 }
 
 /** Applies the items that are directives, and returns the others. */
-function applyItemDirectives(old: List, patch: List, key: string): { base: List; items: Fields[] } {
-  const items: Fields[] = [];
+function applyItemDirectives(old: List, patch: List, key: string): { base: List; items: JsonObject[] } {
+  const items: JsonObject[] = [];
   const deletedKeys: unknown[] = [];
   let replaces = false;
   for (const item of patch) {
-    if (!isFields(item)) throw new PatchError('expected a map in a list merged by key');
+    if (!isJsonObject(item)) throw new PatchError('expected a map in a list merged by key');
     const order = item[directive];
     if (order === 'replace') {
       replaces = true;
@@ -220,7 +219,7 @@ function applyItemDirectives(old: List, patch: List, key: string): { base: List;
   if (replaces) return { base: [], items };
   if (deletedKeys.length === 0) return { base: old, items };
   const deleted = new Set(deletedKeys);
-  return { base: old.filter((one) => !isFields(one) || !deleted.has(one[key])), items };
+  return { base: old.filter((one) => !isJsonObject(one) || !deleted.has(one[key])), items };
 }
 
 /**
@@ -234,7 +233,7 @@ function withoutDirectives(value: unknown): unknown {
       withoutDirectives,
     );
   }
-  if (!isFields(value)) return value;
+  if (!isJsonObject(value)) return value;
   if (value[directive] !== undefined) return undefined;
   let changed: Record<string, unknown> | undefined;
   for (const field of keysOf(value)) {
@@ -250,7 +249,7 @@ function withoutDirectives(value: unknown): unknown {
 /** Returns a value without the fields that no object has: nulls, and directives that nobody followed. */
 function asWritten(value: unknown): unknown {
   if (Array.isArray(value)) return withItems(value, asWritten);
-  if (!isFields(value)) return value;
+  if (!isJsonObject(value)) return value;
   let changed: Record<string, unknown> | undefined;
   for (const field of keysOf(value)) {
     const inner = value[field];
@@ -263,11 +262,7 @@ function asWritten(value: unknown): unknown {
 }
 
 function isDirectiveItem(item: unknown): boolean {
-  return isFields(item) && item[directive] !== undefined;
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonObject(item) && item[directive] !== undefined;
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The table of a custom resource, with the printer columns of its definition. */
 
+import { isJsonObject } from '../../json-object.ts';
+import { sortedMap } from '../field-errors.ts';
 import { ageSince, timeOf } from './age.ts';
 import {
   ageColumn,
@@ -124,14 +126,6 @@ function goNumber(value: number): string {
 
 /** Formats JSON as Go does: with sorted fields, and with HTML characters escaped by their number. */
 function goJson(value: unknown): string {
-  const text = JSON.stringify(value, (_, inner: unknown) => (isObject(inner) ? sorted(inner) : inner));
+  const text = JSON.stringify(value, (_, inner: unknown) => (isJsonObject(inner) ? sortedMap(inner) : inner));
   return text.replaceAll(/[<>&\u2028\u2029]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function sorted(object: object): object {
-  return Object.fromEntries(Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -8,12 +8,12 @@ import {
   certificateRequestResource,
   subjectOfRequest,
 } from '../../../../protocol/kubernetes/kinds/certificates/certificate-signing-request.ts';
+import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { KubernetesObject, Node, Pod, Status } from '../../../../protocol/objects.ts';
 import type { InFlightRequest } from '../request/in-flight-request.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
-import { isMirror } from './pod-defaults.ts';
 
 /**
  * Returns why a node may not write an object, or undefined if it may, and for other users. `object` is undefined for a

@@ -27,11 +27,6 @@ function missingToleration(tolerations: readonly Toleration[], key: string, seco
   return isTolerated ? [] : [{ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: seconds }];
 }
 
-/** Returns whether a pod is a mirror pod: it represents a static pod of a kubelet. */
-export function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
-}
-
 /** The relevant fields of a PriorityClass. */
 export interface PriorityClass {
   readonly name: string;
@@ -74,6 +69,7 @@ export function keepPriority(pod: Pod, { spec }: Pod): Pod {
   });
 }
 
-function withSpec(pod: Pod, change: Partial<PodSpec>): Pod {
+/** Copies a pod with changed fields of its spec. */
+export function withSpec(pod: Pod, change: Partial<PodSpec>): Pod {
   return copyWith(pod, { spec: copyWith(pod.spec, change) });
 }

@@ -1,13 +1,14 @@
 /** The defaults of a pod's RuntimeClass: the overhead of its runtime, and the nodes that support it (RuntimeClass). */
 
 import type * as node from 'kubernetes-types/node/v1.js';
-import { copyWith, ownField } from '../../../../protocol/copy-object.ts';
+import { ownField } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { KubernetesObject, Pod, Status, Toleration } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
 import { nameForRefusal } from './naming.ts';
+import { withSpec } from './pod-defaults.ts';
 
 type RuntimeClass = Omit<node.RuntimeClass, 'apiVersion' | 'kind' | 'metadata'> & KubernetesObject;
 
@@ -34,10 +35,6 @@ export function applyRuntimeClass(state: Pick<ApiServerState, 'caches'>, pod: Po
   const withOverhead = podFixed === undefined ? pod : withSpec(pod, { overhead: podFixed });
   const completed = scheduling === undefined ? withOverhead : applyScheduling(withOverhead, scheduling);
   return typeof completed === 'string' ? refuse(completed) : completed;
-}
-
-function withSpec(pod: Pod, change: Partial<Pod['spec']>): Pod {
-  return copyWith(pod, { spec: copyWith(pod.spec, change) });
 }
 
 function applyScheduling(pod: Pod, { nodeSelector = {}, tolerations = [] }: node.Scheduling): Pod | string {

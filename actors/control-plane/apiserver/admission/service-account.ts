@@ -2,14 +2,15 @@
 
 import type * as core from 'kubernetes-types/core/v1.js';
 import { copyOf, copyWith } from '../../../../protocol/copy-object.ts';
+import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import { nameSuffix } from '../../../../protocol/kubernetes/uid.ts';
 import type { Container, Pod, PodSpec, ServiceAccount, Status } from '../../../../protocol/objects.ts';
+import { fnv1a } from '../../../../protocol/texts.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
 import { nameForRefusal } from './naming.ts';
-import { isMirror } from './pod-defaults.ts';
 
 /** The account of a pod that does not name one. */
 const defaultAccount = 'default';
@@ -117,16 +118,9 @@ const tokenSource: core.ProjectedVolumeSource = {
  */
 function suffixOf({ metadata }: Pod, account: ServiceAccount): string {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid;
-  let state = hash(`${owner ?? `${metadata.namespace}/${metadata.name ?? ''}`} ${account.metadata.uid ?? ''}`);
+  let state = fnv1a(`${owner ?? `${metadata.namespace}/${metadata.name ?? ''}`} ${account.metadata.uid ?? ''}`);
   return nameSuffix(() => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return state / 2 ** 32;
   });
-}
-
-/** Returns the 32-bit FNV-1a hash of a text. */
-function hash(text: string): number {
-  let sum = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) sum = Math.imul(sum ^ text.charCodeAt(i), 0x01000193) >>> 0;
-  return sum;
 }

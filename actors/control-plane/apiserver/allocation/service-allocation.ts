@@ -2,6 +2,7 @@
 
 import { pickAddress } from '../../../../protocol/kubernetes/allocation/cluster-ip.ts';
 import { pickPort } from '../../../../protocol/kubernetes/allocation/node-port.ts';
+import { needsHealthCheck } from '../../../../protocol/kubernetes/kinds/core/service/service.ts';
 import { needsClusterIP, needsNodePorts } from '../../../../protocol/kubernetes/kinds/core/service/service-shape.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { KeyValue } from '../../../../protocol/messages/etcd.ts';
@@ -63,7 +64,7 @@ export function allocateService(
   const ports = needsNodePorts(spec) ? withNodePorts(spec.ports ?? [], choosePort) : spec.ports;
   if (ports === 'full') return failure.internalError('failed to allocate a nodePort: range is full');
   if (ports !== undefined && ports !== spec.ports) spec = { ...spec, ports };
-  if (needsHealthPort(spec) && !spec.healthCheckNodePort) {
+  if (needsHealthCheck(spec) && !spec.healthCheckNodePort) {
     const healthCheckNodePort = choosePort(new Set((spec.ports ?? []).map((port) => port.nodePort ?? 0)));
     if (healthCheckNodePort === undefined)
       return failure.internalError('failed to allocate requested HealthCheck NodePort 0: range is full');
@@ -85,10 +86,6 @@ export function avoidHeldValues(
   return requested === undefined
     ? new Set([...avoid, ...found.map(({ key }) => key)])
     : alreadyAllocated(service, requested.key);
-}
-
-function needsHealthPort({ type, externalTrafficPolicy }: Service['spec']): boolean {
-  return type === 'LoadBalancer' && externalTrafficPolicy === 'Local';
 }
 
 /** Allocates the missing node ports. Returns the same list if none is missing, and `full` if no port is free. */

@@ -1,6 +1,7 @@
 /** Server-side apply to one object: returns the merged object with its field managers, or the refusal. */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
+import { isJsonObject } from '../../../../protocol/json-object.ts';
 import { conflictStatus, withoutConflicts } from '../../../../protocol/kubernetes/apply/conflicts.ts';
 import {
   fieldsLastApplied,
@@ -8,7 +9,6 @@ import {
   withLastApplied,
 } from '../../../../protocol/kubernetes/apply/last-applied.ts';
 import { type FieldManagers, noManagers } from '../../../../protocol/kubernetes/apply/managers.ts';
-import { isMap } from '../../../../protocol/kubernetes/apply/ownership.ts';
 import type { WriteScope } from '../../../../protocol/kubernetes/apply/scope.ts';
 import {
   type ApplyRequest,
@@ -47,7 +47,9 @@ export function applyConfiguration(
     existing === undefined ? noManagers : (managersOf(existing) ?? managersBefore(scope, existing, time));
   const result = applyForManager(scope, live, managers, { manager: fieldManager, config, force, time });
   if (isRefusal(result)) return result;
-  const object = isMap(result.object.metadata) ? result.object : copyWith(result.object, { metadata: noMetadata });
+  const object = isJsonObject(result.object.metadata)
+    ? result.object
+    : copyWith(result.object, { metadata: noMetadata });
   const annotated = fieldManager === kubectlManager ? withLastApplied(object, config) : object;
   return withManagers(annotated, result.managers, existing?.metadata.managedFields);
 }

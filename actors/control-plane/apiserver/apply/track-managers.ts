@@ -92,7 +92,7 @@ function unlessUnconverted(managersAfter: () => FieldManagers): FieldManagers {
 }
 
 /** Returns a stored object in the version of the request. */
-function toRequestedKind({ form }: InFlightRequest, object: KubernetesObject): KubernetesObject {
+export function toRequestedKind({ form }: InFlightRequest, object: KubernetesObject): KubernetesObject {
   return form === undefined ? object : convertObject(form, object);
 }
 

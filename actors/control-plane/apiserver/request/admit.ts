@@ -1,5 +1,6 @@
 /** The admission of new and updated objects, in the order of kube-apiserver's plugins. */
 
+import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { protectionFinalizers } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { controllerOf, withFinalizer } from '../../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod, PodSpec, ServiceAccount, Status } from '../../../../protocol/objects.ts';
@@ -9,7 +10,7 @@ import { addIngressClass, addStorageClass } from '../admission/default-classes.t
 import { applyLimitDefaults, limitRangesIn, limitRefusal } from '../admission/limit-ranger.ts';
 import { withOwnSubnet } from '../admission/node-subnet.ts';
 import { addNotReadyTaint } from '../admission/node-taint.ts';
-import { addPriority, addTolerations, isMirror, keepPriority, type PriorityClass } from '../admission/pod-defaults.ts';
+import { addPriority, addTolerations, keepPriority, type PriorityClass } from '../admission/pod-defaults.ts';
 import { evaluateNamespace, evaluatePod, isSecured, type PodSecurityResult } from '../admission/pod-security.ts';
 import { addTopologyLabels } from '../admission/pod-topology-labels.ts';
 import { applyRuntimeClass } from '../admission/runtime-class.ts';

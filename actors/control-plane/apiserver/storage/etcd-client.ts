@@ -1,7 +1,7 @@
 /** The API server's calls to etcd: it uses one member at a time, and the next one when that fails. */
 
 import type { Self } from '../../../../protocol/actor.ts';
-import { failure } from '../../../../protocol/kubernetes/status.ts';
+import { errorWithoutReason, failure } from '../../../../protocol/kubernetes/status.ts';
 import type { EtcdRefused } from '../../../../protocol/messages/etcd.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import type { Status } from '../../../../protocol/objects.ts';
@@ -77,16 +77,11 @@ export function isMemberFailure(callFailure: CallFailure): boolean {
 
 /** Returns the error for a failed call, in the words of kube-apiserver. */
 export function callRefusal(state: ApiServerState, callFailure: CallFailure): Status {
-  if (callFailure.type === 'etcd.refused') return unknownError(callFailure.body.message);
+  if (callFailure.type === 'etcd.refused') return errorWithoutReason(callFailure.body.message);
   if (callFailure.body.reason !== 'refused')
     return failure.timeout('request did not complete within requested timeout - context deadline exceeded');
   const dialing = `dial tcp ${currentMember(state)}: connect: connection refused`;
-  return unknownError(
+  return errorWithoutReason(
     `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dialing}"`,
   );
-}
-
-/** Returns the Status of an error that has no API reason: a 500 with the error's text. */
-function unknownError(message: string): Status {
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, code: 500 };
 }

@@ -6,7 +6,7 @@ import {
   duplicatesRefusal,
   optionsRefusal,
 } from '../../../../protocol/kubernetes/apply/apply-refusals.ts';
-import { conversionOf, convertObject } from '../../../../protocol/kubernetes/conversion.ts';
+import { conversionOf } from '../../../../protocol/kubernetes/conversion.ts';
 import { decodeCustom } from '../../../../protocol/kubernetes/custom-resources/coerce.ts';
 import { decodeObject } from '../../../../protocol/kubernetes/decoding/decode.ts';
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
@@ -15,7 +15,7 @@ import type { ObjectPatch } from '../../../../protocol/messages/api.ts';
 import type { KeyValue } from '../../../../protocol/messages/etcd.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import { applyConfiguration } from '../apply/apply-patch.ts';
-import { scopeFor } from '../apply/track-managers.ts';
+import { scopeFor, toRequestedKind } from '../apply/track-managers.ts';
 import { creationRefusal } from '../authorization/write-guards.ts';
 import { toRequestedVersion } from '../custom-resources/versions.ts';
 import {
@@ -94,7 +94,7 @@ export const applyStages: StageTable<ApplyStages> = {
     next: ['reading', 'deciding', 'committing'],
     after(context, request, data) {
       const existing = toRequestedVersion(request, data.undecided.existing);
-      const decoded = decodeMerged(request, data.undecided.object, inRequestedForm(request, existing));
+      const decoded = decodeMerged(request, data.undecided.object, toRequestedKind(request, existing));
       return update.decide(context, request, data, decideDecoded(context, request, data, decoded, existing));
     },
   }),
@@ -148,7 +148,7 @@ function merge(
   own: ObjectUpdate,
   existing: KubernetesObject,
 ): UpdateDecision | UndecidedChange<'decoding' | 'deciding'> {
-  const converted = inRequestedForm(request, existing);
+  const converted = toRequestedKind(request, existing);
   const merged = applyConfiguration(context, request, scopeFor(request), converted);
   if (isRefusal(merged)) return { do: 'refuse', status: merged };
   return isLargeWrite(request, merged)
@@ -192,10 +192,6 @@ function changeMissing(context: DecisionContext, request: InFlightRequest): Firs
     request,
     resourceVersion === undefined ? applied : withMeta(applied, { resourceVersion: undefined }),
   );
-}
-
-function inRequestedForm({ form }: InFlightRequest, existing: KubernetesObject): KubernetesObject {
-  return form === undefined ? existing : convertObject(form, existing);
 }
 
 /** Decodes the merged object. Returns it with its defaults, after a check of name and namespace. */

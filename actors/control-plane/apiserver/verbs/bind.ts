@@ -2,7 +2,7 @@
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
-import { notSupported, required } from '../../../../protocol/kubernetes/field-errors.ts';
+import { validateBinding } from '../../../../protocol/kubernetes/kinds/core/binding.ts';
 import { omitField } from '../../../../protocol/kubernetes/kinds/fill-fields.ts';
 import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import { createdStatus, failure } from '../../../../protocol/kubernetes/status.ts';
@@ -30,7 +30,7 @@ export const bindStages: StageTable<BindStages> = {
     for: 'seat',
     next: ['reading', 'committing'],
     after(context, request) {
-      const errors = bindingErrors(bindingOf(request));
+      const errors = validateBinding(bindingOf(request));
       return errors.length > 0
         ? refuseWith(failure.invalid('Binding', request.name, errors))
         : update.begin(context, request, {});
@@ -42,13 +42,6 @@ export const bindStages: StageTable<BindStages> = {
 
 function bindingOf(request: InFlightRequest): Binding {
   return bodyOf<ObjectCreate>(request).object as Binding;
-}
-
-function bindingErrors({ target }: Binding) {
-  const { kind = '', name = '' } = target ?? {};
-  const isNode = kind === '' || kind === 'Node';
-  const kindErrors = isNode ? [] : [notSupported('target.kind', kind, ['Node', '<empty>'])];
-  return name === '' ? [...kindErrors, required('target.name')] : kindErrors;
 }
 
 function change(

@@ -3,6 +3,7 @@
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import type { Attributes } from '../../../../protocol/kubernetes/authorization/attributes.ts';
 import type { PolicyRule } from '../../../../protocol/kubernetes/authorization/roles.ts';
+import { userFields } from '../../../../protocol/kubernetes/authorization/subjects.ts';
 import { authenticated, systemMasters } from '../../../../protocol/kubernetes/authorization/users.ts';
 import type { AccessReview } from '../../../../protocol/kubernetes/kinds/authorization/reviews.ts';
 import { groupKind } from '../../../../protocol/kubernetes/resources.ts';
@@ -46,7 +47,7 @@ const statusHandlers: Readonly<Record<string, ReviewHandler>> = {
   SubjectAccessReview: (context, _request, { spec = {} }) => accessStatus(context, subjectOf(spec), spec),
   LocalSubjectAccessReview: (context, _request, { spec = {} }) => accessStatus(context, subjectOf(spec), spec),
   SelfSubjectRulesReview: (context, request, review) => rulesStatus(context, requesterOf(request), review),
-  SelfSubjectReview: (_context, request) => ({ userInfo: userInfoOf(requesterOf(request)) }),
+  SelfSubjectReview: (_context, request) => ({ userInfo: userFields(requesterOf(request)) }),
   TokenReview: (_context, _request, review) => tokenStatus(review),
 };
 
@@ -83,16 +84,6 @@ function rulesStatus({ state }: DecisionContext, user: UserInfo, review: AccessR
 
 function resourceRule({ verbs, apiGroups, resources, resourceNames }: PolicyRule) {
   return { verbs, apiGroups, resources, ...(resourceNames !== undefined && { resourceNames }) };
-}
-
-/** Returns a user in the form of the API. */
-function userInfoOf({ name, uid, groups, extra }: UserInfo): object {
-  return {
-    username: name,
-    ...(uid !== undefined && uid !== '' && { uid }),
-    ...(groups !== undefined && groups.length > 0 && { groups }),
-    ...(extra !== undefined && Object.keys(extra).length > 0 && { extra }),
-  };
 }
 
 function tokenStatus(review: KubernetesObject): object | Status {

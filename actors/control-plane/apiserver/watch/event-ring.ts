@@ -2,6 +2,7 @@
  * The recent changes of a resource, from which a watch resumes: a ring buffer that grows while its changes are recent.
  */
 
+import { countBefore } from '../../../../protocol/binary-search.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 
 /** One change, shared by all watches of an API server. */
@@ -92,12 +93,6 @@ export function oldestResumable(ring: EventRing): number {
  * Calls a function for each change after a revision, in order. The caller has checked that the revision is not too old.
  */
 export function forEachEventAfter(ring: EventRing, revision: number, visit: (event: CacheEvent) => void): void {
-  let low = 0;
-  let high = ring.size;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (eventAt(ring, middle).revision <= revision) low = middle + 1;
-    else high = middle;
-  }
-  for (let i = low; i < ring.size; i++) visit(eventAt(ring, i));
+  const first = countBefore(ring.size, (i) => eventAt(ring, i).revision <= revision);
+  for (let i = first; i < ring.size; i++) visit(eventAt(ring, i));
 }

@@ -7,6 +7,7 @@ import { isSelected, nodeNameOf, type Selection } from '../../../../protocol/kub
 import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import { atVersion, fromStored } from '../../../../protocol/kubernetes/storage/stored-object.ts';
 import type { KeyValue } from '../../../../protocol/messages/etcd.ts';
+import { removeFrom } from '../../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { addEvent, type CacheEvent, type EventRing, makeEventRing } from './event-ring.ts';
 import { makeWatcherIndex, type WatcherIndex } from './watcher-index.ts';
@@ -152,12 +153,6 @@ function addTo(index: Map<string, Entries>, name: string, entry: CachedObject): 
   const group = index.get(name);
   if (group === undefined) index.set(name, new Map([[entry.key, entry]]));
   else group.set(entry.key, entry);
-}
-
-function removeFrom(index: Map<string, Entries>, name: string, key: string): void {
-  const group = index.get(name);
-  group?.delete(key);
-  if (group?.size === 0) index.delete(name);
 }
 
 /** Returns the cache of a group-resource. */

@@ -6,6 +6,7 @@ import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { ResourceKind } from '../../../../protocol/kubernetes/resources.ts';
 import { nodeNameOf, type Selection } from '../../../../protocol/kubernetes/storage/selection.ts';
 import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
+import { addToSet, removeFrom } from '../../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 
 /** An open watch. `from` and `stream` are the client's. */
@@ -50,9 +51,7 @@ export function addWatcher(index: WatcherIndex, watcher: Watcher): void {
     return;
   }
   const [map, key] = slot;
-  const watchers = map.get(key);
-  if (watchers === undefined) map.set(key, new Set([watcher]));
-  else watchers.add(watcher);
+  addToSet(map, key, watcher);
 }
 
 /** Removes a watch. */
@@ -63,9 +62,7 @@ export function removeWatcher(index: WatcherIndex, watcher: Watcher): void {
     return;
   }
   const [map, key] = slot;
-  const watchers = map.get(key);
-  watchers?.delete(watcher);
-  if (watchers?.size === 0) map.delete(key);
+  removeFrom(map, key, watcher);
 }
 
 function slotOf(index: WatcherIndex, selection: Selection): [Map<string, Set<Watcher>>, string] | undefined {

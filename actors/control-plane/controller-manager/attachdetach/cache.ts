@@ -10,6 +10,7 @@ import {
   type VolumeAttachment,
 } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../../protocol/kubernetes/meta.ts';
+import { removeFrom } from '../../../../protocol/multimap.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import { byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
 import type { ControllerSelf } from '../controller/reconciler.ts';
@@ -128,10 +129,6 @@ export function putAttachment(known: AttachDetachCache, volume: string, node: st
 
 /** Forgets a volume on a node. */
 export function removeAttachment({ attached, onNode }: AttachDetachCache, volume: string, node: string): void {
-  const byNode = attached.get(volume);
-  byNode?.delete(node);
-  if (byNode?.size === 0) attached.delete(volume);
-  const volumes = onNode.get(node);
-  volumes?.delete(volume);
-  if (volumes?.size === 0) onNode.delete(node);
+  removeFrom(attached, volume, node);
+  removeFrom(onNode, node, volume);
 }

@@ -2,6 +2,7 @@
 
 import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
+import { appendTo } from '../../../../protocol/multimap.ts';
 import type { DaemonSet, Node, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
@@ -60,9 +61,7 @@ export function byNode(pods: readonly Pod[], nodeOf: (pod: Pod) => string | unde
   for (const pod of pods) {
     const node = nodeOf(pod);
     if (node === undefined || (isEnded(pod) && isDeleting(pod))) continue;
-    const group = groups.get(node);
-    if (group === undefined) groups.set(node, [pod]);
-    else group.push(pod);
+    appendTo(groups, node, pod);
   }
   return groups;
 }

@@ -1,17 +1,16 @@
 /** The pods of a DaemonSet. Each is created for one node, and the scheduler can place it on no other. */
 
+import { templateGeneration } from '../../../../protocol/kubernetes/kinds/apps/daemon-set.ts';
 import type { DaemonSet, Pod, Toleration } from '../../../../protocol/objects.ts';
 import { revisionLabel } from '../history/revisions.ts';
 import { podOf } from '../pods/template.ts';
 
-/** The annotation in which the API server counts the changes of a DaemonSet's template. It is older than revisions. */
-const generationAnnotation = 'deprecated.daemonset.template.generation';
 const generationLabel = 'pod-template-generation';
 
 /** Makes the pod for a node. `hash` is that of the revision it is created from. */
 export function newPod(set: DaemonSet, node: string, hash: string): Pod {
   const { metadata, spec } = podOf(set, set.spec.template);
-  const generation = set.metadata.annotations?.[generationAnnotation];
+  const generation = set.metadata.annotations?.[templateGeneration];
   const labels = {
     ...metadata.labels,
     ...(generation !== undefined && { [generationLabel]: generation }),
@@ -29,7 +28,7 @@ export function newPod(set: DaemonSet, node: string, hash: string): Pod {
 
 /** Returns whether a pod was made from the present template, by the hash of its revision or by the generation. */
 export function isUpdated(set: DaemonSet, { metadata }: Pod, hash: string): boolean {
-  const generation = set.metadata.annotations?.[generationAnnotation];
+  const generation = set.metadata.annotations?.[templateGeneration];
   const isSameGeneration = generation !== undefined && metadata.labels?.[generationLabel] === generation;
   return isSameGeneration || (hash !== '' && metadata.labels?.[revisionLabel] === hash);
 }

@@ -6,7 +6,8 @@ import { withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import type { EndpointSubset, Endpoints, Service } from '../../../../protocol/objects.ts';
 import { isOverCapacity, truncateSubsets } from './capacity.ts';
 
-const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
+/** The annotation with the time of the change that caused a write. */
+export const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
 /** The annotation of Endpoints that are used for leader election. They have no Service. */
 export const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';

@@ -4,6 +4,7 @@ import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { controllerReference, withMeta } from '../../../../protocol/kubernetes/meta.ts';
 import type { EndpointPort, EndpointSlice, Node, Pod, Service } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
+import { triggerTimeAnnotation } from '../endpoint/endpoints.ts';
 import { prefixOf } from '../pods/template.ts';
 import { type AddressType, addressTypesOf, desiredEndpoints, type PortGroup } from './desired-endpoints.ts';
 import { portsKey } from './endpoint-set.ts';
@@ -121,8 +122,6 @@ function newSlice(service: Service, addressType: AddressType, ports: EndpointPor
     ports,
   };
 }
-
-const triggerTimeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** Writes the time of the change that caused a write into a slice, or removes the last one. */
 export function withTriggerTime(slice: EndpointSlice, time: string | undefined): EndpointSlice {

@@ -5,6 +5,7 @@
 
 import { isDeleting } from '../../../../protocol/kubernetes/meta.ts';
 import { findKind, type ResourceKind } from '../../../../protocol/kubernetes/resources.ts';
+import { addToSet, removeFrom } from '../../../../protocol/multimap.ts';
 import type { KubernetesObject, OwnerReference } from '../../../../protocol/objects.ts';
 
 /** An object in the graph. */
@@ -68,8 +69,9 @@ export function addGraphNode(graph: OwnerGraph, resource: string, object: Kubern
   const now = ownersOf(object);
   // Most changes keep the owners, and then both versions of the object share the same list.
   if (before !== now) {
-    for (const owner of before) if (!now.some((other) => other.uid === owner.uid)) detach(graph, owner.uid, uid);
-    for (const owner of now) attach(graph, owner.uid, uid);
+    for (const owner of before)
+      if (!now.some((other) => other.uid === owner.uid)) removeFrom(graph.dependents, owner.uid, uid);
+    for (const owner of now) addToSet(graph.dependents, owner.uid, uid);
   }
   if (existing === undefined) {
     const item = { uid, resource, object };
@@ -85,7 +87,7 @@ export function removeGraphNode(graph: OwnerGraph, uid: string): GraphNode | und
   const item = graph.items.get(uid);
   if (item === undefined) return undefined;
   graph.items.delete(uid);
-  for (const owner of ownersOf(item.object)) detach(graph, owner.uid, uid);
+  for (const owner of ownersOf(item.object)) removeFrom(graph.dependents, owner.uid, uid);
   return item;
 }
 
@@ -136,16 +138,4 @@ export function blockersOf(graph: OwnerGraph, owner: string): GraphNode[] {
   return dependentsOf(graph, owner).filter(({ object }) =>
     ownersOf(object).some(({ uid, blockOwnerDeletion }) => uid === owner && blockOwnerDeletion === true),
   );
-}
-
-function attach({ dependents }: OwnerGraph, owner: string, uid: string): void {
-  const uids = dependents.get(owner);
-  if (uids === undefined) dependents.set(owner, new Set([uid]));
-  else uids.add(uid);
-}
-
-function detach({ dependents }: OwnerGraph, owner: string, uid: string): void {
-  const uids = dependents.get(owner);
-  uids?.delete(uid);
-  if (uids?.size === 0) dependents.delete(owner);
 }

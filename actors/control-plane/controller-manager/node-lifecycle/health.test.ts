@@ -8,7 +8,11 @@ import { epoch, lease, node } from '../testing/objects.ts';
 import { type NodeHealth, tryUpdateNodeHealth } from './health.ts';
 
 const grace = { monitorMs: 40_000, startupMs: 60_000 };
-const heard: NodeHealth = { ready: conditionOf(node('n1'), 'Ready'), heardAtMs: 0, renewTime: '2026-01-01T00:00:00Z' };
+const heard: NodeHealth = {
+  ready: conditionOf(node('n1').status?.conditions, 'Ready'),
+  heardAtMs: 0,
+  renewTime: '2026-01-01T00:00:00Z',
+};
 const oldLease = lease('n1', '2026-01-01T00:00:00Z');
 
 /** Returns the decision this number of ms after the last heartbeat. Both clocks started at that time. */

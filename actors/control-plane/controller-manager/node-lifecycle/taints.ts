@@ -1,6 +1,7 @@
 /** The taints that follow from a node's conditions, and how they are changed. */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import { isSameTaint } from '../../../../protocol/kubernetes/kubectl/taints.ts';
 import type { Node, NodeCondition, Taint } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { patchCall } from '../controller/patches.ts';
@@ -84,8 +85,4 @@ export function taintCall({ node, add, remove }: TaintChange, nowMs: number): Ca
     metadata: { resourceVersion },
     spec: { taints: taints.length > 0 ? taints : null },
   });
-}
-
-function isSameTaint(a: Taint, b: Taint): boolean {
-  return a.key === b.key && a.effect === b.effect;
 }

@@ -1,6 +1,7 @@
 /** The hash of a pod template, which distinguishes the templates of an owner in names and labels. */
 
 import type { PodTemplateSpec } from '../../../../protocol/objects.ts';
+import { fnv1a } from '../../../../protocol/texts.ts';
 
 /** The letters of hashes, chosen so that they form no words (apimachinery's `rand.SafeEncodeString`). */
 const letters = 'bcdfghjklmnpqrstvwxz2456789';
@@ -13,17 +14,11 @@ export function templateHash(template: PodTemplateSpec, collisions: number): str
 
 /** Hashes a value. The order of its fields does not matter. */
 function hashValue(value: unknown, hash: number): number {
-  if (Array.isArray(value)) return value.reduce<number>((sum, part) => hashValue(part, sum), hashText('[', hash));
-  if (typeof value !== 'object' || value === null) return hashText(`${typeof value}:${String(value)}`, hash);
+  if (Array.isArray(value)) return value.reduce<number>((sum, part) => hashValue(part, sum), fnv1a('[', hash));
+  if (typeof value !== 'object' || value === null) return fnv1a(`${typeof value}:${String(value)}`, hash);
   const fields = value as Record<string, unknown>;
   return Object.keys(fields)
     .filter((key) => fields[key] !== undefined)
     .sort()
-    .reduce((sum, key) => hashValue(fields[key], hashText(`.${key}`, sum)), hashText('{', hash));
-}
-
-function hashText(text: string, seed: number): number {
-  let hash = seed;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash;
+    .reduce((sum, key) => hashValue(fields[key], fnv1a(`.${key}`, sum)), fnv1a('{', hash));
 }

@@ -1,5 +1,7 @@
 /** A sorted index of keys: an array in chunks with binary search, so that an insert moves at most one chunk. */
 
+import { countBefore } from '../../../../protocol/binary-search.ts';
+
 /** An entry of the index: anything with a key. Keys are ordered by UTF-16 code units, like those of `prefixEnd`. */
 export interface IndexEntry {
   readonly key: string;
@@ -96,23 +98,9 @@ function mergeAt<T extends IndexEntry>(chunks: T[][], at: number): void {
 
 /** Returns the last chunk that begins at or before the key; the first one when there is none. */
 function chunkOf<T extends IndexEntry>(chunks: T[][], key: string): number {
-  let low = 0;
-  let high = chunks.length - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >>> 1;
-    if (chunks[middle]![0]!.key <= key) low = middle;
-    else high = middle - 1;
-  }
-  return low;
+  return countBefore(chunks.length - 1, (i) => chunks[i + 1]![0]!.key <= key);
 }
 
 function lowerBound<T extends IndexEntry>(chunk: T[], key: string): number {
-  let low = 0;
-  let high = chunk.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (chunk[middle]!.key < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(chunk.length, (i) => chunk[i]!.key < key);
 }

@@ -13,9 +13,6 @@ export interface Lease {
 /** The longest time to live of a lease, in seconds. As etcd's `MaxLeaseTTL`. */
 export const maxLeaseTtlSeconds = 9_000_000_000;
 
-/** How much of its quota the store reserves for a lease, in bytes. As etcd's `leaseOverhead`. */
-export const leaseOverheadBytes = 64;
-
 /**
  * Returns the shortest time to live in seconds: one and a half election timeouts, so that it outlasts a change of
  * leaders. As etcd.

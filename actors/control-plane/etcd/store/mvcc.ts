@@ -1,5 +1,6 @@
 /** The multi-version store: every key with its versions, which can be read at the current or an earlier revision. */
 
+import { countBefore } from '../../../../protocol/binary-search.ts';
 import type { KeyValue, KvOpResult, RangeBody } from '../../../../protocol/messages/etcd.ts';
 import { deleteKey, emptyIndex, insertKey, type KeyIndex, scanKeys } from './key-index.ts';
 
@@ -75,14 +76,8 @@ export function currentVersion(mvcc: Mvcc, key: string): KeyValue | undefined {
 export function versionAt(history: KeyHistory, revision: number): KeyValue | undefined {
   const { head, past } = history;
   if (head.modRevision <= revision) return isAlive(head) ? head : undefined;
-  let low = 0;
-  let high = past.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (past[middle]!.kv.modRevision <= revision) low = middle + 1;
-    else high = middle;
-  }
-  const found = past[low - 1]?.kv;
+  const count = countBefore(past.length, (i) => past[i]!.kv.modRevision <= revision);
+  const found = past[count - 1]?.kv;
   return found !== undefined && isAlive(found) ? found : undefined;
 }
 
@@ -183,14 +178,7 @@ export function dropHistory(mvcc: Mvcc, history: KeyHistory): void {
 /** Returns the index in `changes` of the first change at or after a revision. */
 export function firstChange(mvcc: Pick<Mvcc, 'changes'>, revision: number): number {
   const { changes } = mvcc;
-  let low = 0;
-  let high = changes.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (changes[middle]!.modRevision < revision) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(changes.length, (i) => changes[i]!.modRevision < revision);
 }
 
 function withoutValue(kv: KeyValue): KeyValue {

@@ -6,9 +6,6 @@ import { byIndex, type Indexers, type Store } from '../../../client-go/store.ts'
 import { matchesRequired, nodeAffinityOfTerms } from '../node-terms.ts';
 import { devicesOf, poolKey, type ResourceSlice, type SliceDevice } from './slice-devices.ts';
 
-/** Amounts in billionths by counter, for each set of counters. */
-export type CounterSets = ReadonlyMap<string, ReadonlyMap<string, bigint>>;
-
 /** A pool as one node sees it. */
 export interface Pool {
   /** `driver/pool` */

@@ -1,6 +1,7 @@
 /** The handling of requests: calls to dependencies, CPU work, latency and the response. */
 
 import type { PathReply, ProgramDependency } from '../../../../protocol/container-program.ts';
+import { tryParseJson } from '../../../../protocol/json-object.ts';
 import type { CommandAnswer } from '../../../../protocol/messages/container.ts';
 import type { Packet, PacketForward, Payload } from '../../../../protocol/messages/network.ts';
 import { answerTo, refuseLookup, replyTo } from '../../network/packet.ts';
@@ -290,7 +291,7 @@ interface Review {
  */
 function reviewAnswer(content: string | undefined): string | undefined {
   if (content === undefined || !content.startsWith('{')) return undefined;
-  const review = parseReview(content);
+  const review = tryParseJson(content) as Review | undefined;
   const { apiVersion, kind, request } = review ?? {};
   if (request === undefined || (kind !== 'AdmissionReview' && kind !== 'ConversionReview')) return undefined;
   const { uid, objects = [], desiredAPIVersion } = request;
@@ -303,12 +304,4 @@ function reviewAnswer(content: string | undefined): string | undefined {
           result: { status: 'Success' },
         };
   return JSON.stringify({ apiVersion, kind, response });
-}
-
-function parseReview(content: string): Review | undefined {
-  try {
-    return JSON.parse(content) as Review;
-  } catch {
-    return undefined;
-  }
 }

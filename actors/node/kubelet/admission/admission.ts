@@ -1,5 +1,6 @@
 /** The kubelet's admission check: the node's own decision about a pod that the scheduler has bound to it. */
 
+import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { qosClass, type ResourceAmounts } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { TerminationStatus } from '../../../../protocol/messages/pod-worker.ts';
 import type { Node, Pod } from '../../../../protocol/objects.ts';
@@ -31,11 +32,6 @@ const criticalPriority = 2_000_000_000;
 export function isStatic(pod: Pod): boolean {
   const source = pod.metadata.annotations?.['kubernetes.io/config.source'];
   return source !== undefined && source !== 'api';
-}
-
-/** Returns whether a pod is the mirror of a static pod. */
-export function isMirror(pod: Pod): boolean {
-  return pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
 }
 
 /** Returns whether a pod is critical: static, a mirror, or of at least the priority `system-cluster-critical`. */

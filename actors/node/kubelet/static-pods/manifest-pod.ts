@@ -1,5 +1,6 @@
 /** Static pods: the pod that a manifest describes, and its mirror in the API. */
 
+import { mirrorKey } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import type { Container, Node, Pod } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { withDefaultTag } from '../../pod/container-worker/pull-policy.ts';
@@ -11,7 +12,6 @@ export function manifestFile(file: string): string {
 }
 
 const hashAnnotation = 'kubernetes.io/config.hash';
-const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
 /** Returns the pod of a manifest, bound to this node and named after it. Its uid is a hash of its configuration. */
 export function staticPod(manifest: Pod, node: string, file: string, nowMs: number): Pod {
@@ -85,7 +85,7 @@ export function mirrorOf(pod: Pod, node: Node | undefined): Pod {
       name,
       ...(namespace === undefined ? {} : { namespace }),
       ...(labels === undefined ? {} : { labels }),
-      annotations: { ...annotations, [mirrorAnnotation]: uid },
+      annotations: { ...annotations, [mirrorKey]: uid },
       ...(node === undefined || owner === undefined
         ? {}
         : {
@@ -101,5 +101,5 @@ export function mirrorOf(pod: Pod, node: Node | undefined): Pod {
 /** Returns whether a mirror shows exactly this configuration of a static pod, and is not being deleted. */
 export function isMirrorOf(mirror: Pod, pod: Pod): boolean {
   if (mirror.metadata.deletionTimestamp !== undefined) return false;
-  return mirror.metadata.annotations?.[mirrorAnnotation] === pod.metadata.annotations?.[hashAnnotation];
+  return mirror.metadata.annotations?.[mirrorKey] === pod.metadata.annotations?.[hashAnnotation];
 }

@@ -5,6 +5,7 @@
  * pods of other nodes: packets say which pod they come from.
  */
 
+import { mirrorKey } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { InformerChanged, InformerInput, ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { NetworkPolicy, Pod } from '../../../../protocol/objects.ts';
@@ -52,12 +53,9 @@ function recordNamespace({ namespaces }: PolicyState, { type, object }: ObjectDe
   else namespaces.set(name, labels);
 }
 
-/** Marks the mirror of a static pod, with the UID that the kubelet runs it with. */
-const mirrorAnnotation = 'kubernetes.io/config.mirror';
-
 function recordLocalPod({ localPods, applied }: PolicyState, { type, object, old }: ObjectDelta): void {
   const { uid = '', annotations, labels } = object.metadata;
-  const key = annotations?.[mirrorAnnotation] ?? uid;
+  const key = annotations?.[mirrorKey] ?? uid;
   if (type === 'DELETED') localPods.delete(key);
   else localPods.set(key, object as Pod);
   if (type !== 'MODIFIED' || old?.metadata.labels !== labels) applied.delete(key);

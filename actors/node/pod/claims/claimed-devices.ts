@@ -31,11 +31,6 @@ export function claimsOf({ metadata, spec, status }: Pod): readonly PodClaim[] |
   return name === undefined ? claims : [...claims, { alias: '', name, isOwned: false }];
 }
 
-/** Returns whether a pod claims devices. */
-export function hasClaims({ spec, status }: Pod): boolean {
-  return (spec.resourceClaims?.length ?? 0) > 0 || status?.extendedResourceClaimStatus !== undefined;
-}
-
 /** Returns why a pod must not use a claim. */
 export function claimRefusal(pod: Pod, { isOwned }: PodClaim, claim: ResourceClaim): string | undefined {
   const { name, namespace, uid } = pod.metadata;

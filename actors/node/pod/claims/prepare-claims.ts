@@ -1,5 +1,6 @@
 /** The pod worker's steps with ResourceClaims: it reads them, and has their devices prepared and given back. */
 
+import { usesClaims } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type {
   ClaimsPrepare,
@@ -14,7 +15,7 @@ import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import { getObject } from '../../../client-go/api-calls.ts';
 import { type PodWorkerSelf, recordPodEvent } from '../state.ts';
 import { refreshStatus } from '../status/status-writer.ts';
-import { claimRefusal, claimsOf, driversOf, hasClaims, type PodClaim, type ResourceClaim } from './claimed-devices.ts';
+import { claimRefusal, claimsOf, driversOf, type PodClaim, type ResourceClaim } from './claimed-devices.ts';
 
 /** What a pod's worker knows of its claims. */
 export interface ClaimState {
@@ -32,7 +33,7 @@ const callTimeoutMs = 45_000;
 
 /** Returns whether the pod claims devices. */
 export function needsClaims({ state }: PodWorkerSelf): boolean {
-  return hasClaims(state.pod);
+  return usesClaims(state.pod);
 }
 
 function claimState({ state }: PodWorkerSelf): ClaimState {

@@ -9,6 +9,7 @@ import { decodeBySchema } from '../../decoding/decode.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1035Label } from '../../names.ts';
 import { schemaOfType } from '../../schema/schema.ts';
+import { pathSegmentProblems } from '../../validation/fields.ts';
 import { validateMeta } from '../../validation/metadata.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
 import { mapFields, mapItems } from './fields.ts';
@@ -115,10 +116,4 @@ function missingWordErrors(name: string, value: string, path: string): FieldErro
   const wrong = dns1035Label(value.toLowerCase());
   if (wrong.length === 0) return [];
   return [invalid(path, value, `may have mixed case, but should otherwise match: ${wrong.join(',')}`)];
-}
-
-/** Returns the problems of a string as a segment of a URL path. */
-function pathSegmentProblems(text: string): string[] {
-  if (text === '.' || text === '..') return [`may not be '${text}'`];
-  return ['/', '%'].filter((sign) => text.includes(sign)).map((sign) => `may not contain '${sign}'`);
 }

@@ -91,7 +91,7 @@ export const daemonSetKind = defineKind<DaemonSet>('daemonsets.apps', {
 });
 
 /** The annotation that counts the changes of the template. It was a field in v1beta1. */
-const templateGeneration = 'deprecated.daemonset.template.generation';
+export const templateGeneration = 'deprecated.daemonset.template.generation';
 
 function templateGenerationOf({ metadata }: DaemonSet): number {
   return Number(metadata.annotations?.[templateGeneration] ?? 1);

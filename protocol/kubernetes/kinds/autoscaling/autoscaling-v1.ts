@@ -2,6 +2,7 @@
 
 import type * as old from 'kubernetes-types/autoscaling/v1.js';
 import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
+import { tryParseJson } from '../../../json-object.ts';
 import type { KubernetesObject } from '../../../objects.ts';
 import type { VersionConversion } from '../../conversion.ts';
 import { withMeta } from '../../meta.ts';
@@ -148,11 +149,7 @@ function inOrder(one: autoscaling.HorizontalPodAutoscalerCondition): object {
 /** Parses the value of an annotation. Ignores invalid JSON, as if the annotation was missing. */
 function parse<T>(text: string | undefined): T | undefined {
   if (text === undefined) return undefined;
-  try {
-    return JSON.parse(text) as T;
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(text) as T | undefined;
 }
 
 /** Returns the behavior with Go's field names, and null for fields that are not set. */

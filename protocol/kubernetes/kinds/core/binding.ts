@@ -15,7 +15,7 @@ export const bindingKind = defineKind<Binding>('bindings', {
 });
 
 /** Validates the node that a pod is to be bound to. */
-function validateBinding(binding: Binding): FieldError[] {
+export function validateBinding(binding: Binding): FieldError[] {
   const { kind = '', name = '' } = binding.target ?? {};
   const errors = kind === '' || kind === 'Node' ? [] : [notSupported('target.kind', kind, ['Node', '<empty>'])];
   return name === '' ? [...errors, required('target.name')] : errors;

@@ -2,8 +2,9 @@
 
 import type * as admission from 'kubernetes-types/admissionregistration/v1.js';
 import { deepEqual } from '../../../../../protocol/deep-equal.ts';
+import { isJsonObject } from '../../../../../protocol/json-object.ts';
 import { mergeApplied } from '../../../../../protocol/kubernetes/apply/merge.ts';
-import { innerNode, isMap, itemNode, ownershipOf } from '../../../../../protocol/kubernetes/apply/ownership.ts';
+import { innerNode, itemNode, ownershipOf } from '../../../../../protocol/kubernetes/apply/ownership.ts';
 import { EvaluationError } from '../../../../../protocol/kubernetes/cel/evaluation-error.ts';
 import { fromCelValue } from '../../../../../protocol/kubernetes/cel/from-cel-value.ts';
 import type { Value } from '../../../../../protocol/kubernetes/cel/value.ts';
@@ -177,7 +178,7 @@ function changedBy(
 ): KubernetesObject | string {
   const json = fromCelValue(value);
   if (isJsonPatch) return patched(object, json);
-  if (!isMap(json)) return `unsupported return type from ApplyConfiguration expression: ${typeof json}`;
+  if (!isJsonObject(json)) return `unsupported return type from ApplyConfiguration expression: ${typeof json}`;
   const { schema } = scopeFor(request);
   const atomic = atomicPaths(json, schema, '');
   if (atomic.length > 0) {
@@ -199,7 +200,7 @@ function patched(object: KubernetesObject, operations: unknown): KubernetesObjec
 
 /** Returns the paths of lists and maps that can only be replaced as a whole. */
 function atomicPaths(value: unknown, node: SchemaNode | undefined, path: string): string[] {
-  if (!isMap(value) && !Array.isArray(value)) return [];
+  if (!isJsonObject(value) && !Array.isArray(value)) return [];
   const own = node !== undefined && ownershipOf(value, node) === 'leaf' ? [path] : [];
   const inner = Array.isArray(value)
     ? value.flatMap((item, i) => atomicPaths(item, itemNode(node), `${path}[${i}]`))

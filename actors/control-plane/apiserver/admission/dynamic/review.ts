@@ -1,5 +1,6 @@
 /** The AdmissionReview: what a webhook gets, and what it may answer (apiserver's `webhook/request`). */
 
+import { tryParseJson } from '../../../../../protocol/json-object.ts';
 import { decodeBase64Text } from '../../../../../protocol/kubernetes/base64.ts';
 import { quoted } from '../../../../../protocol/kubernetes/field-errors.ts';
 import type { ResourceKind } from '../../../../../protocol/kubernetes/resources.ts';
@@ -101,7 +102,7 @@ export function verdictOf(
   const problem = responseProblem(review, version, uid, isMutating);
   if (problem !== undefined) return `received invalid webhook response: ${problem}`;
   const { allowed = false, status, patch = '', warnings, auditAnnotations } = review.response ?? {};
-  const operations = isMutating && patch !== '' ? parseJson(decodeBase64Text(patch)) : undefined;
+  const operations = isMutating && patch !== '' ? tryParseJson(decodeBase64Text(patch)) : undefined;
   if (isMutating && patch !== '' && !Array.isArray(operations))
     return 'received undecodable patch in webhook response: json: cannot unmarshal into Go value of type jsonpatch.Patch';
   return {
@@ -126,23 +127,15 @@ export function reviewIn<Body extends object = Review>(answer: WebhookAnswer): B
   if (status < 200 || status > 206) return statusError(status, contentType, content);
   if (content === '') return `0-length response with status code: ${status} and content type: ${contentType}`;
   // Every content type is read as JSON: those of controller-runtime say `text/plain`, as Go's HTTP server guesses.
-  const review = parseJson(content);
+  const review = tryParseJson(content);
   if (typeof review === 'object' && review !== null) return review as Body;
   const problem = `json parse error: invalid character '${content.trim().charAt(0)}' looking for beginning of value`;
   return `couldn't get version/kind; ${problem}`;
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the message for a response that is no success (client-go's `newUnstructuredResponseError`). */
 function statusError(status: number, contentType: string, content: string): string {
-  const own = parseJson(content) as Partial<Status> | undefined;
+  const own = tryParseJson(content) as Partial<Status> | undefined;
   if (own?.kind === 'Status' && own.message) return own.message;
   const message = contentType === '' || contentType.startsWith('text/') ? content.trim() : 'unknown';
   if (status === 401) return 'the server has asked for the client to provide credentials';

@@ -1,5 +1,6 @@
 /** The input and output of simulated programs. Input comes in pieces, so that no call takes long, whatever its size. */
 
+import { countLines } from '../../../../../protocol/texts.ts';
 import { blocked, brokenPipe, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import { appendFile, noSuchFile, openFile, pieceBytes, zeroPiece } from './file-access.ts';
 import type { InputBuffer, Pipe } from './script.ts';
@@ -29,13 +30,6 @@ function print({ outcome }: ProcessTurn, stream: 'stdout' | 'stderr', text: stri
   const last = outcome.printed.at(-1);
   if (last?.stream === stream) last.text += text;
   else outcome.printed.push({ stream, text });
-}
-
-/** Returns the number of line ends in a text. */
-export function countLines(text: string): number {
-  let count = 0;
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
-  return count;
 }
 
 /** Prints an error message and sets the exit status. */

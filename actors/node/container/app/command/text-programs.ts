@@ -1,6 +1,7 @@
 /** The simulated programs that work with text from files or from the standard input. Most take it piece by piece. */
 
 import { decodeBase64Text, encodeBase64 } from '../../../../../protocol/kubernetes/base64.ts';
+import { countLines } from '../../../../../protocol/texts.ts';
 import { awk } from './awk.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { appendFile, isSizeOnly, pieceBytes, readFile, sizeOfContent, writeFile } from './file-access.ts';
@@ -10,7 +11,6 @@ import { compilePattern, isMatch } from './regular-expressions.ts';
 import { byteCpuMs, checkSize } from './script-limits.ts';
 import { sed } from './sed.ts';
 import {
-  countLines,
   failWithMessage,
   readAll,
   readLines,

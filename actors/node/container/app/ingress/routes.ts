@@ -1,5 +1,7 @@
 /** The routes of a proxy: which backend gets a request, by its host and path. */
 
+import { groupBy } from '../../../../../protocol/multimap.ts';
+
 /** A port of a Service, to which a share of the requests goes. */
 export interface RouteBackend {
   readonly namespace: string;
@@ -40,13 +42,7 @@ export type RouteTable = Pick<ReadonlyMap<string, readonly ProxyRoute[]>, 'get'>
 
 /** Sorts routes: an exact path first, then the longest one, and of equals the first. */
 export function makeRouteTable(routes: readonly ProxyRoute[]): RouteTable {
-  const table = new Map<string, ProxyRoute[]>();
-  for (const route of routes) {
-    const host = route.host.toLowerCase();
-    const known = table.get(host);
-    if (known === undefined) table.set(host, [route]);
-    else known.push(route);
-  }
+  const table = groupBy(routes, ({ host }) => host.toLowerCase());
   const order = { exact: 0, prefix: 1, rest: 2 };
   const detail = ({ method, headers = [] }: ProxyRoute) => (method === undefined ? 0 : 1) + headers.length;
   for (const own of table.values()) {

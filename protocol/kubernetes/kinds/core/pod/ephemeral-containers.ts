@@ -10,9 +10,8 @@ import { type FieldError, forbidden, quoted } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { validateMetaUpdate } from '../../../validation/metadata.ts';
 import { validateContainers } from './container-validation.ts';
+import { isMirror } from './pod-facts.ts';
 import { withSpecGeneration } from './pod-resize.ts';
-
-const mirrorKey = 'kubernetes.io/config.mirror';
 
 /** Restores everything in a pod but its ephemeral containers. */
 export function prepareEphemeral(pod: Pod, old: Pod): Pod {
@@ -25,7 +24,7 @@ export function prepareEphemeral(pod: Pod, old: Pod): Pod {
 
 /** Validates the added containers, and that no existing one has been changed or removed. */
 export function validateEphemeral(pod: Pod, old: Pod): FieldError[] {
-  if (old.metadata.annotations?.[mirrorKey] !== undefined) {
+  if (isMirror(old)) {
     return [forbidden('', 'static pods do not support ephemeral containers')];
   }
   const path = 'spec.ephemeralContainers';

@@ -7,10 +7,9 @@ import type { Pod } from '../../../../objects.ts';
 import { type FieldError, forbidden, invalid } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { validateMetaUpdate } from '../../../validation/metadata.ts';
+import { isMirror } from './pod-facts.ts';
 import { isSidecar, qosClass } from './pod-resources.ts';
 import { validatePodSpec } from './pod-spec-validation.ts';
-
-const mirrorKey = 'kubernetes.io/config.mirror';
 
 const lists = ['containers', 'initContainers'] as const;
 
@@ -41,7 +40,7 @@ function resized(containers: readonly core.Container[], old: readonly core.Conta
 
 /** Validates that only CPU and memory have changed, and that no request or limit has been removed. */
 export function validateResize(pod: Pod, old: Pod): FieldError[] {
-  if (old.metadata.annotations?.[mirrorKey] !== undefined) return [forbidden('', 'static pods cannot be resized')];
+  if (isMirror(old)) return [forbidden('', 'static pods cannot be resized')];
   if (old.spec.os?.name === 'windows') return [forbidden('', 'windows pods cannot be resized')];
   const errors = [...validateMetaUpdate(pod.metadata, old.metadata), ...validatePodSpec(pod.spec, 'spec', true)];
   const [quality, before] = [qosClass(pod), qosClass(old)];

@@ -7,6 +7,7 @@ import { type FieldError, forbidden, invalid, required } from '../../../field-er
 import { rangeMessage } from '../../../names.ts';
 import { omitField } from '../../fill-fields.ts';
 import { validateImagePadding } from './container-validation.ts';
+import { mirrorKey } from './pod-facts.ts';
 import { validateTolerations } from './taint-validation.ts';
 
 const mutableFields = [
@@ -17,7 +18,6 @@ const mutableFields = [
   '`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)',
 ].join(',');
 
-const mirrorKey = 'kubernetes.io/config.mirror';
 const highestInt32 = 2 ** 31 - 1;
 
 /** Validates what an update has changed in a pod. The values of each field are already valid. */

@@ -21,6 +21,7 @@ import { defineKind } from '../../define-kind.ts';
 import { validateImagePadding } from './container-validation.ts';
 import { withSelectedLabels } from './label-keys.ts';
 import { defaultPod } from './pod-defaults.ts';
+import { mirrorKey } from './pod-facts.ts';
 import { qosClass } from './pod-resources.ts';
 import { validatePodSpec } from './pod-spec-validation.ts';
 import { type PodSummary, restartsCell, summarizePod } from './pod-status.ts';
@@ -36,8 +37,6 @@ const endings = new Map<string, readonly RowCondition[]>([
   ['Succeeded', [ending('Succeeded', 'The pod has completed successfully.')]],
   ['Failed', [ending('Failed', 'The pod failed.')]],
 ]);
-
-const mirrorKey = 'kubernetes.io/config.mirror';
 
 const costKey = 'controller.kubernetes.io/pod-deletion-cost';
 

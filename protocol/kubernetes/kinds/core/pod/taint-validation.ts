@@ -5,7 +5,8 @@ import { duplicate, type FieldError, invalid, notSupported, required } from '../
 import { labelValue, qualifiedName } from '../../../names.ts';
 import { nameErrors } from '../../../validation/fields.ts';
 
-const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
+/** The effects that a taint can have. */
+export const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 /** Validates the taints of a node. */
 export function validateTaints(taints: readonly Taint[], path: string): FieldError[] {

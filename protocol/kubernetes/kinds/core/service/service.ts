@@ -215,7 +215,8 @@ function syncClusterIPs(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   return spec.clusterIP ? { ...spec, clusterIPs: [spec.clusterIP] } : omitField(spec, 'clusterIPs');
 }
 
-function needsHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): boolean {
+/** Returns whether a Service needs a node port for health checks. */
+export function needsHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): boolean {
   return type === 'LoadBalancer' && externalTrafficPolicy === 'Local';
 }
 

@@ -2,7 +2,7 @@
 
 import type { AnyStateMachine, MachineContext } from 'xstate';
 import { isUnbound } from './declare-names.ts';
-import type { Message } from './message.ts';
+import type { Message, SendOptions } from './message.ts';
 
 /** Timeout and retries of a request. */
 export interface RequestOptions {
@@ -34,30 +34,6 @@ export interface RequestOptions {
    * Plain data that comes back with the reply as `message.note`, so that the sender knows what the request was about.
    */
   note?: unknown;
-}
-
-/** The way of a one-way message, and whether TCP carries it. Without options, it goes straight to its receiver, once. */
-export interface SendOptions {
-  /**
-   * The addresses that it passes on its way, in order. No actor there handles it: it arrives as one event, after the
-   * latency of all parts of the way. It is lost if an actor on the way has ended or a fault drops it on any part; a
-   * paused actor delays it. Give all messages of a connection the same list, so that the way is looked up once.
-   */
-  via?: readonly string[];
-  /**
-   * TCP carries it: if it is lost, it is sent again until it arrives. `opening`: the first packet of a connection, 1, 2,
-   * 3, 4, 5, 7, 11 … s after the first sending, up to 131 s. `data`: 0.2, 0.4, 0.8, 1.6 … s after it, at most 120 s
-   * apart, up to 925 s.
-   *
-   * `send.failed` arrives if no actor has the address and its machine is up, or if the last time is over.
-   */
-  resends?: 'opening' | 'data';
-  /**
-   * The name of the TCP connection that it belongs to. While a message is lost, the later ones of its connection wait
-   * behind it. If one of them gets through, the kernel notices the loss, and sends the lost one again at once. Without a
-   * connection, messages do not wait for each other.
-   */
-  connection?: string;
 }
 
 /** The name of a file on an actor's disk. */

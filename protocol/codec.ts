@@ -1,9 +1,8 @@
 /** The wire format of envelopes: msgpack with the fields in a fixed order, so that their names are not written. */
 
-import type { SendOptions } from './actor.ts';
 import { DecodedBodyCache, EncodedBodyCache } from './body-cache.ts';
 import { encodedBodyFlag, fieldCount, flatten, optionsFlag, unchanged } from './flat-messages.ts';
-import type { WireMessage } from './message.ts';
+import type { SendOptions, WireMessage } from './message.ts';
 import { MessagePack } from './msgpack.ts';
 
 /** Thrown for bytes that are not a frame of envelopes. */

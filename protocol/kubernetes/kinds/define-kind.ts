@@ -1,10 +1,26 @@
 /** The definition of a built-in kind: all that the cluster knows of it, in one place. */
 
 import type { KubernetesObject } from '../../objects.ts';
-import type { VersionConversion } from '../conversion.ts';
+import type { FieldError } from '../field-errors.ts';
 import { findResource, type ResourceKind } from '../resources.ts';
 import type { KindTable } from '../tables/column.ts';
 import { type KindRules, makeStrategy, type Strategy } from './strategy.ts';
+
+/** Converts objects between a version that is served and the version that is stored. */
+// biome-ignore lint/suspicious/noExplicitAny: each conversion has its own types.
+export interface VersionConversion<Shown extends KubernetesObject = any, Stored extends KubernetesObject = any> {
+  /** Converts an object to the storage version, before defaulting. */
+  toStorage(object: Shown): Stored;
+  /** Converts a stored object to the served version. */
+  toServed(object: Stored): Shown;
+  /** Maps the names of selectable fields to those of the storage version. Absent if they are the same. */
+  readonly fields?: ReadonlyMap<string, string>;
+  /** The fields that errors of the storage version call otherwise, by their names there. */
+  readonly errorFields?: ReadonlyMap<string, string>;
+  /** Validates a new object, in addition to the validation of the storage version. */
+  readonly validateCreate?: (object: Stored) => FieldError[];
+  readonly validateUpdate?: (object: Stored, old: Stored) => FieldError[];
+}
 
 /** Whether an object is ready, and what its status says: `has 2 of 3 replicas ready`. */
 export interface Readiness {

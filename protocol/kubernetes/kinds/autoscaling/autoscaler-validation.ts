@@ -6,7 +6,7 @@ import { dns1123Label } from '../../names.ts';
 import { compareQuantities, parseQuantity } from '../../quantity.ts';
 import { nameErrors, pathSegmentProblems } from '../../validation/fields.ts';
 import { validateContainerResourceName } from '../../validation/resource-validation.ts';
-import type { HorizontalPodAutoscaler } from './horizontal-pod-autoscaler.ts';
+import type { HorizontalPodAutoscaler } from './autoscaling-v1.ts';
 
 type ScalingRules = autoscaling.HPAScalingRules;
 

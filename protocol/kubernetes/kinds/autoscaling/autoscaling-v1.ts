@@ -4,9 +4,8 @@ import type * as old from 'kubernetes-types/autoscaling/v1.js';
 import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
 import { tryParseJson } from '../../../json-object.ts';
 import type { KubernetesObject } from '../../../objects.ts';
-import type { VersionConversion } from '../../conversion.ts';
 import { withMeta } from '../../meta.ts';
-import type { HorizontalPodAutoscaler } from './horizontal-pod-autoscaler.ts';
+import type { VersionConversion } from '../define-kind.ts';
 import { metricFromV1, metricStatusFromV1, metricStatusToV1, metricToV1 } from './hpa-metrics.ts';
 
 /** The annotations in which autoscaling/v1 keeps the values that it has no fields for. */
@@ -16,6 +15,13 @@ const roundTripAnnotations = {
   currentMetrics: 'autoscaling.alpha.kubernetes.io/current-metrics',
   conditions: 'autoscaling.alpha.kubernetes.io/conditions',
 } as const;
+
+/** A HorizontalPodAutoscaler of autoscaling/v2, as stored. */
+export type HorizontalPodAutoscaler = Omit<
+  autoscaling.HorizontalPodAutoscaler,
+  'apiVersion' | 'kind' | 'metadata' | 'spec'
+> &
+  KubernetesObject & { spec: autoscaling.HorizontalPodAutoscalerSpec };
 
 /** The default metric: 80 % of the requested CPU (`DefaultCPUUtilization`). */
 export const defaultMetrics: autoscaling.MetricSpec[] = [

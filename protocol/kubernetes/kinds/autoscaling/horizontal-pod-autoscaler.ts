@@ -2,7 +2,6 @@
 
 import type * as autoscaling from 'kubernetes-types/autoscaling/v2.js';
 import type { JsonObject } from '../../../json-object.ts';
-import type { KubernetesObject } from '../../../objects.ts';
 import { type FieldError, invalid } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import { ageColumn, kindTable, nameColumn, type ObjectParts, textColumn } from '../../tables/column.ts';
@@ -12,14 +11,12 @@ import { validateNonNegative } from '../../validation/fields.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillAbsent, fillMissing, mapField } from '../fill-fields.ts';
 import { validateAutoscaler, validateVersion } from './autoscaler-validation.ts';
-import { autoscalingV1, defaultMetrics, withoutRoundTripAnnotations } from './autoscaling-v1.ts';
-
-/** A HorizontalPodAutoscaler of autoscaling/v2, as stored. */
-export type HorizontalPodAutoscaler = Omit<
-  autoscaling.HorizontalPodAutoscaler,
-  'apiVersion' | 'kind' | 'metadata' | 'spec'
-> &
-  KubernetesObject & { spec: autoscaling.HorizontalPodAutoscalerSpec };
+import {
+  autoscalingV1,
+  defaultMetrics,
+  type HorizontalPodAutoscaler,
+  withoutRoundTripAnnotations,
+} from './autoscaling-v1.ts';
 
 type Behavior = autoscaling.HorizontalPodAutoscalerBehavior;
 

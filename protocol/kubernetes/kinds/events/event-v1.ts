@@ -5,12 +5,12 @@
 
 import type * as events from 'kubernetes-types/events/v1.js';
 import type { KubernetesEvent, StoredObject } from '../../../objects.ts';
-import type { VersionConversion } from '../../conversion.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1123Subdomain } from '../../names.ts';
 import { validateImmutableField } from '../../validation/fields.ts';
 import { validateFinalizerPrefixes, validateMeta } from '../../validation/metadata.ts';
 import { validateEvent } from '../core/event-validation.ts';
+import type { VersionConversion } from '../define-kind.ts';
 
 type EventV1 = StoredObject<events.Event>;
 

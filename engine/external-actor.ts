@@ -1,7 +1,7 @@
 /** External actors: addresses driven by a test, a story or the outside world instead of a statechart. */
 
-import type { ActorDefinition, AnyEvent, RequestOptions, Self, SendOptions, StreamKey } from '../protocol/actor.ts';
-import type { Message } from '../protocol/message.ts';
+import type { ActorDefinition, AnyEvent, RequestOptions, Self, StreamKey } from '../protocol/actor.ts';
+import type { Message, SendOptions } from '../protocol/message.ts';
 import type { ActorInstance, ActorSlot } from './core/actor-slot.ts';
 import type { EngineCore } from './core/engine-core.ts';
 import type { ExternalActorCall, RequestKey } from './core/engine-input.ts';

@@ -1,6 +1,6 @@
 /** Bounces: a sender that waits for an answer learns that no actor is there to give it, as with a refused connection. */
 
-import type { SendOptions } from '../../protocol/actor.ts';
+import type { SendOptions } from '../../protocol/message.ts';
 import type { SendFailed } from '../../protocol/messages/system.ts';
 import type { ActorSlot } from '../core/actor-slot.ts';
 import type { MessageRefusal } from '../core/connections.ts';

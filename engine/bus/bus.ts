@@ -1,6 +1,6 @@
 /** The message bus in memory: sends each envelope to its receiver, which gets it after the latency of the link. */
 
-import type { SendOptions } from '../../protocol/actor.ts';
+import type { SendOptions } from '../../protocol/message.ts';
 import type { ActorInstance, ActorSlot, AddressLink } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import {

@@ -1,7 +1,7 @@
 /** Tests of messages that pass other addresses on their way, and of those that TCP sends again. */
 
 import { expect, test } from 'vitest';
-import type { SendOptions } from '../../protocol/actor.ts';
+import type { SendOptions } from '../../protocol/message.ts';
 import { Engine } from '../engine.ts';
 import type { ExternalActor } from '../external-actor.ts';
 

@@ -1,7 +1,7 @@
 /** The inputs of a run from outside, as plain data that can be recorded and replayed. */
 
-import type { RequestOptions, SendOptions, StreamKey } from '../../protocol/actor.ts';
-import type { WireMessage } from '../../protocol/message.ts';
+import type { RequestOptions, StreamKey } from '../../protocol/actor.ts';
+import type { SendOptions, WireMessage } from '../../protocol/message.ts';
 import type { FaultBoundary, MessageVerdict } from './faults.ts';
 import type { CertificateLifetime, ClockFault, DiskSettings, MachineSite } from './machines.ts';
 import type { MessageMatch } from './message-matcher.ts';

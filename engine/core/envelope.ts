@@ -1,7 +1,6 @@
 /** The envelope: the same class for every message, so that the code that handles messages stays fast. */
 
-import type { SendOptions } from '../../protocol/actor.ts';
-import type { WireMessage } from '../../protocol/message.ts';
+import type { SendOptions, WireMessage } from '../../protocol/message.ts';
 
 /** The role of an envelope. It is sent along: a request and its reply carry the same number. */
 export type EnvelopeRole = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7;

@@ -1,6 +1,6 @@
 /** The fingerprint of a run: a number that changes as soon as any message in the run changes. */
 
-import type { SendOptions } from '../../protocol/actor.ts';
+import type { SendOptions } from '../../protocol/message.ts';
 import { contentHash, textHash } from '../hash/content-hash.ts';
 import { finalizeHash, mixHash } from '../hash/hash.ts';
 import type { ActorSlot, AddressLink, ForwardingPath } from './actor-slot.ts';

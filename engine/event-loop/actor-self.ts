@@ -9,11 +9,10 @@ import type {
   ProcessorWork,
   RequestOptions,
   Self,
-  SendOptions,
   SpawnOptions,
   StreamKey,
 } from '../../protocol/actor.ts';
-import type { Message } from '../../protocol/message.ts';
+import type { Message, SendOptions } from '../../protocol/message.ts';
 import { publishMessage, sendMessage } from '../bus/bus.ts';
 import { closeStream, openStream } from '../bus/client-stream.ts';
 import { forgetRequest, forwardRequest, sendReply, sendRequest } from '../bus/requests.ts';

@@ -9,36 +9,10 @@ import type {
   Payload,
   SocketAddress,
 } from '../../../protocol/messages/network.ts';
-import { type BalancedWay, isForgotten } from './balanced-way.ts';
+import { type BalancedWay, type ClientConnection, isForgotten } from './balanced-way.ts';
 import { drawRequestCount, type HttpClient } from './http-client.ts';
 import { freePort, type LocalPorts, localPort, portsKey, takePort } from './local-ports.ts';
 import { type PausingClient, pauseReconnect } from './reconnect.ts';
-
-/** A connection of a client. */
-export interface ClientConnection {
-  readonly flow: string;
-  readonly client: HttpClient;
-  /** The name of its host in the pool. */
-  readonly host: string;
-  /** The network by which it enters the cluster. */
-  readonly network: string;
-  /** The name under which its local port is counted; empty if its client is one of many. */
-  readonly ports: string;
-  readonly openedMs: number;
-  /** The answer to its opening, until then undefined. */
-  accepted: Packet | undefined;
-  /** The requests that wait for that, by number. */
-  readonly waiting: number[];
-  /** The number of requests that it carries, with those. */
-  active: number;
-  /** The number of requests that it may still take, and that it has answered. */
-  left: number;
-  answered: number;
-  idleSinceMs: number;
-  /** No further request may use it. */
-  isEnding: boolean;
-  readonly balanced: BalancedWay | undefined;
-}
 
 /** The connections to one host. */
 interface HostConnections {

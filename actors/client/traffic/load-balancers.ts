@@ -5,17 +5,10 @@ import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { FailureKind, TrafficNode } from '../../../protocol/messages/traffic.ts';
 import type { BalancedWay } from '../connections/balanced-way.ts';
 import type { HttpClient } from '../connections/http-client.ts';
-import type { TrafficRequest, TrafficSelf, TrafficState } from './state.ts';
+import type { KnownBalancer, TrafficRequest, TrafficSelf, TrafficState } from './state.ts';
 
 /** How long a client goes by what a load balancer has said. */
 const knownMs = 1000;
-
-/** A load balancer, as a client knows it. */
-export interface KnownBalancer extends FoundTargets {
-  readonly untilMs: number;
-  /** How it keeps connections to its targets, if it is a proxy. */
-  readonly proxyClient?: HttpClient;
-}
 
 /** What comes back with the answer of a load balancer: the request that waits for it, and its address. */
 export interface TargetsNote {

@@ -1,10 +1,10 @@
 /** The state of a traffic generator. */
 
 import type { Self } from '../../../protocol/actor.ts';
+import type { FoundTargets } from '../../../protocol/messages/balancers.ts';
 import type { TrafficAsk, TrafficInput, TrafficNode } from '../../../protocol/messages/traffic.ts';
 import { type ConnectionPool, emptyPool, type PooledRequest } from '../connections/connection-pool.ts';
 import { clientOf, type HttpClient } from '../connections/http-client.ts';
-import type { KnownBalancer } from './load-balancers.ts';
 import type { Measurements } from './measurements.ts';
 import { type Destination, parseTarget } from './target.ts';
 
@@ -92,4 +92,11 @@ export function initialState(input: TrafficInput): TrafficState {
     names: new Map(),
     measurements: { seconds: [], byServer: {} },
   };
+}
+
+/** A load balancer, as a client knows it. */
+export interface KnownBalancer extends FoundTargets {
+  readonly untilMs: number;
+  /** How it keeps connections to its targets, if it is a proxy. */
+  readonly proxyClient?: HttpClient;
 }

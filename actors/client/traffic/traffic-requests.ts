@@ -13,11 +13,10 @@ import type {
 import type { RequestExpired, SendFailed } from '../../../protocol/messages/system.ts';
 import type { FailureKind, TrafficAnswered, TrafficAsk, TrafficNode } from '../../../protocol/messages/traffic.ts';
 import { cloudSubject, clusterOf, nodeAddress, nodeOf } from '../../../protocol/subjects.ts';
-import { type BalancedWay, isForgotten } from '../connections/balanced-way.ts';
+import { type BalancedWay, type ClientConnection, isForgotten } from '../connections/balanced-way.ts';
 import {
   abandonRequest,
   breakRequest,
-  type ClientConnection,
   endConnections,
   handleAccepted,
   handleEnded,
@@ -33,16 +32,9 @@ import { firstQuery, nextQuery } from '../resolver/look-up.ts';
 import { isOutside } from '../resolver/outside-names.ts';
 import { clusterFirstDns } from '../resolver/pod-dns.ts';
 import { makeResolver } from '../resolver/resolv-conf.ts';
-import {
-  answerOfProxy,
-  chooseTarget,
-  isRepeatedByProxy,
-  type KnownBalancer,
-  noteBalancer,
-  type TargetsNote,
-} from './load-balancers.ts';
+import { answerOfProxy, chooseTarget, isRepeatedByProxy, noteBalancer, type TargetsNote } from './load-balancers.ts';
 import { countAnswer, countFailure, countRetry } from './measurements.ts';
-import type { TrafficRequest, TrafficSelf, TrafficState } from './state.ts';
+import type { KnownBalancer, TrafficRequest, TrafficSelf, TrafficState } from './state.ts';
 import { type Destination, isAddress, sourceAddress } from './target.ts';
 import { askWhy, explainedPerSecond } from './unanswered-requests.ts';
 

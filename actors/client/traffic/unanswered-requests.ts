@@ -1,7 +1,7 @@
 /** Finds out what requests without an answer wait for, so that the verdict can name it. */
 
 import type { RequestAbandon } from '../../../protocol/messages/traffic.ts';
-import type { ClientConnection } from '../connections/connection-pool.ts';
+import type { ClientConnection } from '../connections/balanced-way.ts';
 import type { TrafficRequest, TrafficSelf } from './state.ts';
 
 /** How many of the unanswered requests of a second are explained: enough to tell what most of them wait for. */

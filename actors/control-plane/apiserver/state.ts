@@ -12,9 +12,9 @@ import { type DeadlineHeap, makeDeadlineHeap } from '../../client-go/deadline-he
 import { type DefinitionQueue, makeDefinitionQueue } from './custom-resources/definitions/definition-queue.ts';
 import type { flags } from './flags.ts';
 import { makeSeatUse, type SeatUse } from './flow-control/seat-use.ts';
-import type { ServerLoad } from './load/answering.ts';
+import type { CachedMemory } from './load/memory.ts';
 import type { InFlightRequest } from './request/in-flight-request.ts';
-import { makeRecentWrites, type RecentWrites } from './request/recent-writes.ts';
+import { makeRecentWrites, type RecentWrites, type SentReply } from './request/recent-writes.ts';
 import { makeWatchCache, type WatchCache } from './watch/watch-cache.ts';
 import type { Watcher } from './watch/watcher-index.ts';
 
@@ -183,4 +183,18 @@ export function initialState(input: ApiServerInput): ApiServerState {
     presence: 0,
     compaction: { version: 0, revision: 0 },
   };
+}
+
+/** The answers that a server with limits makes, by the number of the request. */
+export interface ServerLoad {
+  readonly answering: Map<number, Answering>;
+  sendingBytes: number;
+  cached: CachedMemory | undefined;
+}
+
+/** A request whose answer is being made. */
+export interface Answering {
+  readonly work: number;
+  readonly reply: SentReply;
+  readonly bytes: number;
 }

@@ -7,7 +7,8 @@ import type { Container, Pod } from '../../../protocol/objects.ts';
 import { hostnameLabel } from '../scheduler/labels.ts';
 import { totalsOf } from '../scheduler/pod-requirements.ts';
 import { addNode, type Candidate, placePod, placeSomewhere, refusalOn, revert, type Snapshot } from './snapshot.ts';
-import { isDaemonPod, type NodeTemplate, newNodeOf } from './templates.ts';
+import type { NodeTemplate } from './state.ts';
+import { isDaemonPod, newNodeOf } from './templates.ts';
 
 /** Pods that differ in nothing that matters to the scheduler. */
 export type PodGroup = readonly [Candidate, ...Candidate[]];

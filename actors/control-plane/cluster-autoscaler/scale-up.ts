@@ -8,9 +8,10 @@ import { estimate, groupPods, type PodGroup } from './estimate.ts';
 import { bestOption, type ExpanderContext, type ExpansionOption } from './expanders.ts';
 import type { ClusterAutoscalerConfig } from './flags.ts';
 import type { GroupState } from './group-states.ts';
-import { balance, isSimilar } from './similar-groups.ts';
+import { balance, isSimilar, type SizeChange } from './similar-groups.ts';
 import { addNode, type Candidate, refusalOn, revert, type Snapshot } from './snapshot.ts';
-import { type NodeTemplate, newNodeOf } from './templates.ts';
+import type { NodeTemplate } from './state.ts';
+import { newNodeOf } from './templates.ts';
 
 /** What the decision looks at. */
 export interface ScaleUpInput {
@@ -20,12 +21,6 @@ export interface ScaleUpInput {
   readonly config: ClusterAutoscalerConfig;
   readonly expander: Omit<ExpanderContext, 'nodeCount'>;
   readonly isResting: (group: string) => boolean;
-}
-
-/** A group that gets another size. */
-export interface SizeChange {
-  readonly group: NodeGroup;
-  readonly size: number;
 }
 
 /** What each group says to some pods: it refused them, or it could not grow. */

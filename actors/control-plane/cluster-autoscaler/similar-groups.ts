@@ -3,8 +3,7 @@
 import { milliValue, parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
 import type { CloudNodeGroupStatus as NodeGroup } from '../../../protocol/messages/cloud.ts';
 import { groupLabel } from '../../client/cloud/group-machine.ts';
-import type { SizeChange } from './scale-up.ts';
-import type { NodeTemplate } from './templates.ts';
+import type { NodeTemplate } from './state.ts';
 
 /** Labels that may differ. */
 const ignoredLabels = new Set([
@@ -38,6 +37,12 @@ function freeOf({ node, pods }: NodeTemplate): Amounts {
     cpu: `${milliValue(parseQuantity(cpu)) - used('milliCpu')}m`,
     memory: milliValue(parseQuantity(memory)) / 1000 - used('memory'),
   };
+}
+
+/** A group that gets another size. */
+export interface SizeChange {
+  readonly group: NodeGroup;
+  readonly size: number;
 }
 
 /** Returns whether the nodes of two groups are alike. */

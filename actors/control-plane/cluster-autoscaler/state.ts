@@ -7,12 +7,12 @@ import { makeStore, type Store } from '../../client-go/store.ts';
 import type { GpuDriverConfig } from '../../node/device-driver/flags.ts';
 import type { KubeletConfig } from '../../node/kubelet/flags.ts';
 import { type DeviceObjects, makeDeviceObjects } from '../scheduler/devices/device-objects.ts';
+import type { ResourceSlice } from '../scheduler/devices/slice-devices.ts';
 import { makeStorage, type StorageObjects } from '../scheduler/storage.ts';
 import type { ClusterAutoscalerConfig } from './flags.ts';
 import { type GroupMemory, makeGroupMemory } from './group-states.ts';
 import type { Priorities } from './priorities.ts';
-import type { PlacementHints } from './snapshot.ts';
-import type { NodeTemplate } from './templates.ts';
+import type { Candidate, PlacementHints } from './snapshot.ts';
 
 /** The input of the cluster autoscaler. */
 export interface ClusterAutoscalerInput {
@@ -98,4 +98,11 @@ export function initialState(input: ClusterAutoscalerInput): ClusterAutoscalerSt
     since: new Map(),
     events: makeEventRecorder('cluster-autoscaler'),
   };
+}
+
+/** A node that does not exist yet, its first pods, and its devices. */
+export interface NodeTemplate {
+  readonly node: Node;
+  readonly pods: readonly Candidate[];
+  readonly slices?: readonly ResourceSlice[];
 }

@@ -14,15 +14,8 @@ import type { ResourceSlice } from '../scheduler/devices/slice-devices.ts';
 import { slicesFor, slicesOn } from './devices.ts';
 import type { ClusterAutoscalerConfig } from './flags.ts';
 import { readinessOf } from './readiness.ts';
-import { type Candidate, candidateOf, type NewNode, type Snapshot } from './snapshot.ts';
-import type { ClusterAutoscalerInput } from './state.ts';
-
-/** A node that does not exist yet, its first pods, and its devices. */
-export interface NodeTemplate {
-  readonly node: Node;
-  readonly pods: readonly Candidate[];
-  readonly slices?: readonly ResourceSlice[];
-}
+import { candidateOf, type NewNode, type Snapshot } from './snapshot.ts';
+import type { ClusterAutoscalerInput, NodeTemplate } from './state.ts';
 
 export const deletionTaint = 'ToBeDeletedByClusterAutoscaler';
 export const candidateTaint = 'DeletionCandidateOfClusterAutoscaler';

@@ -1,6 +1,6 @@
 /** The DNS actor: watches Services and EndpointSlices, and resolves names. */
 
-import { defineActor, type Self } from '../../../protocol/actor.ts';
+import { defineActor } from '../../../protocol/actor.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type {
   InformerChanged,
@@ -9,37 +9,13 @@ import type {
   ObjectDelta,
 } from '../../../protocol/messages/informer.ts';
 import type { NameResolve } from '../../../protocol/messages/network.ts';
-import type { EndpointSlice, Service } from '../../../protocol/objects.ts';
+import type { Service } from '../../../protocol/objects.ts';
 import { childAddress, clusterOf, controlPlaneGroup } from '../../../protocol/subjects.ts';
-import { makeOutsideCache, type OutsideCache } from '../../client/dns-server/outside-answers.ts';
+import { makeOutsideCache } from '../../client/dns-server/outside-answers.ts';
 import { clusterDnsIp } from '../../client/resolver/pod-dns.ts';
-import { applyChanges, byService, makeStore, type Store } from '../../client-go/store.ts';
-import type { DnsConfig } from './flags.ts';
+import { applyChanges, byService, makeStore } from '../../client-go/store.ts';
 import { machine } from './machine.ts';
-import { answerQueries, refuse, sendAnswer } from './queries.ts';
-
-/** The input of a DNS server. */
-export interface DnsInput {
-  /** The API servers' queue group. */
-  apiserver: string;
-  config: DnsConfig;
-}
-
-/** The state of a DNS server. */
-export interface DnsState {
-  input: DnsInput;
-  services: Store<Service>;
-  slices: Store<EndpointSlice>;
-  synced: Set<string>;
-  outside: OutsideCache;
-  /** The queries that other servers have to answer now. */
-  forwarded: number;
-  /** The key of the Service that has the address of the cluster's DNS, if there is one: pods answer then. */
-  successor?: string;
-}
-
-/** A DNS server's access to the engine. */
-export type DnsSelf = Self<DnsState>;
+import { answerQueries, type DnsInput, type DnsSelf, type DnsState, refuse, sendAnswer } from './queries.ts';
 
 const watched = ['services', 'endpointslices.discovery.k8s.io'];
 const sliceIndexers = { service: byService };

@@ -1,11 +1,14 @@
-/** The look-ups that the cluster's DNS server works for. */
+/** The state of the cluster's DNS server, and the look-ups that it works on. */
 
+import type { Self } from '../../../protocol/actor.ts';
 import type { NameRefused, NameResolve } from '../../../protocol/messages/network.ts';
 import type { WorkDone } from '../../../protocol/messages/system.ts';
+import type { EndpointSlice, Service } from '../../../protocol/objects.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
 import { type DnsReply, prepareReply } from '../../client/dns-server/answers.ts';
-import { makeOutsideCache } from '../../client/dns-server/outside-answers.ts';
-import type { DnsSelf } from './actor.ts';
+import { makeOutsideCache, type OutsideCache } from '../../client/dns-server/outside-answers.ts';
+import type { Store } from '../../client-go/store.ts';
+import type { DnsConfig } from './flags.ts';
 
 /** What comes back when the work for a look-up is done. */
 interface AnsweredLookup {
@@ -13,6 +16,29 @@ interface AnsweredLookup {
   readonly answer: DnsReply;
   readonly forwarded: number;
 }
+
+/** The input of a DNS server. */
+export interface DnsInput {
+  /** The API servers' queue group. */
+  apiserver: string;
+  config: DnsConfig;
+}
+
+/** The state of a DNS server. */
+export interface DnsState {
+  input: DnsInput;
+  services: Store<Service>;
+  slices: Store<EndpointSlice>;
+  synced: Set<string>;
+  outside: OutsideCache;
+  /** The queries that other servers have to answer now. */
+  forwarded: number;
+  /** The key of the Service that has the address of the cluster's DNS, if there is one: pods answer then. */
+  successor?: string;
+}
+
+/** A DNS server's access to the engine. */
+export type DnsSelf = Self<DnsState>;
 
 /** Answers all queries of a look-up when the processor has done the work for them. */
 export function answerQueries(self: DnsSelf, event: NameResolve): void {

@@ -15,14 +15,14 @@ import { reasonOf } from '../../client-go/api-calls.ts';
 import { popExpired, removeDeadline, setDeadline } from '../../client-go/deadline-heap.ts';
 import { putPod, removePod } from './cache.ts';
 import { hasBindingConditions, readinessOfDevices } from './devices/binding-conditions.ts';
-import { type ClaimBinding, handleClaimAnswer, releaseClaims, writeNextClaim } from './devices/claim-binding.ts';
+import { handleClaimAnswer, releaseClaims, writeNextClaim } from './devices/claim-binding.ts';
 import { requeuePods } from './event-handlers.ts';
 import { handleVictimReply } from './evict-victims.ts';
 import { failWithError } from './failure.ts';
 import type { PodInfo } from './node-pods.ts';
 import type { QueuedPod } from './queue.ts';
 import { patchStatus, recordPodEvent, sendRateLimited } from './rate-limited-writes.ts';
-import type { PendingBinding, SchedulerRequestNote, SchedulerSelf } from './state.ts';
+import type { ClaimBinding, PendingBinding, SchedulerRequestNote, SchedulerSelf } from './state.ts';
 import { claimsOf, provisionFor } from './storage.ts';
 
 /** The time between two reads of a pod whose binding is uncertain, in ms. */

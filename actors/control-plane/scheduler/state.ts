@@ -1,6 +1,7 @@
 /** The state of a scheduler. All of it comes from the API server, and is lost with the process. */
 
 import type { Self } from '../../../protocol/actor.ts';
+import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type {
   ObjectCreate,
   ObjectDelete,
@@ -14,8 +15,9 @@ import { type EventRecorder, makeEventRecorder } from '../../client-go/event-rec
 import { makeRateLimitedQueue, type RateLimitedQueue } from '../../client-go/rate-limited-queue.ts';
 import { makeStore, type Store } from '../../client-go/store.ts';
 import { makeCache, type SchedulerCache } from './cache.ts';
-import type { ClaimBinding, ClaimNote } from './devices/claim-binding.ts';
 import { type DeviceObjects, makeDeviceObjects } from './devices/device-objects.ts';
+import type { RequestMapping } from './devices/extended-claim.ts';
+import type { ResourceClaim } from './devices/requested-devices.ts';
 import type { SchedulerConfig } from './flags.ts';
 import { makeNominations, type Nominations } from './nominations.ts';
 import { makeOwners, type SpreadOwners } from './owners.ts';
@@ -118,4 +120,34 @@ export function initialState(input: SchedulerInput): SchedulerState {
     recorder: makeEventRecorder(config['scheduler-name']),
     armedFor: undefined,
   };
+}
+
+/** The claims of a pod that is being bound. */
+export interface ClaimBinding {
+  /** They are written one after the other. */
+  readonly open: OpenClaim[];
+  readonly reserved: ResourceClaim[];
+  /** The claim for extended resources, as soon as the API has it. */
+  created?: ResourceClaim;
+  /** Whether all are written, and some of their devices are not ready yet. */
+  isWaiting?: boolean;
+}
+
+/** A claim that is not yet reserved for the pod. */
+export interface OpenClaim {
+  claim: ResourceClaim;
+  /** Its devices, if it has none yet. */
+  readonly allocation: resourcev1.AllocationResult | undefined;
+  /** How often it was read again, because others had changed it. */
+  reads: number;
+  /** What the containers get of it, if it is the claim for extended resources. */
+  readonly mappings?: readonly RequestMapping[];
+}
+
+/** The note of a request for a claim. */
+export interface ClaimNote {
+  about: 'claim';
+  key: string;
+  uid: string;
+  step: 'create' | 'finalizer' | 'status' | 'read' | 'pod';
 }

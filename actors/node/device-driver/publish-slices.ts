@@ -7,8 +7,8 @@ import type { Node } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { createObject, deleteObject, getObject, replaceObject } from '../../client-go/api-calls.ts';
 import { kindOf } from './drivers.ts';
-import { decideWrites, type SliceWrite } from './slice-writes.ts';
-import type { DeviceDriverSelf, ResourceSlice } from './state.ts';
+import { decideWrites, type ResourceSlice, type SliceWrite } from './slice-writes.ts';
+import type { DeviceDriverSelf } from './state.ts';
 
 const sliceResource = 'resourceslices.resource.k8s.io';
 const classResource = 'deviceclasses.resource.k8s.io';

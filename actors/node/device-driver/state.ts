@@ -3,10 +3,7 @@
 import type { Self, StreamKey } from '../../../protocol/actor.ts';
 import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { DeviceDriverInput } from '../../../protocol/messages/device-plugin.ts';
-import type { StoredObject } from '../../../protocol/objects.ts';
-import type { SliceWrite, WrittenSlice } from './slice-writes.ts';
-
-export type ResourceSlice = StoredObject<resourcev1.ResourceSlice>;
+import type { ResourceSlice, SliceWrite, WrittenSlice } from './slice-writes.ts';
 
 /** Everything that a driver knows. */
 export interface DeviceDriverState {

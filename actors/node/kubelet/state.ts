@@ -16,13 +16,12 @@ import { type EventRecorder, makeEventRecorder, recordEvent, referenceTo } from 
 import { makeStore, type Store } from '../../client-go/store.ts';
 import type { NodeImage } from '../runtime/image-list.ts';
 import type { PodResourceUse } from './admission/pod-resource-use.ts';
-import type { DeviceState } from './devices/plugins.ts';
+import type { AssignedDevices, DeviceResource } from './devices/assigned-devices.ts';
 import { type EvictionState, makeEvictionState } from './eviction/pressure.ts';
 import type { KubeletConfig } from './flags.ts';
 import type { ImageRecord } from './image-collection/choose-images.ts';
 import { type ImagePulls, makeImagePulls } from './image-pulls.ts';
 import { allocatableAmounts, type RuntimeView } from './node-status.ts';
-import type { PodVolumes } from './volumes.ts';
 
 /** The input with which a kubelet is spawned. */
 export interface KubeletInput {
@@ -266,4 +265,29 @@ export function recordPodEvent(
   const occurrence = { regarding: referenceTo(pod), type, reason, message };
   const annotated = annotations === undefined ? occurrence : { ...occurrence, annotations };
   recordEvent(self, state.events, state.input.apiserver, annotated);
+}
+
+/** What the kubelet knows of devices. It has this only while there were any. */
+export interface DeviceState {
+  /** The newest last. A driver that is replaced has two for a while. */
+  plugins: readonly Plugin[];
+  readonly resources: Map<string, DeviceResource>;
+  readonly assigned: AssignedDevices;
+  /** Drivers of claims that are gone, and when their ResourceSlices are deleted, in ms on the monotonic clock. */
+  readonly gone: Map<string, number>;
+}
+
+/** A driver that has registered. */
+export interface Plugin {
+  readonly driver: string;
+  readonly address: string;
+  readonly stream: number;
+  readonly resource: string | undefined;
+}
+
+/** The volumes of a pod, by their names in the node's status. */
+export interface PodVolumes {
+  readonly names: readonly string[];
+  /** The pod's worker waits for them. */
+  isAwaited: boolean;
 }

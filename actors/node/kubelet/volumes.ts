@@ -7,13 +7,6 @@ import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { VolumesAttached, VolumesAwait } from '../../../protocol/messages/pod-worker.ts';
 import type { KubeletSelf } from './state.ts';
 
-/** The volumes of a pod, by their names in the node's status. */
-export interface PodVolumes {
-  readonly names: readonly string[];
-  /** The pod's worker waits for them. */
-  isAwaited: boolean;
-}
-
 /** After its start the kubelet keeps what it has reported for so long, in ms: its pods tell it again what they use. */
 const settlingMs = 10_000;
 

@@ -7,17 +7,7 @@
 
 import type { ForwardingRule, IptablesChains, RulesApply } from '../../../protocol/messages/network.ts';
 import { endpointKey } from './services.ts';
-import type { NetworkState } from './state.ts';
-
-/** The chains that a Service port has left. */
-export interface LeftoverChain {
-  /** The key of its rule. */
-  readonly key: string;
-  /** Whether they jump to the chain of the Service port, which exists while it has an endpoint. */
-  readonly usesService: boolean;
-  /** The endpoints on this node to whose chains they jump. */
-  readonly endpoints: readonly string[];
-}
+import type { LeftoverChain, NetworkState } from './state.ts';
 
 /** Notes which chains the kube-proxy that writes now knows. Those in the table that it does not know are left over. */
 export function noteChains(state: NetworkState, known: IptablesChains | undefined): void {

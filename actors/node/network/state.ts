@@ -6,7 +6,6 @@ import type { IptablesChains, Packet } from '../../../protocol/messages/network.
 import { type Conntrack, emptyConntrack } from './conntrack.ts';
 import type { flags } from './flags.ts';
 import { parseSubnet, type Subnet } from './ipv4.ts';
-import type { LeftoverChain } from './leftover-chains.ts';
 import { noPolicies, type PolicyState } from './policy/policy-state.ts';
 import { emptyRoutes, type NodeRoutes } from './routes.ts';
 import { emptyTable, type ServiceTable } from './services.ts';
@@ -105,4 +104,14 @@ export function initialState(input: NetworkInput): NetworkState {
     }),
     policy: noPolicies(),
   };
+}
+
+/** The chains that a Service port has left. */
+export interface LeftoverChain {
+  /** The key of its rule. */
+  readonly key: string;
+  /** Whether they jump to the chain of the Service port, which exists while it has an endpoint. */
+  readonly usesService: boolean;
+  /** The endpoints on this node to whose chains they jump. */
+  readonly endpoints: readonly string[];
 }

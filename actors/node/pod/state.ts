@@ -2,6 +2,7 @@
 
 import type { Self } from '../../../protocol/actor.ts';
 import type { RuntimeCondition, SandboxStatus } from '../../../protocol/messages/cri.ts';
+import type { PreparedDevice } from '../../../protocol/messages/device-plugin.ts';
 import type {
   EventOccurred,
   PodDevices,
@@ -19,7 +20,7 @@ import type {
 } from '../../../protocol/objects.ts';
 import type { Backoff } from '../../client-go/backoff.ts';
 import { referenceTo } from '../../client-go/event-recorder.ts';
-import type { ClaimState } from './claims/prepare-claims.ts';
+import type { ResourceClaim } from './claims/claimed-devices.ts';
 import type { ContainerReport } from './progress.ts';
 
 /** The conditions of a pod that is resized. */
@@ -120,4 +121,15 @@ export function recordPodEvent(self: PodWorkerSelf, type: 'Normal' | 'Warning', 
   if (state.input.source === 'orphan') return;
   const body = { regarding: referenceTo(state.pod), type, reason, message };
   self.send<EventOccurred>(state.input.place.kubelet, 'event.occurred', body);
+}
+
+/** What a pod's worker knows of its claims. */
+export interface ClaimState {
+  /** The ResourceClaims by name, and how many replies are still to come. */
+  readonly objects: Map<string, ResourceClaim>;
+  unanswered: number;
+  /** The devices by the name of their claim. */
+  readonly prepared: Map<string, readonly PreparedDevice[]>;
+  /** What drivers have to give back: the uid of a claim, and the driver. */
+  held: readonly { readonly claim: string; readonly driver: string }[];
 }

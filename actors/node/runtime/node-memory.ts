@@ -3,39 +3,7 @@
 import type { MemoryGrew, MemoryGrowth } from '../../../protocol/messages/container.ts';
 import type { MemoryThreshold, SignalObservations } from '../../../protocol/messages/cri.ts';
 import { bytesAt } from '../container/app/growth.ts';
-import type { RuntimeSelf } from './state.ts';
-
-/** What a node has, what its containers use, and the next moment at which that matters. */
-export interface NodeMemory {
-  /** 0 while it is not known. */
-  capacityBytes: number;
-  /** What all pods together may use. */
-  podsBytes: number;
-  /** Less than this is short. */
-  thresholdBytes: number;
-  /** The memory of running containers as a function of time, by container id. */
-  readonly growths: Map<string, MemoryGrowth>;
-  isShort: boolean;
-  isFull: boolean;
-  /** When memory gets short or full if nothing changes, in ms on the monotonic clock. Infinity is never. */
-  crossesMs: number;
-}
-
-/** The kubelet's default: `--eviction-hard=memory.available<100Mi`. */
-const defaultThresholdBytes = 100 * 1024 * 1024;
-
-/** Returns the memory of a node without containers. */
-export function makeNodeMemory(capacityBytes: number): NodeMemory {
-  return {
-    capacityBytes,
-    podsBytes: capacityBytes,
-    thresholdBytes: defaultThresholdBytes,
-    growths: new Map(),
-    isShort: false,
-    isFull: false,
-    crossesMs: Number.POSITIVE_INFINITY,
-  };
-}
+import type { NodeMemory, RuntimeSelf } from './state.ts';
 
 /** Sets what the kubelet knows of the node. */
 export function setMemoryThreshold(self: RuntimeSelf, threshold: MemoryThreshold): void {

@@ -1,29 +1,8 @@
 /** The processes and threads of the node: how many there are, and whether one more may start. */
 
-import type { ProcessLimits, SignalObservations } from '../../../protocol/messages/cri.ts';
+import type { SignalObservations } from '../../../protocol/messages/cri.ts';
 import { commandOf, programOf } from '../container/app/process-plan.ts';
 import type { RuntimeContainer, RuntimeSelf, RuntimeState } from './state.ts';
-
-/** How many processes a program has, and how many more it starts each second, as a fork bomb does. */
-interface ProcessGrowth {
-  readonly count: number;
-  readonly perSecond: number;
-  readonly sinceMs: number;
-}
-
-/** What limits the processes of a node, and the containers that have an unusual number of them. */
-export interface NodeProcesses {
-  limits: ProcessLimits;
-  readonly growths: Map<string, ProcessGrowth>;
-  isShort: boolean;
-  /** When process IDs get short if nothing changes, in ms on the monotonic clock. Infinity is never. */
-  shortMs: number;
-}
-
-/** Returns the processes of a node without containers. */
-export function makeNodeProcesses(): NodeProcesses {
-  return { limits: {}, growths: new Map(), isShort: false, shortMs: Number.POSITIVE_INFINITY };
-}
 
 /** The threads of an ordinary server, and those of the operating system with its daemons. */
 const usualCount = 10;

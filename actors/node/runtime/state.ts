@@ -5,10 +5,13 @@ import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
 import { hexWord } from '../../../protocol/kubernetes/uid.ts';
 import type { Message } from '../../../protocol/message.ts';
-import type { ContainerLog } from '../../../protocol/messages/container.ts';
+import type { ContainerLog, MemoryGrowth, WrittenFiles } from '../../../protocol/messages/container.ts';
 import type {
   ContainerConfig,
   ContainerUsage,
+  DiskThresholds,
+  LogRotation,
+  ProcessLimits,
   RuntimeContainerStatus,
   SandboxConfig,
   SandboxStatus,
@@ -16,10 +19,7 @@ import type {
 import type { ImageLayer } from '../../../protocol/messages/registry.ts';
 import type { VolumeFiles } from '../../client/cloud/volume-files.ts';
 import { type DeadlineHeap, makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
-import { makeStorage, type NodeStorage } from './file-systems/file-systems.ts';
 import type { flags } from './flags.ts';
-import { makeNodeMemory, type NodeMemory } from './node-memory.ts';
-import { makeNodeProcesses, type NodeProcesses } from './processes.ts';
 
 /** The input with which a runtime is spawned. */
 export interface RuntimeInput {
@@ -207,4 +207,99 @@ export function makeId(self: RuntimeSelf): string {
 /** Returns whether a sandbox is still being created, so that only the runtime knows it. */
 export function isBeingMade({ phase }: Sandbox): boolean {
   return phase === 'pulling' || phase === 'writing' || phase === 'addressing' || phase === 'starting';
+}
+
+/** Files of a container, with what earlier containers of the same name left in the same place. */
+export interface StoredFiles extends WrittenFiles {
+  podUid: string;
+  container: string;
+  containerId: string;
+  /** What was there when this container started. */
+  earlierBytes: number;
+}
+
+/** What is on the disks of a node, and what was reported about them. */
+export interface NodeStorage {
+  /** 0: not known, so the disk is never full. */
+  capacityBytes: number;
+  available: DiskThresholds['available'];
+  log: LogRotation;
+  files: Map<string, StoredFiles>;
+  /** The size of all images. Layers that they share count once. */
+  imageBytes: number;
+  /** When each image was pulled, and when its last container was removed. After a restart the runtime knows neither. */
+  imageTimes: Map<string, { pulledMs: number; usedMs?: number }>;
+  /** The last report to the kubelet, and the full places that each container knows of. */
+  reported: string;
+  fullPlaces: Map<string, string>;
+}
+
+/** The defaults of the kubelet. */
+const defaultLog: LogRotation = { maxBytes: 10 * 1024 * 1024, maxFiles: 5 };
+
+/** Returns the storage of a node whose kubelet has not said yet how large its disk is. */
+export function makeStorage(): NodeStorage {
+  return {
+    capacityBytes: 0,
+    available: { nodefs: [], imagefs: [] },
+    log: defaultLog,
+    files: new Map(),
+    imageBytes: 0,
+    imageTimes: new Map(),
+    reported: '',
+    fullPlaces: new Map(),
+  };
+}
+
+/** What a node has, what its containers use, and the next moment at which that matters. */
+export interface NodeMemory {
+  /** 0 while it is not known. */
+  capacityBytes: number;
+  /** What all pods together may use. */
+  podsBytes: number;
+  /** Less than this is short. */
+  thresholdBytes: number;
+  /** The memory of running containers as a function of time, by container id. */
+  readonly growths: Map<string, MemoryGrowth>;
+  isShort: boolean;
+  isFull: boolean;
+  /** When memory gets short or full if nothing changes, in ms on the monotonic clock. Infinity is never. */
+  crossesMs: number;
+}
+
+/** The kubelet's default: `--eviction-hard=memory.available<100Mi`. */
+const defaultThresholdBytes = 100 * 1024 * 1024;
+
+/** Returns the memory of a node without containers. */
+function makeNodeMemory(capacityBytes: number): NodeMemory {
+  return {
+    capacityBytes,
+    podsBytes: capacityBytes,
+    thresholdBytes: defaultThresholdBytes,
+    growths: new Map(),
+    isShort: false,
+    isFull: false,
+    crossesMs: Number.POSITIVE_INFINITY,
+  };
+}
+
+/** What limits the processes of a node, and the containers that have an unusual number of them. */
+export interface NodeProcesses {
+  limits: ProcessLimits;
+  readonly growths: Map<string, ProcessGrowth>;
+  isShort: boolean;
+  /** When process IDs get short if nothing changes, in ms on the monotonic clock. Infinity is never. */
+  shortMs: number;
+}
+
+/** How many processes a program has, and how many more it starts each second, as a fork bomb does. */
+interface ProcessGrowth {
+  readonly count: number;
+  readonly perSecond: number;
+  readonly sinceMs: number;
+}
+
+/** Returns the processes of a node without containers. */
+function makeNodeProcesses(): NodeProcesses {
+  return { limits: {}, growths: new Map(), isShort: false, shortMs: Number.POSITIVE_INFINITY };
 }

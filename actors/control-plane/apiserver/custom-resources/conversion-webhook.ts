@@ -8,9 +8,9 @@ import { apiVersionOf } from '../../../../protocol/kubernetes/resources.ts';
 import { keysOf } from '../../../../protocol/large-maps.ts';
 import type { KubernetesObject, ObjectMeta, Status } from '../../../../protocol/objects.ts';
 import { reviewIn } from '../admission/dynamic/review.ts';
-import type { InFlightRequest } from '../request/in-flight-request.ts';
+import { answersTo, type InFlightRequest } from '../request/in-flight-request.ts';
 import { digestOf, uidOfCall } from '../webhooks/call-uid.ts';
-import { answersTo, type WebhookAnswer, type WebhookTarget } from '../webhooks/webhook-call.ts';
+import type { WebhookAnswer, WebhookTarget } from '../webhooks/webhook-call.ts';
 
 /** The time of a call, in ms. */
 const timeoutMs = 30_000;

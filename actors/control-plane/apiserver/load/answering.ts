@@ -10,26 +10,12 @@ import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import type { InFlightRequest } from '../request/in-flight-request.ts';
 import type { SentReply } from '../request/recent-writes.ts';
-import type { ApiServerState } from '../state.ts';
+import type { Answering, ApiServerState, ServerLoad } from '../state.ts';
 import { cacheOf } from '../watch/watch-cache.ts';
-import { type CachedMemory, measureCaches, memoryUse } from './memory.ts';
+import { measureCaches, memoryUse } from './memory.ts';
 import { costOf } from './request-cost.ts';
 
 type ApiServerSelf = Self<ApiServerState>;
-
-/** A request whose answer is being made. */
-interface Answering {
-  readonly work: number;
-  readonly reply: SentReply;
-  readonly bytes: number;
-}
-
-/** The answers that a server with limits makes, by the number of the request. */
-export interface ServerLoad {
-  readonly answering: Map<number, Answering>;
-  sendingBytes: number;
-  cached: CachedMemory | undefined;
-}
 
 const group = 'kube-apiserver';
 

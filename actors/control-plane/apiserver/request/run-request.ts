@@ -18,7 +18,6 @@ import { checkComponentHealth, healthOf } from '../verbs/component-health.ts';
 import { verbStages } from '../verbs/verb-stages.ts';
 import { nextConversion, sendConverted } from '../watch/convert-events.ts';
 import { type CallsEnd, handleWebhookEvent, runWithWebhooks, timeOutWebhook } from '../webhooks/run-with-webhooks.ts';
-import type { RequestTask } from '../webhooks/webhook-call.ts';
 import { answerRequest, refusalReply, replyTo } from './answer.ts';
 import { exceptionStatus } from './caught-exception.ts';
 import { upgradeRequest } from './earlier-request.ts';
@@ -27,6 +26,7 @@ import {
   type InFlightRequest,
   makeRequest,
   type RequestEnd,
+  type RequestTask,
   type StepResult,
 } from './in-flight-request.ts';
 import type { SentReply } from './recent-writes.ts';

@@ -8,11 +8,18 @@ import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { AggregatedGet } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import { requestingUser } from '../admission/dynamic/requesting-user.ts';
-import { bodyOf, type InFlightRequest, type RequestEnd, refuseWith, replyWith } from '../request/in-flight-request.ts';
+import {
+  answersTo,
+  bodyOf,
+  type InFlightRequest,
+  type RequestEnd,
+  refuseWith,
+  replyWith,
+} from '../request/in-flight-request.ts';
 import { type StageTable, stagesOf } from '../request/stages.ts';
 import type { DecisionContext } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
-import { answersTo, type WebhookAnswer, type WebhookCall } from '../webhooks/webhook-call.ts';
+import type { WebhookAnswer, WebhookCall } from '../webhooks/webhook-call.ts';
 
 const timeoutMs = 30_000;
 

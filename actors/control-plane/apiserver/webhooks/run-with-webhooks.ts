@@ -8,10 +8,10 @@
 
 import type { AnyEvent, Self } from '../../../../protocol/actor.ts';
 import { isConvertedByWebhook } from '../../../../protocol/kubernetes/custom-resources/kinds.ts';
-import type { InFlightRequest } from '../request/in-flight-request.ts';
+import type { InFlightRequest, RequestCalls, RequestTask } from '../request/in-flight-request.ts';
 import type { ApiServerState, DecisionContext } from '../state.ts';
 import { callOfDeadline, callOfEvent, recordAnswer, sendWebhookCall } from './send-calls.ts';
-import { AnswersNeeded, type RequestCalls, type RequestTask, type WebhookCall } from './webhook-call.ts';
+import { AnswersNeeded, type WebhookCall } from './webhook-call.ts';
 
 type ApiServerSelf = Self<ApiServerState>;
 

@@ -11,10 +11,10 @@ import type { EndpointSlice, Service } from '../../../../protocol/objects.ts';
 import { clusterOf, egressAddress, nodeAddress } from '../../../../protocol/subjects.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
-import type { InFlightRequest } from '../request/in-flight-request.ts';
+import type { InFlightRequest, RequestCalls } from '../request/in-flight-request.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf, findEntry } from '../watch/watch-cache.ts';
-import type { RequestCalls, WebhookAnswer, WebhookCall, WebhookTarget } from './webhook-call.ts';
+import type { WebhookAnswer, WebhookCall, WebhookTarget } from './webhook-call.ts';
 
 type ApiServerSelf = Self<ApiServerState>;
 

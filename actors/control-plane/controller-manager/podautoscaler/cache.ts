@@ -1,7 +1,7 @@
 /** The cache of the autoscaler: HorizontalPodAutoscalers, pods, and recent scaling. */
 
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
-import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/horizontal-pod-autoscaler.ts';
+import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { Selector } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';

@@ -1,7 +1,7 @@
 /** Tests of the horizontal pod autoscaler. The test acts as its informers, the API server and metrics-server. */
 
 import { expect, test } from 'vitest';
-import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/horizontal-pod-autoscaler.ts';
+import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { pod } from '../testing/objects.ts';
 import { describeCalls, testController } from '../testing/stage.ts';

@@ -9,7 +9,7 @@ import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { duration, number } from '../../../../protocol/flags.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
-import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/horizontal-pod-autoscaler.ts';
+import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import { splitKey } from '../../../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import { matchesLabels, parseSelector } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';

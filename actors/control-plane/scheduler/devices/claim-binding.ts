@@ -13,42 +13,11 @@ import type { Pod } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { reasonOf, targetOf } from '../../../client-go/api-calls.ts';
 import { patchStatus, sendRateLimited } from '../rate-limited-writes.ts';
-import type { PendingBinding, SchedulerSelf } from '../state.ts';
+import type { ClaimBinding, ClaimNote, OpenClaim, PendingBinding, SchedulerSelf } from '../state.ts';
 import type { DeviceCycle } from './device-cycle.ts';
 import { type DeviceObjects, deviceResources, putClaim, setPending } from './device-objects.ts';
-import type { RequestMapping } from './extended-claim.ts';
 import { isReservedFor } from './pod-claims.ts';
 import type { ResourceClaim } from './requested-devices.ts';
-
-/** A claim that is not yet reserved for the pod. */
-interface OpenClaim {
-  claim: ResourceClaim;
-  /** Its devices, if it has none yet. */
-  readonly allocation: resourcev1.AllocationResult | undefined;
-  /** How often it was read again, because others had changed it. */
-  reads: number;
-  /** What the containers get of it, if it is the claim for extended resources. */
-  readonly mappings?: readonly RequestMapping[];
-}
-
-/** The claims of a pod that is being bound. */
-export interface ClaimBinding {
-  /** They are written one after the other. */
-  readonly open: OpenClaim[];
-  readonly reserved: ResourceClaim[];
-  /** The claim for extended resources, as soon as the API has it. */
-  created?: ResourceClaim;
-  /** Whether all are written, and some of their devices are not ready yet. */
-  isWaiting?: boolean;
-}
-
-/** The note of a request for a claim. */
-export interface ClaimNote {
-  about: 'claim';
-  key: string;
-  uid: string;
-  step: 'create' | 'finalizer' | 'status' | 'read' | 'pod';
-}
 
 /** The finalizer of a claim with devices. */
 export const claimFinalizer = 'resource.kubernetes.io/delete-protection';

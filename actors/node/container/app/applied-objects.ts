@@ -1,6 +1,7 @@
 /** The objects that a program applies to the cluster when it has started, as jobs for certificates or passwords do. */
 
 import { tokenIssuedKey } from '../../../../protocol/kubernetes/authorization/token-claims.ts';
+import { systemMasters } from '../../../../protocol/kubernetes/authorization/users.ts';
 import { findKind, groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { RequestRefused, UserInfo } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
@@ -120,4 +121,19 @@ export function handleApplied(self: AppContainerSelf, event: { type: string; bod
   else writeLogLine(self, `error: ${title}: ${status?.message ?? 'the API server does not answer'}`, 'stderr');
   const goesOn = isApplied || isKept || (isForbidden && self.state.plan?.workload.mayBeRefused === true);
   self.raise(goesOn ? { type: 'memory.reckoned' } : { type: 'process.exit', body: { exitCode: 1 } });
+}
+
+/** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */
+export function selectionOf(
+  self: AppContainerSelf,
+  resource: string,
+): { resource: string; namespace?: string; user?: UserInfo } {
+  const { ingress, input } = self.state;
+  return { resource, ...(ingress?.known.isMesh && { namespace: input.namespace }), ...readerOf(self) };
+}
+
+/** Returns the user with whose rights a controller uses the API: its pod's, or those of its control plane. */
+export function readerOf(self: AppContainerSelf): { user?: UserInfo } {
+  if (self.state.ingress?.known.proxyMark === undefined) return userOf(self);
+  return { user: { name: 'ingress-control-plane', groups: [systemMasters] } };
 }

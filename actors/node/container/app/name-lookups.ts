@@ -7,17 +7,7 @@ import { firstQuery, nextQuery } from '../../../client/resolver/look-up.ts';
 import { clusterFirstDns } from '../../../client/resolver/pod-dns.ts';
 import { makeResolver, parseResolvConf, type Resolver } from '../../../client/resolver/resolv-conf.ts';
 import { randomPort } from '../../network/udp-flows.ts';
-import type { AppContainerSelf, AppContainerState } from './state.ts';
-
-/** What the container's files say about names, and the texts that replaced the kubelet's files. */
-export interface KnownNames {
-  readonly resolvConf: string | undefined;
-  readonly hostsFile: string | undefined;
-  readonly resolver: Resolver;
-  readonly hosts: ReadonlyMap<string, readonly string[]>;
-  /** The local port of all look-ups, if the program keeps one. */
-  port?: number;
-}
+import type { AppContainerSelf, AppContainerState, KnownNames } from './state.ts';
 
 /** What comes back with the answer to a look-up. */
 export interface LookupNote {

@@ -11,19 +11,18 @@ import type {
   WrittenFiles,
 } from '../../../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../../../protocol/messages/cri.ts';
-import type { Packet, Payload } from '../../../../protocol/messages/network.ts';
+import type { Packet, Payload, SocketAddress } from '../../../../protocol/messages/network.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { ConnectionPool, PooledRequest } from '../../../client/connections/connection-pool.ts';
 import type { HttpClient } from '../../../client/connections/http-client.ts';
+import type { Resolver } from '../../../client/resolver/resolv-conf.ts';
 import type { RunningScript } from './command/script.ts';
 import type { DnsServerState, OpenLookup } from './dns/dns-state.ts';
 import type { IngressState } from './ingress/ingress-state.ts';
-import type { PassedRequest } from './ingress/pass-on.ts';
-import type { KnownNames } from './name-lookups.ts';
+import type { ProxyRoute } from './ingress/routes.ts';
 import type { ProcessPlan } from './process-plan.ts';
 import type { RequestLine } from './request-line.ts';
 import type { TerminalLine } from './terminal.ts';
-import type { FillingVolume } from './written-files.ts';
 
 /**
  * The target of a call. `CONNECT` only opens a connection, and `HOST` only resolves the name. So does `NAME`, which asks
@@ -284,4 +283,28 @@ export function addTask(self: AppContainerSelf, task: ScheduledWork): void {
 export function dropTask({ state }: AppContainerSelf, task: ScheduledWork): void {
   const at = state.due.indexOf(task);
   if (at >= 0) state.due.splice(at, 1);
+}
+
+/** A request that is passed on, with the endpoints that are left to try. */
+export interface PassedRequest {
+  readonly asked: ServedRequest;
+  readonly route: ProxyRoute;
+  readonly endpoints: readonly SocketAddress[];
+  readonly tries: number;
+}
+
+/** A volume in memory that will be full, and how much memory the program adds to it until then. */
+export interface FillingVolume {
+  readonly to: string;
+  readonly bytesPerSecond: number;
+}
+
+/** What the container's files say about names, and the texts that replaced the kubelet's files. */
+export interface KnownNames {
+  readonly resolvConf: string | undefined;
+  readonly hostsFile: string | undefined;
+  readonly resolver: Resolver;
+  readonly hosts: ReadonlyMap<string, readonly string[]>;
+  /** The local port of all look-ups, if the program keeps one. */
+  port?: number;
 }

@@ -8,7 +8,7 @@ import { folderPath } from '../../../client/cloud/volume-files.ts';
 import { volumePathOf } from './files.ts';
 import { changeGrowthRate, fileBytesAt } from './growth.ts';
 import { writeLogLine } from './log.ts';
-import { type AppContainerSelf, addTask } from './state.ts';
+import { type AppContainerSelf, addTask, type FillingVolume } from './state.ts';
 
 /** Returns the files that a program writes, from its start on. Most programs write too little to count. */
 export function planFiles(
@@ -59,12 +59,6 @@ function placeOf(config: ContainerConfig, path: string): string | undefined {
   const folder = folderPath(volume);
   if (folder === undefined) return `volume/${volume}`;
   return folder.startsWith('/') ? `folder${folder}` : undefined;
-}
-
-/** A volume in memory that will be full, and how much memory the program adds to it until then. */
-export interface FillingVolume {
-  readonly to: string;
-  readonly bytesPerSecond: number;
 }
 
 /** Adds what the program writes to volumes in memory to its own memory. They have a size, at which its writes fail. */

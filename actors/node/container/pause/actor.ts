@@ -1,6 +1,6 @@
 /** The pause container's actor definition: the pod's ports, its packets and its volumes. */
 
-import { defineActor, type Self } from '../../../../protocol/actor.ts';
+import { defineActor } from '../../../../protocol/actor.ts';
 import type {
   FoldersRead,
   PauseInput,
@@ -26,35 +26,12 @@ import type {
   PortRefused,
 } from '../../../../protocol/messages/network.ts';
 import { childAddress } from '../../../../protocol/subjects.ts';
-import {
-  applyWrite,
-  copyVolumes,
-  isFolder,
-  readVolumes,
-  type VolumeFiles,
-} from '../../../client/cloud/volume-files.ts';
+import { applyWrite, copyVolumes, isFolder, readVolumes } from '../../../client/cloud/volume-files.ts';
 import { passPacket, refuseLookup, resetOf } from '../../network/packet.ts';
 import { systemCall } from '../system-call.ts';
-import { acceptConnection, type ConnectedClients, endConnections } from './connections.ts';
+import { acceptConnection, endConnections, type PauseContainerSelf, type PauseContainerState } from './connections.ts';
 import { machine } from './machine.ts';
 import { connectionRefused, leavesPod, routePacket } from './route.ts';
-
-/** The state of a pause container. */
-export interface PauseContainerState extends VolumeFiles {
-  input: PauseInput;
-  /** The addresses of listening containers, by port, and their IDs by address. */
-  listeners: Map<number, string>;
-  processes: Map<string, string>;
-  /** The clients with open connections to the pod's programs, if there were any. */
-  clients: ConnectedClients | undefined;
-  /** The node's forwarded ports by the pod's port. Most pods have none. */
-  hostPorts: Map<number, number> | undefined;
-  startedAt: number;
-  /** The runtime's request for the start, until it gets a reply. */
-  question: ProcessStart | undefined;
-}
-
-export type PauseContainerSelf = Self<PauseContainerState>;
 
 /** The file with the pod's volumes. They outlive the sandbox, as an emptyDir does, and end with the pod. */
 const volumesFile = 'volumes';

@@ -1,8 +1,27 @@
-/** The TCP connections of a pod's programs: its kernel accepts them, also while a program hangs, and ends them. */
+/** The state of a pause container, and the TCP connections that its kernel accepts, also while a program hangs, and ends. */
 
+import type { Self } from '../../../../protocol/actor.ts';
+import type { PauseInput, ProcessStart } from '../../../../protocol/messages/container.ts';
 import type { ConnectionsEnded, Packet, PacketForward, TcpConnection } from '../../../../protocol/messages/network.ts';
+import type { VolumeFiles } from '../../../client/cloud/volume-files.ts';
 import { replyTo } from '../../network/packet.ts';
-import type { PauseContainerSelf } from './actor.ts';
+
+/** The state of a pause container. */
+export interface PauseContainerState extends VolumeFiles {
+  input: PauseInput;
+  /** The addresses of listening containers, by port, and their IDs by address. */
+  listeners: Map<number, string>;
+  processes: Map<string, string>;
+  /** The clients with open connections to the pod's programs, if there were any. */
+  clients: ConnectedClients | undefined;
+  /** The node's forwarded ports by the pod's port. Most pods have none. */
+  hostPorts: Map<number, number> | undefined;
+  startedAt: number;
+  /** The runtime's request for the start, until it gets a reply. */
+  question: ProcessStart | undefined;
+}
+
+export type PauseContainerSelf = Self<PauseContainerState>;
 
 /** The clients of programs, by the addresses of their containers: each client with its last connection. */
 export type ConnectedClients = Map<string, { process: string; clients: Map<string, TcpConnection> }>;

@@ -14,33 +14,8 @@ import type { PodDevices } from '../../../../protocol/messages/pod-worker.ts';
 import type { StreamBroken } from '../../../../protocol/messages/system.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { deleteCollection } from '../../../client-go/api-calls.ts';
-import type { KubeletSelf, ManagedPod } from '../state.ts';
-import {
-  type AssignedDevices,
-  assignDevices,
-  countDevices,
-  type DeviceCount,
-  type DeviceResource,
-  editsOf,
-} from './assigned-devices.ts';
-
-/** A driver that has registered. */
-interface Plugin {
-  readonly driver: string;
-  readonly address: string;
-  readonly stream: number;
-  readonly resource: string | undefined;
-}
-
-/** What the kubelet knows of devices. It has this only while there were any. */
-export interface DeviceState {
-  /** The newest last. A driver that is replaced has two for a while. */
-  plugins: readonly Plugin[];
-  readonly resources: Map<string, DeviceResource>;
-  readonly assigned: AssignedDevices;
-  /** Drivers of claims that are gone, and when their ResourceSlices are deleted, in ms on the monotonic clock. */
-  readonly gone: Map<string, number>;
-}
+import type { DeviceState, KubeletSelf, ManagedPod } from '../state.ts';
+import { assignDevices, countDevices, type DeviceCount, editsOf } from './assigned-devices.ts';
 
 /** The file that survives a restart of the kubelet, under the name of Kubernetes's own. */
 const checkpoint = 'kubelet_internal_checkpoint';

@@ -3,7 +3,6 @@
 import { parseDuration } from '../../../../protocol/flags.ts';
 import { byteCount, byteQuantity, canonicalQuantity, isQuantity } from '../../../../protocol/kubernetes/quantity.ts';
 import type { EvictionSignal, SignalObservations } from '../../../../protocol/messages/cri.ts';
-import type { KubeletConfig } from '../flags.ts';
 
 /** What must be left of something: a quantity such as `100Mi`, or a share of the capacity such as `10%`. */
 type Amount = string;
@@ -18,9 +17,11 @@ export interface Threshold {
   readonly minReclaim: Amount | undefined;
 }
 
-type ThresholdFlags = Pick<
-  KubeletConfig,
-  'eviction-hard' | 'eviction-soft' | 'eviction-soft-grace-period' | 'eviction-minimum-reclaim'
+type ThresholdFlags = Readonly<
+  Record<
+    'eviction-hard' | 'eviction-soft' | 'eviction-soft-grace-period' | 'eviction-minimum-reclaim',
+    Readonly<Record<string, string>>
+  >
 >;
 
 /** Returns the thresholds of the flags. The hard one for memory also applies to what all pods together may use. */

@@ -8,25 +8,13 @@ import type {
   ClaimUnprepare,
   ClaimUnprepared,
   PluginMissing,
-  PreparedDevice,
 } from '../../../../protocol/messages/device-plugin.ts';
 import type { PodDevices } from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import { getObject } from '../../../client-go/api-calls.ts';
-import { type PodWorkerSelf, recordPodEvent } from '../state.ts';
+import { type ClaimState, type PodWorkerSelf, recordPodEvent } from '../state.ts';
 import { refreshStatus } from '../status/status-writer.ts';
 import { claimRefusal, claimsOf, driversOf, type PodClaim, type ResourceClaim } from './claimed-devices.ts';
-
-/** What a pod's worker knows of its claims. */
-export interface ClaimState {
-  /** The ResourceClaims by name, and how many replies are still to come. */
-  readonly objects: Map<string, ResourceClaim>;
-  unanswered: number;
-  /** The devices by the name of their claim. */
-  readonly prepared: Map<string, readonly PreparedDevice[]>;
-  /** What drivers have to give back: the uid of a claim, and the driver. */
-  held: readonly { readonly claim: string; readonly driver: string }[];
-}
 
 /** A driver has so long to answer (`defaultClientCallTimeout`). */
 const callTimeoutMs = 45_000;

@@ -7,10 +7,9 @@ import { byteCount } from '../../../../protocol/kubernetes/quantity.ts';
 import type { DiskFill, DiskFilled, FileGrowth } from '../../../../protocol/messages/container.ts';
 import type { ExceededLimit, FileSystem, StorageLimits } from '../../../../protocol/messages/cri.ts';
 import { fileBytesAt } from '../../container/app/growth.ts';
-import type { RuntimeSelf } from '../state.ts';
+import type { RuntimeSelf, StoredFiles } from '../state.ts';
 import { notifyDisk } from '../watchers.ts';
 import { capacityOf, fileSystemOf, filesOn, hasKnownDisk, observeDisk, usageOf } from './file-systems.ts';
-import type { StoredFiles } from './stored-files.ts';
 
 const fileSystems: readonly FileSystem[] = ['nodefs', 'imagefs'];
 

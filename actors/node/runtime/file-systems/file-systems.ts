@@ -7,47 +7,12 @@ import type {
   DiskThresholds,
   FileSystem,
   FileUsage,
-  LogRotation,
   SignalObservation,
   SignalObservations,
 } from '../../../../protocol/messages/cri.ts';
 import type { ImageLayer } from '../../../../protocol/messages/registry.ts';
 import { fileBytesAt } from '../../container/app/growth.ts';
-import type { LocalImage, RuntimeSelf } from '../state.ts';
-import type { StoredFiles } from './stored-files.ts';
-
-/** What is on the disks of a node, and what was reported about them. */
-export interface NodeStorage {
-  /** 0: not known, so the disk is never full. */
-  capacityBytes: number;
-  available: DiskThresholds['available'];
-  log: LogRotation;
-  files: Map<string, StoredFiles>;
-  /** The size of all images. Layers that they share count once. */
-  imageBytes: number;
-  /** When each image was pulled, and when its last container was removed. After a restart the runtime knows neither. */
-  imageTimes: Map<string, { pulledMs: number; usedMs?: number }>;
-  /** The last report to the kubelet, and the full places that each container knows of. */
-  reported: string;
-  fullPlaces: Map<string, string>;
-}
-
-/** The defaults of the kubelet. */
-const defaultLog: LogRotation = { maxBytes: 10 * 1024 * 1024, maxFiles: 5 };
-
-/** Returns the storage of a node whose kubelet has not said yet how large its disk is. */
-export function makeStorage(): NodeStorage {
-  return {
-    capacityBytes: 0,
-    available: { nodefs: [], imagefs: [] },
-    log: defaultLog,
-    files: new Map(),
-    imageBytes: 0,
-    imageTimes: new Map(),
-    reported: '',
-    fullPlaces: new Map(),
-  };
-}
+import type { LocalImage, RuntimeSelf, StoredFiles } from '../state.ts';
 
 /** Stores the size of the disk, and when the kubelet wants to know of it. */
 export function configureStorage(self: RuntimeSelf, { capacityBytes, available, logs }: DiskThresholds): void {

@@ -3,16 +3,7 @@
 import type { FileGrowth, FilesGrew, WrittenFiles } from '../../../../protocol/messages/container.ts';
 import type { LogRotation } from '../../../../protocol/messages/cri.ts';
 import { fileBytesAt } from '../../container/app/growth.ts';
-import type { RuntimeContainer, RuntimeSelf } from '../state.ts';
-
-/** Files of a container, with what earlier containers of the same name left in the same place. */
-export interface StoredFiles extends WrittenFiles {
-  podUid: string;
-  container: string;
-  containerId: string;
-  /** What was there when this container started. */
-  earlierBytes: number;
-}
+import type { RuntimeContainer, RuntimeSelf, StoredFiles } from '../state.ts';
 
 const filePrefix = 'files/';
 

@@ -7,10 +7,9 @@ import { PatchError } from '../../../../../protocol/kubernetes/patch/strategic-m
 import { groupResource, type ResourceKind } from '../../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../../protocol/kubernetes/status.ts';
 import type { KubernetesObject, Status } from '../../../../../protocol/objects.ts';
-import type { InFlightRequest } from '../../request/in-flight-request.ts';
+import { answersTo, type InFlightRequest } from '../../request/in-flight-request.ts';
 import { isRefusal } from '../../request/refusal.ts';
 import type { DecisionContext } from '../../state.ts';
-import { answersTo } from '../../webhooks/webhook-call.ts';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 import { inVersion } from './attributes.ts';
 import { addAuditAnnotation } from './audit-annotations.ts';

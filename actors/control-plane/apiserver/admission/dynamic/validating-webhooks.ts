@@ -3,10 +3,9 @@
 import { groupResource } from '../../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../../protocol/kubernetes/status.ts';
 import type { Status } from '../../../../../protocol/objects.ts';
-import type { InFlightRequest } from '../../request/in-flight-request.ts';
+import { answersTo, type InFlightRequest } from '../../request/in-flight-request.ts';
 import { isRefusal } from '../../request/refusal.ts';
 import type { DecisionContext } from '../../state.ts';
-import { answersTo } from '../../webhooks/webhook-call.ts';
 import type { AdmissionAttributes } from './admission-attributes.ts';
 import { addAuditAnnotation } from './audit-annotations.ts';
 import { dryRunRefusal, type PreparedCall, prepareCall, readAnswer } from './call-webhook.ts';

@@ -2,7 +2,7 @@
 
 import type { Lookup } from '../../../../../protocol/messages/network.ts';
 import type { DnsKnowledge, DnsReply } from '../../../../client/dns-server/answers.ts';
-import type { AppContainerState } from '../state.ts';
+import type { ProcessPlan } from '../process-plan.ts';
 import type { CoreDnsConfig } from './corefile.ts';
 
 /** The state of the server. */
@@ -38,7 +38,7 @@ const autopathObjectBytes = 4000;
 const cachedAnswerBytes = 3000;
 
 /** Returns the memory for what the server knows, and for its open queries. */
-export function dnsBytes({ dns, plan }: AppContainerState): number {
+export function dnsBytes({ dns, plan }: { dns?: DnsServerState | undefined; plan?: ProcessPlan | undefined }): number {
   if (dns === undefined) return 0;
   const { config, outside, kept, endpoints, open } = dns;
   const objects = (dns.services.objects.size + endpoints) * (config.isAutopath ? autopathObjectBytes : objectBytes);
@@ -48,6 +48,6 @@ export function dnsBytes({ dns, plan }: AppContainerState): number {
 }
 
 /** Returns whether a probe for readiness fails, since the server does not know the cluster yet. */
-export function isUnready({ dns }: AppContainerState, path: string): boolean {
+export function isUnready({ dns }: { dns?: DnsServerState | undefined }, path: string): boolean {
   return dns?.isUnsynced === true && dns.config.domain !== undefined && path.startsWith('/ready');
 }

@@ -3,7 +3,7 @@
 import type { KubernetesObject } from '../../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../../protocol/time.ts';
 import { patchObject, targetOf } from '../../../../client-go/api-calls.ts';
-import { apiserverOf } from '../applied-objects.ts';
+import { apiserverOf, readerOf } from '../applied-objects.ts';
 import type { AppContainerSelf } from '../state.ts';
 import {
   backendKeysOf,
@@ -15,7 +15,7 @@ import {
   listenersFor,
   type ParentRef,
 } from './gateway-routes.ts';
-import { type IngressState, isOwnClass, isOwnGateway, ownParents, readerOf } from './ingress-state.ts';
+import { type IngressState, isOwnClass, isOwnGateway, ownParents } from './ingress-state.ts';
 import { countAttached, writtenKeyOf } from './route-index.ts';
 
 interface Condition {

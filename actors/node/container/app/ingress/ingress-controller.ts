@@ -9,13 +9,13 @@ import type { InformerChanged, InformerInput, InformerSynced } from '../../../..
 import type { Node } from '../../../../../protocol/objects.ts';
 import { childAddress } from '../../../../../protocol/subjects.ts';
 import { listObjects } from '../../../../client-go/api-calls.ts';
-import { apiserverOf } from '../applied-objects.ts';
+import { apiserverOf, selectionOf } from '../applied-objects.ts';
 import { writeLogLine } from '../log.ts';
 import { type AppContainerSelf, addTask } from '../state.ts';
 import { findEmptyService } from './backends.ts';
 import { gatewayResources } from './gateway-routes.ts';
 import { writeGatewayStatuses } from './gateway-status.ts';
-import { type IngressState, isSynced, makeIngressState, resources, resourcesOf, selectionOf } from './ingress-state.ts';
+import { type IngressState, isSynced, makeIngressState, resources, resourcesOf } from './ingress-state.ts';
 import { addressesOf, addressOfNode, readNode, writeStatuses } from './ingress-status.ts';
 import { hasProxyMark, type KnownController, knownControllers } from './known-controllers.ts';
 import { storeChanges, takeStale } from './route-index.ts';

@@ -1,11 +1,7 @@
 /** What an ingress controller knows: the objects that it watches, and the routes that it has made of them. */
 
-import { systemMasters } from '../../../../../protocol/kubernetes/authorization/users.ts';
-import type { UserInfo } from '../../../../../protocol/messages/api.ts';
 import type { EndpointSlice, KubernetesObject, Service } from '../../../../../protocol/objects.ts';
 import { makeStore, type Store } from '../../../../client-go/store.ts';
-import { userOf } from '../applied-objects.ts';
-import type { AppContainerSelf } from '../state.ts';
 import { type Gateway, type GatewayClass, gatewayResources, type HttpRoute, parentKeyOf } from './gateway-routes.ts';
 import { type Ingress, type IngressClass, isServed } from './ingress-routes.ts';
 import type { KnownController } from './known-controllers.ts';
@@ -135,19 +131,4 @@ export function ownParents(ingress: IngressState, route: HttpRoute): Gateway[] {
   return (route.spec?.parentRefs ?? [])
     .flatMap((parent): Gateway | [] => gateways.get(parentKeyOf(route, parent)) ?? [])
     .filter((gateway) => isOwnGateway(ingress, gateway));
-}
-
-/** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */
-export function selectionOf(
-  self: AppContainerSelf,
-  resource: string,
-): { resource: string; namespace?: string; user?: UserInfo } {
-  const { ingress, input } = self.state;
-  return { resource, ...(ingress?.known.isMesh && { namespace: input.namespace }), ...readerOf(self) };
-}
-
-/** Returns the user with whose rights a controller uses the API: its pod's, or those of its control plane. */
-export function readerOf(self: AppContainerSelf): { user?: UserInfo } {
-  if (self.state.ingress?.known.proxyMark === undefined) return userOf(self);
-  return { user: { name: 'ingress-control-plane', groups: [systemMasters] } };
 }

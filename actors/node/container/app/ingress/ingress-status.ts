@@ -4,10 +4,10 @@ import type * as networking from 'kubernetes-types/networking/v1.js';
 import type { Node } from '../../../../../protocol/objects.ts';
 import { nodeOf } from '../../../../../protocol/subjects.ts';
 import { getObject, patchObject, targetOf } from '../../../../client-go/api-calls.ts';
-import { apiserverOf, expandVariables, variablesOf } from '../applied-objects.ts';
+import { apiserverOf, expandVariables, readerOf, variablesOf } from '../applied-objects.ts';
 import type { AppContainerSelf } from '../state.ts';
 import type { Ingress } from './ingress-routes.ts';
-import { type IngressState, isOwnIngress, readerOf, resources } from './ingress-state.ts';
+import { type IngressState, isOwnIngress, resources } from './ingress-state.ts';
 import { writtenKeyOf } from './route-index.ts';
 
 type Address = networking.IngressLoadBalancerIngress;

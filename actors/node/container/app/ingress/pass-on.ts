@@ -1,24 +1,16 @@
 /** The requests to a proxy: it passes them on to the pods behind their routes, or answers them itself. */
 
 import type { CommandAnswer } from '../../../../../protocol/messages/container.ts';
-import type { Payload, SocketAddress } from '../../../../../protocol/messages/network.ts';
+import type { Payload } from '../../../../../protocol/messages/network.ts';
 import { clientOf } from '../../../../client/connections/http-client.ts';
 import { startCall } from '../outgoing-calls.ts';
 import { isProbe, sendResponse } from '../serve-requests.ts';
-import type { AppContainerSelf, ServedRequest } from '../state.ts';
+import type { AppContainerSelf, PassedRequest, ServedRequest } from '../state.ts';
 import { endpointsOf, pickBackend } from './backends.ts';
 import { type IngressState, isSynced } from './ingress-state.ts';
 import { routesOfHost } from './route-index.ts';
 import { reactsToFailedPoll } from './route-polls.ts';
-import { findRoute, type ProxyRoute, type RoutedRequest, rewrittenPath } from './routes.ts';
-
-/** A request that is passed on, with the endpoints that are left to try. */
-export interface PassedRequest {
-  readonly asked: ServedRequest;
-  readonly route: ProxyRoute;
-  readonly endpoints: readonly SocketAddress[];
-  readonly tries: number;
-}
+import { findRoute, type RoutedRequest, rewrittenPath } from './routes.ts';
 
 /** Passes a request on, or answers it where no route or nobody is there. Returns false for one to the program itself. */
 export function passOn(self: AppContainerSelf, asked: ServedRequest): boolean {

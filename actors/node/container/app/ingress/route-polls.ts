@@ -5,9 +5,9 @@ import type { KubernetesList, RequestSucceeded } from '../../../../../protocol/m
 import type { ObjectDelta } from '../../../../../protocol/messages/informer.ts';
 import type { KubernetesObject } from '../../../../../protocol/objects.ts';
 import { listObjects } from '../../../../client-go/api-calls.ts';
-import { apiserverOf } from '../applied-objects.ts';
+import { apiserverOf, selectionOf } from '../applied-objects.ts';
 import { type AppContainerSelf, addTask } from '../state.ts';
-import { type IngressState, objectsOf, resourcesOf, selectionOf } from './ingress-state.ts';
+import { type IngressState, objectsOf, resourcesOf } from './ingress-state.ts';
 import { storeChanges } from './route-index.ts';
 
 /** As Skipper's timeouts for the API server. */

@@ -3,8 +3,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import { ActorFaults } from './actor-faults.ts';
 import type { ClientFaults } from './client-faults.ts';
+import type { ClusterInventory } from './cluster-inventory.ts';
 import { MachineFaults } from './machine-faults.ts';
-import type { TargetScope } from './match-targets.ts';
 import { PausedProcesses } from './paused-processes.ts';
 
 /** The faults of machines, processes and actors that are in force in one engine. Those of one kind can overlap. */
@@ -58,4 +58,11 @@ export interface ActiveFault {
 /** Returns the fault of some processes or machines. */
 export function activeFaultOn(targets: readonly string[], end: () => void = () => {}): ActiveFault {
   return { targets, affectedCount: () => targets.length, end };
+}
+
+/** Where targets are searched. */
+export interface TargetScope {
+  readonly engine: Engine;
+  readonly host: string;
+  readonly inventory: ClusterInventory;
 }

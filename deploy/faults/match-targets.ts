@@ -8,18 +8,11 @@ import type { PodInput } from '../../protocol/messages/pod-worker.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 import type { ActorFault } from './actor-faults.ts';
-import { type ClusterInventory, machinesOf, parseFaultTarget } from './cluster-inventory.ts';
-import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
+import { machinesOf, parseFaultTarget } from './cluster-inventory.ts';
+import { type ActiveFault, activeFaultOn, type FaultContext, type TargetScope } from './fault-context.ts';
 import { FaultError } from './fault-error.ts';
 import { addressesOf, type FaultTarget, isPlace, isPod, type PlaceTarget, type PodTarget } from './fault-target.ts';
 import type { MachineFault } from './machine-faults.ts';
-
-/** Where targets are searched. */
-export interface TargetScope {
-  readonly engine: Engine;
-  readonly host: string;
-  readonly inventory: ClusterInventory;
-}
 
 const wildcard = /[*>]/;
 

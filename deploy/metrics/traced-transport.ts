@@ -4,8 +4,7 @@
  */
 
 import type { Transport } from '../../engine/core/transport.ts';
-import type { SendOptions } from '../../protocol/actor.ts';
-import type { WireMessage } from '../../protocol/message.ts';
+import type { SendOptions, WireMessage } from '../../protocol/message.ts';
 
 /** Writes and reads the context of messages, in a form that only the tracer knows. */
 export interface TracePropagation {

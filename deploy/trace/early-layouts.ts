@@ -1,15 +1,17 @@
 /**
- * Refuses the earliest traces of format 3. On 20 December 2026 the layout changed twice without a new number: first the
- * header, then the references to objects that come again, which counted from the beginning of the block before.
+ * Opens traces, and refuses the earliest of format 3. Its layout changed twice without a new number: first the header,
+ * then the references to objects that come again, which counted from the beginning of the block before.
  */
 
 import { describeCode } from '../code-version.ts';
 import { BlockScan } from './block-scan.ts';
 import { readRecords } from './format/block-reader.ts';
 import { decodeHeader } from './format/header-block.ts';
+import { oldestVersion } from './format/layout.ts';
+import { checkPreamble, preambleBytes } from './format/preamble.ts';
 import { ValueReader } from './format/value-reader.ts';
 import { largeMin, lastMax } from './format/written-objects.ts';
-import type { RandomAccessFile } from './random-access-file.ts';
+import { RandomAccessFile } from './random-access-file.ts';
 import { TraceError } from './trace-error.ts';
 
 /** How many blocks are looked at. The first ones of a recording may have no messages. */
@@ -18,7 +20,7 @@ const blocksMax = 16;
 const referencesMax = 100;
 
 /** Looks into a trace of format 3. @throws TraceError for one of an earlier layout, which would be read wrongly */
-export function refuseEarlyLayouts(path: string, file: RandomAccessFile): void {
+function refuseEarlyLayouts(path: string, file: RandomAccessFile): void {
   const scan = new BlockScan(file);
   let writer = '';
   for (let i = 0; i < blocksMax; i++) {
@@ -94,5 +96,22 @@ function orUndefined<T>(read: () => T): T | undefined {
     return read();
   } catch {
     return undefined;
+  }
+}
+
+/** Opens the file of a trace. @throws TraceError where it is not a trace, or has another format */
+export function openTrace(path: string): RandomAccessFile {
+  let file: RandomAccessFile | undefined;
+  try {
+    file = new RandomAccessFile(path);
+    const version = checkPreamble(path, file.read(0, preambleBytes));
+    if (version === oldestVersion) refuseEarlyLayouts(path, file);
+    return file;
+  } catch (error) {
+    file?.close();
+    if (error instanceof TraceError) throw error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    const what = code === 'ENOENT' ? 'is not there' : `cannot be read: ${message}`;
+    throw new TraceError(path, what, 'name a file that --record or troupe record has written');
   }
 }

@@ -1,10 +1,6 @@
 /** The file of a trace, opened for reading. */
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { refuseEarlyLayouts } from './early-layouts.ts';
-import { oldestVersion } from './format/layout.ts';
-import { checkPreamble, preambleBytes } from './format/preamble.ts';
-import { TraceError } from './trace-error.ts';
 
 /** A file that is read at any position. */
 export class RandomAccessFile {
@@ -36,22 +32,5 @@ export class RandomAccessFile {
   close(): void {
     if (!this.#isClosed) closeSync(this.#file);
     this.#isClosed = true;
-  }
-}
-
-/** Opens the file of a trace. @throws TraceError where it is not a trace, or has another format */
-export function openTrace(path: string): RandomAccessFile {
-  let file: RandomAccessFile | undefined;
-  try {
-    file = new RandomAccessFile(path);
-    const version = checkPreamble(path, file.read(0, preambleBytes));
-    if (version === oldestVersion) refuseEarlyLayouts(path, file);
-    return file;
-  } catch (error) {
-    file?.close();
-    if (error instanceof TraceError) throw error;
-    const { code, message } = error as NodeJS.ErrnoException;
-    const what = code === 'ENOENT' ? 'is not there' : `cannot be read: ${message}`;
-    throw new TraceError(path, what, 'name a file that --record or troupe record has written');
   }
 }

@@ -3,10 +3,11 @@
 import { setTimeout as rest } from 'node:timers/promises';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { type BlockDamage, BlockScan, type ScanResult } from './block-scan.ts';
+import { openTrace } from './early-layouts.ts';
 import { readRecords } from './format/block-reader.ts';
 import { decodeHeader } from './format/header-block.ts';
 import type { TraceHeader } from './header.ts';
-import { openTrace, type RandomAccessFile } from './random-access-file.ts';
+import type { RandomAccessFile } from './random-access-file.ts';
 import { TraceError } from './trace-error.ts';
 import { lostRecordsOf } from './trace-range.ts';
 

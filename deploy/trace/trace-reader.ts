@@ -2,6 +2,7 @@
 
 import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
 import { type BlockDamage, BlockScan, damageOf } from './block-scan.ts';
+import { openTrace } from './early-layouts.ts';
 import { readRecords, readTables } from './format/block-reader.ts';
 import { decodeContent, decodeHead, headBytes, isSound } from './format/frame.ts';
 import { decodeHeader } from './format/header-block.ts';
@@ -9,7 +10,7 @@ import { decodeIndex } from './format/index-block.ts';
 import { decodeTrailer, preambleBytes, trailerBytes } from './format/preamble.ts';
 import { type BlockPlace, bitsOf, IndexBuilder, type TraceIndex } from './format/trace-index.ts';
 import type { TraceHeader } from './header.ts';
-import { openTrace, type RandomAccessFile } from './random-access-file.ts';
+import type { RandomAccessFile } from './random-access-file.ts';
 import { lostRecordsOf, matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
 
 /** An open trace. It is read block by block, so that only one block is in memory. */

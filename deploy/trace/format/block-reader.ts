@@ -1,6 +1,6 @@
 /** Reads the records of a block. */
 
-import type { SendOptions } from '../../../protocol/actor.ts';
+import type { SendOptions } from '../../../protocol/message.ts';
 import {
   type HostDescription,
   type RecordedMessage,

@@ -1,7 +1,7 @@
 /** Writes records into a block. The caller takes a full block away, and the next one begins. */
 
 import type { FiredTimer } from '../../../engine/core/recorder.ts';
-import type { SendOptions } from '../../../protocol/actor.ts';
+import type { SendOptions } from '../../../protocol/message.ts';
 import { type RecordedMessage, recordKinds, type TraceRecord } from '../../../protocol/trace/records.ts';
 import { deliveryBits, messageBits, optionBits, recordBits } from './layout.ts';
 import { pack } from './plain-msgpack.ts';

@@ -1,6 +1,6 @@
 /** Describes what a controller did wrong, as lines for people. */
 
-import type { FieldMismatch } from './differences.ts';
+import { describeValue, type FieldMismatch } from './differences.ts';
 import type { ControllerError } from './judge.ts';
 
 /** Returns the command that plays one plan again. */
@@ -10,8 +10,6 @@ export type CommandForPlan = (name: string) => string;
 const [shownErrors, shownWhenStuck] = [10, 3];
 /** Fields that are shown of an object. */
 const shownFields = 5;
-/** Characters that are shown of a value. */
-const shownCharacters = 60;
 
 /** Describes the errors of a run. Of many, only the first ones; objects are told with the one that owns them. */
 export function describeErrors(errors: readonly ControllerError[]): string[] {
@@ -58,10 +56,4 @@ function describeError(error: ControllerError): string[] {
 
 function describeField({ path, expected, actual }: FieldMismatch): string {
   return `${path}   ${describeValue(expected)} expected, ${describeValue(actual)} for good`;
-}
-
-/** Describes a value in a few characters. */
-export function describeValue(value: unknown): string {
-  const text = value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length <= shownCharacters ? text : `${text.slice(0, shownCharacters)}…`;
 }

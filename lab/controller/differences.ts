@@ -124,3 +124,12 @@ function identityOf(item: JsonValue): string {
 function isRecord(value: JsonValue | undefined): value is { readonly [field: string]: JsonValue } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
+
+/** Characters that are shown of a value. */
+export const shownCharacters = 60;
+
+/** Describes a value in a few characters. */
+export function describeValue(value: unknown): string {
+  const text = value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value);
+  return text.length <= shownCharacters ? text : `${text.slice(0, shownCharacters)}…`;
+}

@@ -2,7 +2,7 @@
 
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
-import { describeValue } from './describe-error.ts';
+import { describeValue } from './differences.ts';
 import { isObserved } from './stable-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
 

@@ -1,9 +1,10 @@
 /** The HTML page of a plan that has found something: what differs, and what the controller wrote with and without. */
 
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
-import { formatNumbered, numberWrites, type Reference } from './learn.ts';
+import type { Reference } from './learn.ts';
 import { describePlan, planName, type TestPlan } from './plan.ts';
 import type { PlanResult } from './play.ts';
+import { formatNumbered, numberWrites } from './write-difference.ts';
 
 const style = `
 :root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }

@@ -1,9 +1,10 @@
 /** Judges a run with a fault: it must end as the undisturbed runs did, and have made nothing more often. */
 
 import { compareObjects, type ObjectMismatch } from './differences.ts';
-import { formatNumbered, type NumberedWrite, numberWrites, type Reference } from './learn.ts';
+import type { Reference } from './learn.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { ownerOf, type StableObjects } from './stable-objects.ts';
+import { formatNumbered, type NumberedWrite, numberWrites } from './write-difference.ts';
 
 /** Something that a controller did wrong. */
 export type ControllerError =

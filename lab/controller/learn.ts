@@ -3,7 +3,7 @@
 import { compareObjects, maskOf } from './differences.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { type Workload, writtenObjects } from './workload.ts';
-import type { NotedWrite } from './write-difference.ts';
+import { formatNumbered, type NotedWrite, type NumberedWrite, numberWrites } from './write-difference.ts';
 
 /** What runs without a fault end with, and what may differ. */
 export interface Reference {
@@ -21,13 +21,6 @@ export interface Reference {
   readonly longestPauseMs: number;
   /** The claims that do not hold without a fault either. */
   readonly brokenClaims: ReadonlySet<string>;
-}
-
-/** One of several equal writes. */
-export interface NumberedWrite {
-  readonly write: string;
-  /** From 1. */
-  readonly nth: number;
 }
 
 /**
@@ -61,19 +54,4 @@ export function learnReference(runs: readonly RecordedRun[], ignored: Iterable<s
     longestPauseMs: Math.max(...runs.map((run) => run.longestPauseMs)),
     brokenClaims: new Set(runs.flatMap((run) => run.brokenClaims.map(({ claim }) => claim))),
   };
-}
-
-/** Numbers equal writes, in order. */
-export function numberWrites(writes: readonly string[]): NumberedWrite[] {
-  const counts = new Map<string, number>();
-  return writes.map((write) => {
-    const nth = (counts.get(write) ?? 0) + 1;
-    counts.set(write, nth);
-    return { write, nth };
-  });
-}
-
-/** Formats a write: the first of its kind without a number. */
-export function formatNumbered({ write, nth }: NumberedWrite): string {
-  return nth === 1 ? write : `${write} #${nth}`;
 }

@@ -2,13 +2,13 @@
 
 import { isResource } from '../../deploy/faults/client-write.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { describeValue } from './describe-error.ts';
-import { compareObjects } from './differences.ts';
-import { formatNumbered, type NumberedWrite, numberWrites, type Reference } from './learn.ts';
+import { compareObjects, describeValue } from './differences.ts';
+import type { Reference } from './learn.ts';
 import { type BugPattern, bugPatterns, patterns } from './patterns.ts';
 import type { ObjectVersion } from './recorded-run.ts';
 import { isBeingDeleted } from './stable-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
+import { formatNumbered, type NumberedWrite, numberWrites } from './write-difference.ts';
 
 /** The patterns in which something happens to a write. */
 type WritePattern = 'crash' | 'timeout' | 'conflict' | 'error' | 'lease';

@@ -4,12 +4,12 @@ import { plural } from '../../deploy/text/counts.ts';
 import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
-import { formatNumbered, numberWrites, type Reference } from './learn.ts';
+import type { Reference } from './learn.ts';
 import { bugPatterns, patterns } from './patterns.ts';
 import { describePlan, planName, type TestPlan, type TestPlans } from './plan.ts';
 import type { PlanResult } from './play.ts';
 import type { RecordedRun } from './recorded-run.ts';
-import { describeDifference, type WriteDifference } from './write-difference.ts';
+import { describeDifference, formatNumbered, numberWrites, type WriteDifference } from './write-difference.ts';
 
 /** Fields that are named of those that differ by themselves. */
 const shownMasks = 8;

@@ -1,10 +1,30 @@
 /** Finds the first write with which a controller left the course of the undisturbed runs. */
 
-import { describeValue } from './describe-error.ts';
-import { compareObjects, type FieldMismatch } from './differences.ts';
+import { compareObjects, describeValue, type FieldMismatch } from './differences.ts';
 import { describeCause, type WriteCause } from './heard-events.ts';
-import { formatNumbered, numberWrites } from './learn.ts';
 import type { JsonValue } from './stable-objects.ts';
+
+/** One of several equal writes. */
+export interface NumberedWrite {
+  readonly write: string;
+  /** From 1. */
+  readonly nth: number;
+}
+
+/** Numbers equal writes, in order. */
+export function numberWrites(writes: readonly string[]): NumberedWrite[] {
+  const counts = new Map<string, number>();
+  return writes.map((write) => {
+    const nth = (counts.get(write) ?? 0) + 1;
+    counts.set(write, nth);
+    return { write, nth };
+  });
+}
+
+/** Formats a write: the first of its kind without a number. */
+export function formatNumbered({ write, nth }: NumberedWrite): string {
+  return nth === 1 ? write : `${write} #${nth}`;
+}
 
 /** A write of a controller, and what it has changed. */
 export interface NotedWrite {

@@ -5,18 +5,12 @@ import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resource
 import { findResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { parseProgram } from '../../protocol/parse-program.ts';
-import { type ImportedRecording, keyOf, type ObjectIdentity, type ObjectVersion } from './recording.ts';
+import { type ImportedRecording, keyOf, type ObjectIdentity, type ObjectVersion, type PodUse } from './recording.ts';
 import { changeTemplate, type RecordedPodTemplate, templateOf } from './templates.ts';
 
 interface Usage {
   readonly cpu?: string;
   readonly memory?: string;
-}
-
-/** What a pod used, over all its containers. */
-export interface PodUse {
-  readonly cpuMilli: number;
-  readonly memoryBytes: number;
 }
 
 /** An object of the API `metrics.k8s.io`. */

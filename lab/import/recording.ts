@@ -12,7 +12,6 @@ import {
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { PodLifetimes } from './pod-lifetimes.ts';
-import type { PodUse } from './pod-use.ts';
 import { unknownFields, withoutNulls } from './record-form.ts';
 import { stripServerFields } from './strip-server-fields.ts';
 
@@ -38,6 +37,12 @@ class SkippedObjects {
       return `${shown.join(', ')}: ${why}`;
     });
   }
+}
+
+/** What a pod used, over all its containers. */
+export interface PodUse {
+  readonly cpuMilli: number;
+  readonly memoryBytes: number;
 }
 
 /** The identity of an object, whether it exists or not. */

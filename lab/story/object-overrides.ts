@@ -7,7 +7,7 @@ import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';
-import type { ChangePlace, Override } from './override.ts';
+import type { ChangePlace } from './yaml-source.ts';
 
 /** A field of an object, and its new value. */
 interface ObjectOverride {
@@ -15,6 +15,15 @@ interface ObjectOverride {
   readonly name: string;
   readonly path: YamlPath;
   /** Null removes the field. */
+  readonly value: unknown;
+  readonly place: ChangePlace;
+}
+
+/** A change of a story or of an object in its manifests. */
+export interface Override {
+  /** The path of the field as it is written; empty where an option is not `path=value`. */
+  readonly field: string;
+  /** The new value; null removes the field. */
   readonly value: unknown;
   readonly place: ChangePlace;
 }

@@ -1,9 +1,10 @@
 /** Types of the outcome of a run. */
 
 import type { ImpactUnit } from '../../deploy/faults/impact-counter.ts';
+import type { FailureKind } from '../../protocol/messages/traffic.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
-import type { TrafficResult } from './play/traffic-meter.ts';
+import type { CauseCounts } from './play/causes/cause-counts.ts';
 
 /** The result of one expectation. */
 export interface ExpectationResult {
@@ -121,4 +122,16 @@ export interface RunOutcome {
   readonly assumptions: readonly Assumption[];
   /** The command that repeats the run. */
   readonly replay: string;
+}
+
+/** Results of requests, with the causes of timeouts and server errors. */
+export interface TrafficResult extends CauseCounts {
+  ok: number;
+  failed: number;
+  failures: Partial<Record<FailureKind, number>>;
+  /** The first and the last second with requests, in ms since the epoch. */
+  span?: { from: number; to: number };
+  latency: Record<number, number>;
+  /** How often requests were sent again, if they were. */
+  retries?: number;
 }

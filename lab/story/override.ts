@@ -1,27 +1,16 @@
 /** Changes fields of a story, for an option of the command line or a variant: `--set cluster.nodes=20`. */
 
 import { componentFlags } from '../../deploy/cluster/components.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';
+import type { Override } from './object-overrides.ts';
 import { storySchema } from './schema/story.ts';
-import type { YamlSource } from './yaml-source.ts';
+import type { ChangePlace, YamlSource } from './yaml-source.ts';
 
 const storyFields = Object.keys(storySchema.properties);
 const components = Object.keys(componentFlags);
-
-/** Where a change is written: an option, or a line of the story. Mistakes in its value are there. */
-export type ChangePlace = Pick<Mistake, 'file' | 'line' | 'column'>;
-
-/** A change of a story or of an object in its manifests. */
-export interface Override {
-  /** The path of the field as it is written; empty where an option is not `path=value`. */
-  readonly field: string;
-  /** The new value; null removes the field. */
-  readonly value: unknown;
-  readonly place: ChangePlace;
-}
 
 /** Parses an option `path=value`. */
 export function parseOverride(assignment: string): Override {

@@ -97,3 +97,6 @@ export function parseObjectName(text: string): ObjectName | undefined {
 export function kindWordOf(text: string): string {
   return text.split('/').at(-2) ?? text;
 }
+
+/** More than a year, so that the certificates of a cluster can expire. */
+export const maxStoryMs = 10_000 * 3_600_000;

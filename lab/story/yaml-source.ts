@@ -21,7 +21,9 @@ import type { Mistake } from '../../deploy/input-error.ts';
 import { type LocatedValue, locateIn, yamlOptions } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
 import { fieldOf, type YamlPath } from './field-path.ts';
-import type { ChangePlace } from './override.ts';
+
+/** Where a change is written: an option, or a line of the story. Mistakes in its value are there. */
+export type ChangePlace = Pick<Mistake, 'file' | 'line' | 'column'>;
 
 /** A YAML document with positions. */
 export class YamlSource {

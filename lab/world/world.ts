@@ -32,8 +32,7 @@ import { printTables } from '../story/play/tables.ts';
 import { StoryRecorder } from '../story/record.ts';
 import { formatTable } from '../story/tables/table.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
-import { maxStoryMs } from '../story/validation/limits.ts';
-import { formatMs, parseMs, parseObjectName } from '../story/value-formats.ts';
+import { formatMs, maxStoryMs, parseMs, parseObjectName } from '../story/value-formats.ts';
 import { StoryBuilder } from './story-builder.ts';
 import { Unmet } from './unmet.ts';
 

@@ -9,9 +9,9 @@ import type { Message } from '../../../protocol/message.ts';
 import type { ObjectGet, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { Status } from '../../../protocol/objects.ts';
 import { FaultReach } from '../fault-reach.ts';
-import { formatNumbered, type NumberedWrite, numberWrites } from '../learn.ts';
 import { PlannedFault, patterns } from '../patterns.ts';
 import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../plan.ts';
+import { formatNumbered, type NumberedWrite, numberWrites } from '../write-difference.ts';
 import type { VirtualRun, VirtualTrial } from './virtual-trial.ts';
 
 /** A moment of the undisturbed run, by what has come before it. */

@@ -5,7 +5,7 @@ import type { LinkSelector, MessageSelector } from '../../story/format/target.ts
 import { formatMs } from '../../story/value-formats.ts';
 import { ignoreFields } from '../field-reads.ts';
 import { delayForm, targetForm } from './chaos-form.ts';
-import type { ChaosSpec, ConversionContext, DelaySpec } from './chaos-mesh.ts';
+import type { ChaosSpec, ConversionContext, DelaySpec } from './chaos-spec.ts';
 import { NoCounterpartError, readDuration, readPart } from './experiment-plan.ts';
 import { type PodSelector, podChoiceOf } from './pod-selection.ts';
 

@@ -5,7 +5,8 @@ import { utc } from '../../../protocol/kubernetes/kinds/batch/time-zones.ts';
 import { formatMs } from '../../story/value-formats.ts';
 import { ignoreFields } from '../field-reads.ts';
 import { experimentForm, scheduleForm } from './chaos-form.ts';
-import { type ChaosSpec, type ConversionContext, convertChaos } from './chaos-mesh.ts';
+import { convertChaos } from './chaos-mesh.ts';
+import type { ChaosSpec, ConversionContext } from './chaos-spec.ts';
 import { NoCounterpartError, readDuration, readPart, type TimedAction } from './experiment-plan.ts';
 
 /** A schedule. The field with the experiment has the name of its type: `networkChaos`. */

@@ -8,8 +8,7 @@ import type { ObjectChange } from '../../../protocol/messages/user.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseProgram } from '../../../protocol/parse-program.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
-import { maxStoryMs } from '../validation/limits.ts';
-import { formatMs, kindWordOf, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
+import { formatMs, kindWordOf, maxStoryMs, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
 
 /** A line as it is written. Besides `at` it has one field, or none where only time passes. */
 export interface ChangeLine {

@@ -59,7 +59,7 @@ function respond(
   server: ServerFunction,
   { method, path, headers, content }: ServerCall['body'],
 ): ServerResponded['body'] {
-  const body = tryParseJson(content);
+  const body: ServerRequest = tryParseJson(content);
   const isReview = body?.kind === 'AdmissionReview' || body?.kind === 'ConversionReview';
   const { uid } = body?.request ?? {};
   const result = server(isReview ? body.request : { method, path, headers, body: body ?? content });

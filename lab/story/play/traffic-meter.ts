@@ -17,24 +17,13 @@ import type {
 import { clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
 import type { FaultPhase, Phase } from '../format/condition.ts';
 import type { TrafficPlan } from '../format/story.ts';
+import type { TrafficResult } from '../outcome.ts';
 import { parseMs, parseRate } from '../value-formats.ts';
 import { addCauses, type CauseCounts } from './causes/cause-counts.ts';
 import { FailureCauses } from './causes/failure-causes.ts';
 import { type ChangePosition, positionFinder } from './change-periods.ts';
 import type { FaultPhases } from './fault-phases.ts';
 import type { RunContext } from './run-context.ts';
-
-/** Results of requests, with the causes of timeouts and server errors. */
-export interface TrafficResult extends CauseCounts {
-  ok: number;
-  failed: number;
-  failures: Partial<Record<FailureKind, number>>;
-  /** The first and the last second with requests, in ms since the epoch. */
-  span?: { from: number; to: number };
-  latency: Record<number, number>;
-  /** How often requests were sent again, if they were. */
-  retries?: number;
-}
 
 /** A second of a flow, with its place among the faults and the changes. */
 export interface PlacedSecond extends ChangePosition {

@@ -4,11 +4,11 @@ import { formatPercent } from '../../../deploy/text/counts.ts';
 import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import type { FailureKind } from '../../../protocol/messages/traffic.ts';
 import { faultPhaseNames } from '../format/condition.ts';
-import type { TrafficPart, TrafficRow } from '../outcome.ts';
+import type { TrafficPart, TrafficResult, TrafficRow } from '../outcome.ts';
 import { describeCauses, sumCauses } from './causes/cause-counts.ts';
 import type { RunContext } from './run-context.ts';
 import type { PrintedTable } from './run-reporter.ts';
-import { latencyOf, type PlacedSecond, secondsOf, successOf, sumOf, type TrafficResult } from './traffic-meter.ts';
+import { latencyOf, type PlacedSecond, secondsOf, successOf, sumOf } from './traffic-meter.ts';
 
 /** Returns the rows, with results as last read. */
 export function trafficRows(context: RunContext): TrafficRow[] {

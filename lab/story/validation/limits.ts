@@ -11,11 +11,9 @@ import type { Story } from '../format/story.ts';
 import { maxNodes } from '../schema/cluster.ts';
 import { visitStory } from '../schema/validator.ts';
 import { alternativeActions } from '../story-actions.ts';
-import { formatMs, parseMs, parseRate, valuePatterns } from '../value-formats.ts';
+import { formatMs, maxStoryMs, parseMs, parseRate, valuePatterns } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
-/** More than a year, so that the certificates of a cluster can expire. */
-export const maxStoryMs = 10_000 * 3_600_000;
 const maxSteps = 100_000;
 const maxRequestsPerSecond = 100_000;
 /** All times of the longest story can then be written with a year of four digits. */

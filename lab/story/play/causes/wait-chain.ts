@@ -1,6 +1,6 @@
 /** Follows a request without an answer from server to server, to the one that holds it up. It only reads states. */
 
-import type { ClientConnection } from '../../../../actors/client/connections/connection-pool.ts';
+import type { ClientConnection } from '../../../../actors/client/connections/balanced-way.ts';
 import { findWait, measureDelay } from '../../../../actors/node/container/app/explain-wait.ts';
 import type { ProxyRoute } from '../../../../actors/node/container/app/ingress/routes.ts';
 import type { AppContainerSelf, AppContainerState, OutgoingCall } from '../../../../actors/node/container/app/state.ts';

@@ -6,6 +6,7 @@
 import { addressesOf, isMachine } from '../../../../deploy/faults/fault-target.ts';
 import { isOnMachine } from '../../../../deploy/faults/impact-counter.ts';
 import { ObjectMentions } from '../../../../deploy/trace/object-mentions.ts';
+import type { Message } from '../../../../protocol/message.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
@@ -13,7 +14,9 @@ import { parseObjectName } from '../../value-formats.ts';
 import { resolveTargets } from '../actions/resolve-targets.ts';
 import type { ActionContext } from '../run-context.ts';
 import { textAt, textOf } from './field.ts';
-import type { MessageTest } from './watch-trigger.ts';
+
+/** Returns whether a message that is about to arrive at `receiver` is selected. */
+export type MessageTest = (message: Message, receiver: string) => boolean;
 
 /** Returns a test for the messages of a trigger point. */
 export function messageTest(context: ActionContext, point: TriggerPoint): MessageTest {

@@ -6,7 +6,7 @@ import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
 import { resolveTargets, substateAt } from '../actions/resolve-targets.ts';
 import type { ActionContext } from '../run-context.ts';
-import { messageTest } from './message.ts';
+import { type MessageTest, messageTest } from './message.ts';
 import { writeTest } from './write.ts';
 
 /** The progress of a trigger. */
@@ -14,9 +14,6 @@ export interface TriggerWatch {
   /** Number of occurrences so far. */
   readonly seen: number;
 }
-
-/** Returns whether a message that is about to arrive at `receiver` is selected. */
-export type MessageTest = (message: Message, receiver: string) => boolean;
 
 /** Calls `reached` once, between two events, when the run has come to the trigger point. */
 export function watchTrigger(context: ActionContext, point: TriggerPoint, reached: () => void): TriggerWatch {

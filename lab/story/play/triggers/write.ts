@@ -11,7 +11,7 @@ import type { TriggerPoint } from '../../format/step.ts';
 import { parseObjectName } from '../../value-formats.ts';
 import type { ActionContext } from '../run-context.ts';
 import { textAt, textOf } from './field.ts';
-import type { MessageTest } from './watch-trigger.ts';
+import type { MessageTest } from './message.ts';
 
 /** A change of a key in etcd. */
 interface KeyWrite {

@@ -3,7 +3,15 @@
  * another window, shows the same. All of it stands after `#`, with the token in front.
  */
 
-import type { Selection } from './viewer.ts';
+/**
+ * What is selected: a node, a pod, a Service, a replica of the control plane, or another actor by its address. `part` is
+ * the end of the address of one of their actors: `kube-proxy`, `container.web`.
+ */
+export type Selection =
+  | { readonly is: 'node'; readonly name: string; readonly part?: string }
+  | { readonly is: 'pod'; readonly id: number; readonly part?: string }
+  | { readonly is: 'service'; readonly key: string }
+  | { readonly is: 'replica'; readonly address: string; readonly part?: string };
 
 /** What an address says. */
 export interface AddressState {

@@ -5,8 +5,8 @@ import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import { isFindRequest } from '../snapshot/recording-requests.ts';
 import { groupMembers, selectedAddress } from '../snapshot/selected-address.ts';
 import { readEmbedded } from './data-elements.ts';
+import type { RunListener, RunSource } from './message-source.ts';
 import { hasEvents, loadEvents } from './messages/event-loading.ts';
-import type { RunListener, RunSource } from './run-source.ts';
 
 /** Gives the page one of the runs of its file. */
 export class EmbeddedRun implements RunSource {

@@ -1,7 +1,8 @@
 /** Finds nodes, pods and Services by a part of their name. */
 
 import { useState } from 'preact/hooks';
-import { playhead, type Selection, select } from './viewer.ts';
+import type { Selection } from './address-state.ts';
+import { playhead, select } from './viewer.ts';
 
 interface Found {
   readonly name: string;

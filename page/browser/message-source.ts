@@ -1,8 +1,50 @@
 /** A source that talks to its run by messages: over a WebSocket, or with a worker of this tab. */
 
-import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
+import type { OfferedButton } from '../../deploy/faults/fault-buttons.ts';
+import type { ClusterChange } from '../snapshot/cluster-change.ts';
+import type {
+  ActorReport,
+  ChunkPlace,
+  ClockReading,
+  PageMessage,
+  RunDescription,
+  ServerMessage,
+} from '../snapshot/page-messages.ts';
+import type { TrackContent } from '../snapshot/run-track.ts';
 import { runAssumptions } from './outcome/run-assumptions.ts';
-import type { RunListener, RunSource } from './run-source.ts';
+import type { TerminalSource } from './terminal/terminal-source.ts';
+
+/** What a source tells the page. */
+export interface RunListener {
+  hello(
+    run: RunDescription,
+    track: TrackContent,
+    chunks: readonly ChunkPlace[],
+    isReadOnly: boolean,
+    faults: readonly OfferedButton[],
+  ): void;
+  chunk(number: number, changes: readonly ClusterChange[]): void;
+  changes(changes: readonly ClusterChange[], begins: ChunkPlace | undefined): void;
+  clock(clock: ClockReading): void;
+  end(): void;
+  /** With `isWhole` the events replace the earlier ones. */
+  actor(report: ActorReport): void;
+  /** Called when the connection is lost, and again when it is back. */
+  connected(isConnected: boolean): void;
+}
+
+/** Gives the page its run. The answers come through a listener. */
+export interface RunSource {
+  /** What stands first in the address of the page: the token of a server, or the number of a run in a file. */
+  readonly name: string;
+  loadChunk(number: number): void;
+  /** Asks for the transitions and messages of an actor; an empty address ends that. */
+  selectActor(address: string, atMs: number): void;
+  /** Sends a request to the live cluster. */
+  request(request: unknown): Promise<unknown>;
+  /** Runs kubectl; absent where the page has none. */
+  readonly terminal?: TerminalSource;
+}
 
 /** Hands messages to the page, and answers to those who asked. */
 export abstract class MessageSource implements RunSource {

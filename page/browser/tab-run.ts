@@ -6,9 +6,8 @@ import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { Completion } from '../kubectl/kubectl-context.ts';
 import type { PageMessage } from '../snapshot/page-messages.ts';
 import type { FromTabWorker, PlayRequest, StoryIntroduction, ToTabWorker, ViewerInput } from '../tab/tab-messages.ts';
-import { MessageSource } from './message-source.ts';
+import { MessageSource, type RunListener } from './message-source.ts';
 import { runAssumptions } from './outcome/run-assumptions.ts';
-import type { RunListener } from './run-source.ts';
 import type { CommandListener, RunningCommand, TerminalSource } from './terminal/terminal-source.ts';
 
 /** Why the last story could not be played; undefined once another one is. */

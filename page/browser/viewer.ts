@@ -7,22 +7,13 @@ import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ActorEvent, ClockReading, RunDescription } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { RunTrack } from '../snapshot/run-track.ts';
-import { type AddressState, formatAddress, parseAddress } from './address-state.ts';
+import { type AddressState, formatAddress, parseAddress, type Selection } from './address-state.ts';
 import { drawFrames, requestFrame } from './frames.ts';
+import type { RunListener, RunSource } from './message-source.ts';
 import { openedMessage } from './messages/event-loading.ts';
 import { withPart } from './panel/actor-names.ts';
 import { Playhead } from './playhead.ts';
-import { openRunSource, type RunListener, type RunSource } from './run-source.ts';
-
-/**
- * What is selected: a node, a pod, a Service, a replica of the control plane, or another actor by its address. `part` is
- * the end of the address of one of their actors: `kube-proxy`, `container.web`.
- */
-export type Selection =
-  | { readonly is: 'node'; readonly name: string; readonly part?: string }
-  | { readonly is: 'pod'; readonly id: number; readonly part?: string }
-  | { readonly is: 'service'; readonly key: string }
-  | { readonly is: 'replica'; readonly address: string; readonly part?: string };
+import { openRunSource } from './run-source.ts';
 
 /** The shown part of the run on the track, in ms; undefined for all of it. */
 export const zoom = signal<readonly [fromMs: number, toMs: number] | undefined>(undefined);

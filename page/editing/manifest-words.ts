@@ -3,10 +3,16 @@
 import { apiVersionOf, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import { enums } from '../../protocol/kubernetes/schema/enums.ts';
 import { type SchemaNode, schemaAt, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
-import type { SuggestedWord } from './suggested-words.ts';
 
 /** The values of fields with a fixed set of them: `PodSpec restartPolicy`. */
 let valuesOfFields: ReadonlyMap<string, readonly string[]> | undefined;
+
+/** A word, what it means, and what follows it: a value, or a map or list on new lines. */
+export interface SuggestedWord {
+  readonly text: string;
+  readonly about?: string;
+  readonly opens?: 'value' | 'map' | 'list';
+}
 
 /** Returns the fields of the map at a path; those of every object where its kind is not known. */
 export function manifestFields(path: readonly string[], apiVersion: string, kind: string): SuggestedWord[] {

@@ -1,15 +1,8 @@
 /** The words that fit where the cursor stands in a story or a manifest. */
 
-import { manifestFields, manifestValues } from './manifest-words.ts';
+import { manifestFields, manifestValues, type SuggestedWord } from './manifest-words.ts';
 import { storyFields, storyValues } from './story-words.ts';
 import { placeAt, type YamlPlace } from './yaml-place.ts';
-
-/** A word, what it means, and what follows it: a value, or a map or list on new lines. */
-export interface SuggestedWord {
-  readonly text: string;
-  readonly about?: string;
-  readonly opens?: 'value' | 'map' | 'list';
-}
 
 /** The words for a place. */
 export interface Suggestions {

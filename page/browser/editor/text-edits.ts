@@ -1,6 +1,6 @@
 /** What the keys of the editor do to a text: indentation, comments, and words that were chosen. */
 
-import type { SuggestedWord } from '../../editing/suggested-words.ts';
+import type { SuggestedWord } from '../../editing/manifest-words.ts';
 
 /** What is selected; both ends are equal for a cursor. */
 export interface TextRange {

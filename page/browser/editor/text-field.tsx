@@ -2,7 +2,8 @@
 
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { FoundMistake } from '../../editing/editing-requests.ts';
-import type { SuggestedWord, Suggestions } from '../../editing/suggested-words.ts';
+import type { SuggestedWord } from '../../editing/manifest-words.ts';
+import type { Suggestions } from '../../editing/suggested-words.ts';
 import { WordList, walkWords } from '../terminal/word-list.tsx';
 import {
   breakLine,

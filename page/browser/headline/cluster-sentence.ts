@@ -1,16 +1,9 @@
 /** What matters most in a cluster at one moment, in one sentence. It follows from the moment alone, and counts with it. */
 
 import type { ShownNode, ShownReplica } from '../../snapshot/cluster-change.ts';
-import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import { byName, formatCount, leads, programs } from '../words.ts';
 import { describeFailures, failsOn } from './failing-requests.ts';
-import { countHomeless, describeUnreadyPods } from './unready-pods.ts';
-
-/** The parts of a snapshot that sentences are about. */
-export type DescribedCluster = Pick<
-  ClusterSnapshot,
-  'nodes' | 'pods' | 'podCounts' | 'reasons' | 'replicas' | 'requests' | 'faults'
->;
+import { countHomeless, type DescribedCluster, describeUnreadyPods } from './unready-pods.ts';
 
 /** A leader may be missing this long, in ms: elections are short. */
 const electionMs = 2_000;

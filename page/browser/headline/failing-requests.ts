@@ -2,8 +2,7 @@
 
 import { ownField } from '../../../protocol/copy-object.ts';
 import type { RequestCount } from '../../snapshot/cluster-change.ts';
-import type { DescribedCluster } from './cluster-sentence.ts';
-import { shortReason } from './unready-pods.ts';
+import { type DescribedCluster, shortReason } from './unready-pods.ts';
 
 /** The requests that count are those of the last seconds, in ms. */
 const recentMs = 10_000;

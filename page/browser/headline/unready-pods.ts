@@ -1,14 +1,20 @@
 /** The pods that are not ready or missing, in one sentence. */
 
 import type { ShownReason } from '../../snapshot/cluster-change.ts';
+import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import { formatCount } from '../words.ts';
-import type { DescribedCluster } from './cluster-sentence.ts';
 
 /** Matches the first word of a reason, where it is no name. */
 const ordinaryStart = /^(?:A|An|The|Its|It|No|None|There|Evicted)\b/;
 
 /** A new pod may wait this long for a node or a volume before that is trouble, in ms. */
 const newPodMs = 3_000;
+
+/** The parts of a snapshot that sentences are about. */
+export type DescribedCluster = Pick<
+  ClusterSnapshot,
+  'nodes' | 'pods' | 'podCounts' | 'reasons' | 'replicas' | 'requests' | 'faults'
+>;
 
 /** Returns a reason for the inside of a sentence, without its details. */
 export function shortReason(text: string): string {

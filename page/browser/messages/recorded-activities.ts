@@ -2,10 +2,18 @@
 
 import type { LoggedActivity } from '../../../engine/activity-log.ts';
 import type { EventIndex } from '../../exported/record-tables.ts';
-import type { RecordTables } from './recorded-events.ts';
+import type { ColumnOf, RecordTable } from './packed-table.ts';
 
 /** How many of those that went on, and of those that had ended, are returned. */
 const eachMax = 30;
+
+/** The tables of a file. */
+export interface RecordTables {
+  readonly events: RecordTable<ColumnOf<'events'>>;
+  readonly arrivals: RecordTable<ColumnOf<'arrivals'>>;
+  readonly transitions: RecordTable<ColumnOf<'transitions'>>;
+  readonly stages: RecordTable<ColumnOf<'stages'>>;
+}
 
 /** Returns the oldest ones that went on, and the last ones that had ended. `actor` is a number in the index. */
 export function activitiesBefore(

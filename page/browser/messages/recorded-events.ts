@@ -5,16 +5,7 @@ import { countBefore } from '../../../protocol/binary-search.ts';
 import { type EventIndex, eventRoles, lifeRole, logRole, timerRole } from '../../exported/record-tables.ts';
 import type { ActorEvent } from '../../snapshot/page-messages.ts';
 import type { FindRequest, FoundMoment } from '../../snapshot/recording-requests.ts';
-import type { ColumnOf, RecordTable } from './packed-table.ts';
-import { activitiesBefore } from './recorded-activities.ts';
-
-/** The tables of a file. */
-export interface RecordTables {
-  readonly events: RecordTable<ColumnOf<'events'>>;
-  readonly arrivals: RecordTable<ColumnOf<'arrivals'>>;
-  readonly transitions: RecordTable<ColumnOf<'transitions'>>;
-  readonly stages: RecordTable<ColumnOf<'stages'>>;
-}
+import { activitiesBefore, type RecordTables } from './recorded-activities.ts';
 
 /** Stand for a missing event: there is none, or it is not in the file. */
 export const [noEvent, unknownEvent] = [-1, -2];

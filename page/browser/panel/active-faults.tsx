@@ -1,8 +1,9 @@
 /** The faults that hit what is selected, each with what ends it, and with the command that does the same. */
 
 import { useState } from 'preact/hooks';
+import type { Selection } from '../address-state.ts';
 import { Command } from '../command.tsx';
-import { isFollowing, playhead, type Selection, snapshotVersion } from '../viewer.ts';
+import { isFollowing, playhead, snapshotVersion } from '../viewer.ts';
 import { formatTime, programs } from '../words.ts';
 import { canEndFault, endCommand, endFault } from './fault-end.ts';
 

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { actorDefinitions } from '../../../deploy/cluster/components.ts';
 import { selectedAddress } from '../../snapshot/selected-address.ts';
-import type { Selection } from '../viewer.ts';
+import type { Selection } from '../address-state.ts';
 import { describeActor, isMainActor, selectionOf, withPart } from './actor-names.ts';
 
 const kinds = new Set(actorDefinitions.map(({ kind }) => kind));

@@ -2,7 +2,7 @@
 
 import { isAddress, isProcess, nodeOf, unescapeToken } from '../../../protocol/subjects.ts';
 import { groupOf } from '../../snapshot/selected-address.ts';
-import type { Selection } from '../viewer.ts';
+import type { Selection } from '../address-state.ts';
 import { programs } from '../words.ts';
 
 /** What an address says of its actor. */

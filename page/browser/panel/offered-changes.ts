@@ -4,7 +4,7 @@ import type { OfferedButton } from '../../../deploy/faults/fault-buttons.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import type { ChangeRequest } from '../../snapshot/recording-requests.ts';
 import type { RunTrack } from '../../snapshot/run-track.ts';
-import type { Selection } from '../viewer.ts';
+import type { Selection } from '../address-state.ts';
 import { leads } from '../words.ts';
 import { faultsFor } from './offered-faults.ts';
 

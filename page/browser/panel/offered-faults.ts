@@ -4,7 +4,7 @@ import type { OfferedButton } from '../../../deploy/faults/fault-buttons.ts';
 import type { FaultSpec } from '../../../deploy/faults/fault-command.ts';
 import type { BreakablePart } from '../../../deploy/faults/fault-definition.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
-import type { Selection } from '../viewer.ts';
+import type { Selection } from '../address-state.ts';
 import { programs } from '../words.ts';
 
 /** A fault with its button and its command. */

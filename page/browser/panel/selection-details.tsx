@@ -2,12 +2,13 @@
 
 import type { ComponentChildren } from 'preact';
 import type { ShownPod } from '../../snapshot/cluster-change.ts';
+import type { Selection } from '../address-state.ts';
 import { sumOf } from '../headline/failing-requests.ts';
 import { useFacts } from '../node-use.tsx';
 import { describePod, PodMark } from '../pod-mark.tsx';
 import { Why } from '../reasons/why.tsx';
 import { Truth } from '../stage/node-cards.tsx';
-import { actorEvents, actorMembers, playhead, type Selection, select, selectPart, snapshotVersion } from '../viewer.ts';
+import { actorEvents, actorMembers, playhead, select, selectPart, snapshotVersion } from '../viewer.ts';
 import { byName, describeRole, formatShare } from '../words.ts';
 import { ActiveFaults } from './active-faults.tsx';
 import { ActivitySection } from './activities.tsx';

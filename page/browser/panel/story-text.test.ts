@@ -10,7 +10,7 @@ import { parseFaultCommand } from '../../../deploy/faults/parse-command.ts';
 import { parseStory } from '../../../lab/story/prepared-story.ts';
 import { packPodState } from '../../snapshot/cluster-change.ts';
 import { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
-import type { Selection } from '../viewer.ts';
+import type { Selection } from '../address-state.ts';
 import { faultsFor, machineCrashFor, type OfferedFault } from './offered-faults.ts';
 import { asTheyWere, writeStory } from './story-text.ts';
 

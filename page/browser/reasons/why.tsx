@@ -1,9 +1,10 @@
 /** Why what is selected is not ready: the sentence, what Kubernetes itself says, and the Events behind it. */
 
 import type { ShownPod, ShownReason } from '../../snapshot/cluster-change.ts';
+import type { Selection } from '../address-state.ts';
 import { formatSpan } from '../headline/cluster-sentence.ts';
 import { nameOf } from '../headline/unready-pods.ts';
-import { playhead, type Selection, select, shownMs, snapshotVersion } from '../viewer.ts';
+import { playhead, select, shownMs, snapshotVersion } from '../viewer.ts';
 import { formatTime } from '../words.ts';
 
 /** Draws the reasons for a selection; nothing where all is well. */

@@ -3,12 +3,17 @@
 import type { Pod } from '../../../protocol/objects.ts';
 import { pathOf } from '../api/discovery.ts';
 import { type JsonFields, textOf, textsOf } from '../api/rest-client.ts';
+import type { Invocation } from '../invocation.ts';
 import { CommandError } from '../kubectl-errors.ts';
 import { runSession } from '../pods/sessions.ts';
 import { FollowTimeout, followObject } from '../resources/follow-object.ts';
 import type { SelectedObject } from '../resources/select-objects.ts';
 import { createObject } from '../resources/write-objects.ts';
-import type { RunCall } from './run.ts';
+
+/** A call of `kubectl run`, with the flags that are read here. */
+type RunCall = Invocation & {
+  readonly flags: Readonly<Record<'rm' | 'quiet' | 'stdin' | 'tty', boolean> & { 'pod-running-timeout': number }>;
+};
 
 /** Creates a pod and talks with it until it ends. With `--rm` it is deleted then, also after Ctrl-C. */
 export async function talkWithPod(call: RunCall, object: JsonFields): Promise<void> {

@@ -33,7 +33,7 @@ const runFlags = {
 };
 
 /** A call of `run`. */
-export type RunCall = Invocation<typeof runFlags>;
+type RunCall = Invocation<typeof runFlags>;
 
 export const run = defineVerb({
   name: 'run',

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { HorizontalPodAutoscaler } from '../../protocol/kubernetes/kinds/autoscaling/horizontal-pod-autoscaler.ts';
+import type { HorizontalPodAutoscaler } from '../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
 import type { Deployment } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 

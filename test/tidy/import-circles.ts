@@ -1,15 +1,37 @@
 /**
- * Finds files that import each other's values in a circle. Which of them runs first depends on the entry point, and a
- * constant may be read before it has a value.
+ * Finds files that import each other in a circle. With values, which of them runs first depends on the entry point, and a
+ * constant may be read before it has a value. With types, none of them can be read without the others.
  */
 
 import { type Source, targetOf } from './sources.ts';
 
-const imports = /^(?:import|export)\s+(?!type\b)([^'";]*?)\s*from\s*'(\.[^']+)'/gm;
+/** The files whose types may be imported in a circle, by the reason why moving a type does not help. */
+const recursiveTypes: Readonly<Record<string, readonly string[]>> = {
+  'The type is derived from a list of definitions, whose functions take it.': [
+    'actors/control-plane/controller-manager/flags.ts',
+    'lab/story/actions/actions.ts',
+    'lab/story/conditions/conditions.ts',
+  ],
+  'The state of a controller has its stage, and the functions of a stage take that state.': [
+    'actors/control-plane/controller-manager/controller/stages.ts',
+  ],
+  'An object passes itself to its parts.': [
+    'deploy/cluster/cluster.ts',
+    'engine/bus/transmission.ts',
+    'engine/core/actor-slot.ts',
+    'engine/core/engine-core.ts',
+    'engine/core/machine-processor.ts',
+    'engine/disk/folder.ts',
+    'lab/controller/virtual/virtual-trial.ts',
+    'lab/story/play/run-context.ts',
+  ],
+};
 
-/** Returns each circle, as the files on the way from one back to itself. */
-export function importCircles(sources: readonly Source[]): string[] {
-  const targets = new Map(sources.map((source) => [source.path, valueImports(source)]));
+const imports = /^(?:import|export)\s+([^'";]*?)\s*from\s*'(\.[^']+)'/gm;
+
+/** Returns each circle, as the files on the way from one back to itself. Type imports from and in `excepted` are ignored. */
+export function importCircles(sources: readonly Source[], excepted = Object.values(recursiveTypes).flat()): string[] {
+  const targets = new Map(sources.map((source) => [source.path, importedFiles(source, excepted)]));
   const done = new Set<string>();
   const circles: string[] = [];
   const follow = (path: string, way: readonly string[]) => {
@@ -23,9 +45,11 @@ export function importCircles(sources: readonly Source[]): string[] {
   return circles;
 }
 
-function valueImports(source: Source): string[] {
+function importedFiles(source: Source, excepted: readonly string[]): string[] {
   const isValue = (name: string) => !/^(type\s|$)/.test(name.trim());
-  return [...source.text.matchAll(imports)]
-    .filter(([, names = '']) => names.replace(/[{}]/g, '').split(',').some(isValue))
-    .map(([, , from = '']) => targetOf(source, from));
+  return [...source.text.matchAll(imports)].flatMap(([, names = '', from = '']) => {
+    const hasValue = !names.startsWith('type ') && names.replace(/[{}]/g, '').split(',').some(isValue);
+    const target = targetOf(source, from);
+    return hasValue || !(excepted.includes(target) || excepted.includes(source.path)) ? [target] : [];
+  });
 }

@@ -38,7 +38,7 @@ describe('the sources', () => {
     expect(folderCircles(sources)).toEqual([]);
   });
 
-  test('import no values in a circle', () => {
+  test('do not import each other in a circle', () => {
     expect(importCircles(sources)).toEqual([]);
   });
 
@@ -102,12 +102,14 @@ describe('the rules refuse', () => {
     ]);
   });
 
-  test('two files that import each other, but for types', () => {
+  test('two files that import each other, but for the types of an excepted file', () => {
     const one = readSource('engine/a.ts', "import { b, type B } from './b.ts';");
     const other = readSource('engine/b.ts', "import {\n  a,\n} from './a.ts';");
     const typed = readSource('engine/b.ts', "import type { A } from './a.ts';\nimport { type C } from './a.ts';");
-    expect(importCircles([one, typed])).toEqual([]);
-    expect(importCircles([one, other])).toEqual(['engine/a.ts > engine/b.ts > engine/a.ts']);
+    const circle = ['engine/a.ts > engine/b.ts > engine/a.ts'];
+    expect(importCircles([one, typed])).toEqual(circle);
+    expect(importCircles([one, typed], ['engine/a.ts'])).toEqual([]);
+    expect(importCircles([one, other], ['engine/a.ts'])).toEqual(circle);
   });
 
   test('a comment or page that names a path which does not exist', () => {

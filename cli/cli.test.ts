@@ -195,10 +195,10 @@ test('troupe test-controller refuses a folder for traces that is a file', async 
 });
 
 test.each([
-  ['manger', 'there is no such program', 'did you mean "FOLDER/manager"?'],
-  ['operator', 'there is no such program', 'build it, or correct the path'],
-  ['story.yaml', 'may not be executed', 'chmod +x FOLDER/story.yaml'],
-  ['.', 'is a folder', 'name the program in it'],
+  ['manger', 'no such file', 'did you mean "FOLDER/manager"?'],
+  ['operator', 'no such file', 'build it, or correct the path'],
+  ['story.yaml', 'is not executable', 'chmod +x FOLDER/story.yaml'],
+  ['.', 'is a folder', 'give the path of the executable in it'],
 ])('troupe test-controller refuses the program %s before it runs anything', async (name, what, fix) => {
   writeFileSync(join(folder, 'manager'), '', { mode: 0o755 });
   const program = `${folder}/${name}`;

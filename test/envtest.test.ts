@@ -177,7 +177,7 @@ test('it names unknown flags, ends when it is told, and leaves the trace that is
   });
   server.kill('SIGTERM');
   expect(await once(server, 'exit')).toEqual([0, null]);
-  expect(printed).toContain('--no-such-flag=1 has no effect here');
+  expect(printed).toContain('--no-such-flag=1 is ignored');
   expect(printed).not.toContain('--etcd-servers');
   const [trace = '', ...others] = readdirSync(join(folder, 'traces'));
   expect(others).toEqual([]);

@@ -230,14 +230,14 @@ test('a controller whose result depends on a transition that it may not see; Ctr
   const claim = ['--expect', '!configmaps.exists(c, c.metadata.name == "b-disk")'];
   const args = [...options, ...speed, ...claim, '--', 'sh', '-c', `exec ${process.execPath} ${program} $BUG`];
   const ended = await runCommand(args, hasSavedResult);
-  expect(ended.stdout).toMatch(/\nENDED {3}1 of 2 plans {3}1 not played\nThe same command goes on .*\n$/);
+  expect(ended.stdout).toMatch(/\nENDED {3}1 of 2 plans {3}1 not played\nRun the same command again .*\n$/);
   expect(ended.code).toBe(130);
   const { stdout, code } = await runCommand(args);
   expect(stdout).toMatch(
-    /^learnt {3}\d+ writes from 2 runs; .*\nplans {4}2 hidden transitions\n {9}played already: 1 of 2; /,
+    /^learned {2}\d+ writes from 2 runs; .*\nplans {4}2 hidden transitions\n {9}resuming after 1 of 2 plans; /,
   );
   expect(stdout).toContain('✗ hidden transition: boxes.example.com default/a after step 2, until step 3\n');
-  expect(stdout).toContain('      data.size   3 expected, 2 for good\n');
+  expect(stdout).toContain('      data.size   expected 3, got 2\n');
   expect(stdout).toContain(" --plan 'hidden:boxes.example.com default/a #2' -- ");
   expect(stdout).toMatch(/\nFAILED {3}1 of 2 plans {3}0 not played\n$/);
   expect(code).toBe(1);

@@ -21,8 +21,8 @@ export function parseParts(text = ''): EnvtestParts {
     if (count !== undefined && Number(count) <= nodesMax) nodes = Number(count);
     else if (word !== 'controllers')
       throw new UsageError(
-        `${partsVariable} has "${word}"`,
-        `write ${partsVariable}=controllers, or ${partsVariable}=nodes=3 (at most ${nodesMax})`,
+        `${partsVariable} has an unknown value: "${word}"`,
+        `use ${partsVariable}=controllers or ${partsVariable}=nodes=3 (at most ${nodesMax})`,
       );
     // Pods reach a node only by the scheduler.
     hasControllers = true;

@@ -26,7 +26,7 @@ const startAloneMs = 2_000;
 /** Serves until the process is told to end, or its parent ends. */
 export async function serveTest(flags: ServerFlags, env: NodeJS.ProcessEnv): Promise<void> {
   const { own, ignored } = flags;
-  for (const flag of new Set(ignored)) warn(`${flag} has no effect here`);
+  for (const flag of new Set(ignored)) warn(`${flag} is ignored`);
   const parts = parseParts(env[partsVariable]);
   const { credentials, ...certificates } = await readCertificates(flags);
   const { close, ...files } = readGatewayOptions({

@@ -85,5 +85,5 @@ function isDefault(name: string, value: string): boolean {
 export function helpText(): string {
   const names = [...ownFlags, ...Object.keys(clusterFlags)].sort();
   const flags = [...new Set(names)].map((name) => `      --${name}`);
-  return `The API server of Troupe for tests that use envtest.\n\nFlags:\n${flags.join('\n')}\n`;
+  return `Troupe's API server for envtest.\n\nFlags:\n${flags.join('\n')}\n`;
 }

@@ -12,14 +12,15 @@ export function checkProgram({ program, env }: Pick<ControllerCommand, 'program'
   const folders = (env.PATH ?? process.env.PATH ?? '').split(delimiter);
   if (isPath ? isProgram(program) : folders.some((folder) => isProgram(join(folder, program)))) return;
   if (isPath && existsSync(program)) {
-    if (statSync(program).isDirectory()) throw new FileError(program, 'is a folder', 'name the program in it');
-    throw new FileError(program, 'may not be executed', `chmod +x ${program}`);
+    if (statSync(program).isDirectory())
+      throw new FileError(program, 'is a folder', 'give the path of the executable in it');
+    throw new FileError(program, 'is not executable', `chmod +x ${program}`);
   }
   const close = findSimilar(program);
-  const fix = isPath ? 'build it, or correct the path' : 'write its path, such as ./manager';
+  const fix = isPath ? 'build it, or correct the path' : 'give its path, such as ./manager';
   throw new FileError(
     program,
-    isPath ? 'there is no such program' : 'there is no such program in PATH',
+    isPath ? 'no such file' : 'not found in PATH',
     close === undefined ? fix : `did you mean "${close}"?`,
   );
 }

@@ -114,7 +114,7 @@ export class ControllerProcess implements Controller {
       this.#killGroup();
       this.#lastOutput = output;
       this.ends++;
-      this.#log('--- it has ended by itself');
+      this.#log('--- exited');
       this.#options.onEnd?.();
       if (!this.isBroken) this.#restart = setTimeout(() => this.start(), restartMs);
     });
@@ -122,7 +122,7 @@ export class ControllerProcess implements Controller {
 
   kill(): void {
     clearTimeout(this.#restart);
-    if (this.#process !== undefined) this.#log('--- it is killed');
+    if (this.#process !== undefined) this.#log('--- killed');
     this.#killGroup();
   }
 
@@ -132,7 +132,7 @@ export class ControllerProcess implements Controller {
     if (child === undefined) return;
     const ended = new Promise((resolve) => child.once('exit', resolve));
     this.#hasToEnd = true;
-    this.#log('--- it is told to end');
+    this.#log('--- terminated');
     this.#signal('SIGCONT');
     this.#signal('SIGTERM');
     await Promise.race([ended, sleep(finishMs, undefined, { ref: false })]);
@@ -142,12 +142,12 @@ export class ControllerProcess implements Controller {
   }
 
   pause(): void {
-    this.#log('--- it is paused');
+    this.#log('--- paused');
     this.#signal('SIGSTOP');
   }
 
   resume(): void {
-    this.#log('--- it goes on');
+    this.#log('--- resumed');
     this.#signal('SIGCONT');
   }
 

@@ -86,7 +86,7 @@ export class GoCoverage {
       // The counters are kept for a machine that can read them.
       for (const folder of folders) cpSync(folder, this.#target, { recursive: true });
       const { code, message } = error as NodeJS.ErrnoException;
-      const problem = code === 'ENOENT' ? 'Go is not installed here' : message.trim().replaceAll('\n', ': ');
+      const problem = code === 'ENOENT' ? 'Go is not installed' : message.trim().replaceAll('\n', ': ');
       return { folder: this.#target, missed: [], problem };
     }
   }
@@ -94,7 +94,7 @@ export class GoCoverage {
   async #readWithGo(folders: readonly string[]): Promise<Omit<ProgramCoverage, 'folder'>> {
     const [workload, ofWorkload] = [this.folderOf('workload'), join(this.#folder, 'workload.txt')];
     if (!readdirSync(workload).some((name) => name.startsWith('covcounters.')))
-      throw new Error('the program does not end by itself within ten seconds of SIGTERM');
+      throw new Error('the program did not exit within 10 seconds of SIGTERM');
     const [all, profile] = [folders.join(), join(this.#target, 'coverage.txt')];
     await covdata('merge', all, this.#target);
     await covdata('textfmt', all, profile);

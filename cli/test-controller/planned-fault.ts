@@ -58,7 +58,7 @@ export class SecondReplica extends PlannedFault {
     replicas.start();
     await becomeIdle();
     this.isPlayed = true;
-    if (!recorder.hasStarted) this.whyMissed = 'the second replica reads nothing';
+    if (!recorder.hasStarted) this.whyMissed = 'the second replica never read from the API server';
   }
 }
 
@@ -111,7 +111,7 @@ class FaultAtWrite extends PlannedFault {
     this.isInForce = true;
     if (pattern === 'crash') {
       // Its connection closes as soon as it is dead.
-      this.whyMissed = 'the process that wrote this was not killed';
+      this.whyMissed = 'the process that sent this write was not killed';
       await replicas.restart();
     } else {
       const resume = await replicas.replace();

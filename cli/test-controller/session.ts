@@ -105,7 +105,7 @@ export class ControllerTestSession {
 
   /** Plays the workload without a fault. @throws InputError where that tells nothing */
   async #learn(): Promise<Reference> {
-    this.#status.update(`learning: the workload is played ${firstRuns} times without a fault`);
+    this.#status.update(`learning: running the workload ${firstRuns} times without faults`);
     const first = this.#playUndisturbed();
     if (this.#options.jobs === 1) await first;
     const runs = await Promise.all([first, this.#playUndisturbed()]);
@@ -159,29 +159,29 @@ export class ControllerTestSession {
       refuse(
         `without any fault, ${problem}`,
         this.#options.record === undefined
-          ? 'correct the controller or the workload; --record DIR keeps all that the controller prints'
-          : `correct the controller or the workload; all that the controller prints is in ${this.#options.record}`,
+          ? "fix the controller or the workload; --record DIR saves the controller's output"
+          : `fix the controller or the workload; the controller's output is in ${this.#options.record}`,
       );
     if (!isSettled && lastChange !== undefined)
       refuse(
-        `it does not come to rest: ${writes.at(-1)} changes ${lastChange}`,
-        `give it more time with --settle, or leave the field out with --ignore ${lastChange}`,
+        `the controller never settles: ${writes.at(-1)} changes ${lastChange}`,
+        `give it more time with --settle, or exclude the field with --ignore ${lastChange}`,
       );
     if (!isSettled)
       refuse(
-        `it does not come to rest: ${writes.at(-1) ?? 'it reads nothing'}`,
+        `the controller never settles: ${writes.at(-1) ?? 'it reads nothing'}`,
         'give it more time with --settle, or fewer steps',
       );
     const [leftOut] = run.leftOut ?? [];
     if (writes.length === 0 && leftOut !== undefined)
       refuse(
-        `it has written nothing that is compared, only ${leftOut}`,
-        'let the workload give it something to do outside kube-system, with other kinds than nodes and endpoints',
+        `the controller wrote nothing that is compared, only ${leftOut}`,
+        'give it work outside kube-system, on kinds other than nodes and endpoints',
       );
-    if (writes.length === 0) refuse('it has written nothing', 'let the workload give it something to do');
+    if (writes.length === 0) refuse('the controller wrote nothing', 'add workload steps that give it something to do');
     const broken = brokenClaims.find(({ claim }) => !livenessProperties.some(({ name }) => name === claim));
     if (broken !== undefined)
-      refuse(`without any fault, this is not so: ${broken.claim}: ${broken.seen}`, 'correct the claim');
+      refuse(`without any fault, this does not hold: ${broken.claim}: ${broken.seen}`, 'fix the condition');
   }
 
   /** A controller that is started elsewhere has one replica, and nobody can pause it. */

@@ -14,6 +14,7 @@ import {
   describeWarnings,
   wordForTest,
 } from '../../lab/controller/report.ts';
+import { formatColumns } from '../shared/columns.ts';
 import type { ProgramCoverage } from './go-coverage.ts';
 import type { TestOutcome, TestReporter } from './test-reporter.ts';
 
@@ -27,14 +28,14 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
   };
   return {
     learnt: (reference, runs, ms) => {
-      print(`learnt   ${describeReference(reference)}   ${colours.dim(`${Math.round(ms / 1000)} s`)}`);
+      print(`learned  ${describeReference(reference)}   ${colours.dim(`${Math.round(ms / 1000)} s`)}`);
       printDim(describeMasks([...reference.masked]));
       printDim([...describeUnfinished(runs), ...describeWarnings(runs).map((line) => `         ${line}`)]);
     },
-    masked: (masks) => printDim(['         these differ by themselves, too:', ...describeMasks(masks)]),
+    masked: (masks) => printDim(['         these also vary between runs:', ...describeMasks(masks)]),
     begin: (chosen, goesOn) => {
       print(`plans    ${describePlans(chosen)}`);
-      if (goesOn > 0) print(`         played already: ${goesOn} of ${chosen.plans.length}; --fresh plays all again`);
+      if (goesOn > 0) print(`         resuming after ${goesOn} of ${chosen.plans.length} plans; --fresh starts over`);
     },
     list: (chosen, all) => {
       print(`plans    ${describePlans(chosen)}`);
@@ -47,7 +48,7 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       if (verdict !== 'failed' && verdict !== 'unsure') return;
       const [title = '', ...lines] = describeResult(reference, result, again);
       const mark = verdict === 'failed' ? colours.red('✗') : colours.yellow('?');
-      const doubt = result.isNatural === true ? 'without a fault, too' : 'not each time';
+      const doubt = result.isNatural === true ? 'also happens without a fault' : 'intermittent';
       const note = verdict === 'failed' ? '' : `   ${doubt}`;
       if (page !== undefined) lines.push(`    page:     ${page}`);
       print(['', `${mark} ${colours.bold(title)}${note}`, ...lines].join('\n'));
@@ -59,7 +60,7 @@ export function textReporter({ print, colours }: TextOutput, again: CommandForPl
       print('');
       printDim([...describeUnplayed(results), ...(coverage === undefined ? [] : describeCoverage(coverage))]);
       print(`${colours.bold(colour[word](word))}   ${describeCounts(outcome)}`);
-      if (results.length < planned) print('The same command goes on with the plans that are left.');
+      if (results.length < planned) print('Run the same command again to resume with the remaining plans.');
     },
   };
 }
@@ -74,27 +75,21 @@ function describeCounts({ results, planned }: TestOutcome): string {
 
 /** Returns a line for each plan: its number and its name, which `--plan` takes, and what these do not say. */
 function listLines(plans: readonly TestPlan[], all: readonly TestPlan[]): string[] {
-  const numbers = listPlans(plans, all).map(({ number }) => number);
-  const names = plans.map(planName);
-  const [numberWidth, nameWidth] = [numbers, names].map((texts) => Math.max(...texts.map(({ length }) => length)));
-  return plans.map((plan, i) =>
-    `${numbers[i]?.padEnd(numberWidth ?? 0)}   ${names[i]?.padEnd(nameWidth ?? 0)}   ${detailOf(plan)}`.trimEnd(),
-  );
+  const listed = listPlans(plans, all);
+  return formatColumns(plans.map((plan, i) => [listed[i]?.number ?? '', planName(plan), detailOf(plan)]));
 }
 
 /** Describes what of its own code the program has run, and which functions need another workload. */
 function describeCoverage({ folder, statements, problem, missed }: ProgramCoverage): string[] {
-  if (statements === undefined) return [`coverage not known: ${problem}; what there is of it is in ${folder}`];
+  if (statements === undefined) return [`coverage unknown: ${problem}; the raw data is in ${folder}`];
   const { all, byWorkload, covered } = statements;
   const shareOf = (part: number) => `${((100 * part) / Math.max(1, all)).toFixed(1)}%`;
   const more = missed.length - shownFunctions;
   return [
     `coverage ${shareOf(byWorkload)} of the program's own statements by the workload, ${shareOf(covered)} with the plans`,
-    ...(missed.length === 0
-      ? []
-      : ['         no run has entered these functions; a workload that needs them would test them:']),
+    ...(missed.length === 0 ? [] : ['         no run reached these functions; extend the workload to test them:']),
     ...missed.slice(0, shownFunctions).map((name) => `           ${name}`),
     ...(more > 0 ? [`           and ${more} more`] : []),
-    `         the whole profile: go tool cover -func=${folder}/coverage.txt`,
+    `         full profile: go tool cover -func=${folder}/coverage.txt`,
   ];
 }

@@ -31,8 +31,8 @@ export class TrialPool {
     const answer = await answerOf(child, onPassed);
     if ('error' in answer) throw new Error(answer.error);
     if ('ended' in answer) {
-      const fix = 'if the machine has too little memory, choose fewer runs at a time with --jobs';
-      throw new InputError([{ file: '--jobs', what: `the process of a run has ended (${answer.ended})`, fix }]);
+      const fix = 'if the machine is short of memory, lower --jobs';
+      throw new InputError([{ file: '--jobs', what: `a worker process exited (${answer.ended})`, fix }]);
     }
     this.busyShare = Math.max(this.busyShare, answer.busyShare);
     this.#idle.push(child);

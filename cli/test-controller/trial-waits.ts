@@ -112,10 +112,10 @@ export class TrialWaits {
 
   /** Throws where the run cannot go on. */
   #isOver(): boolean {
-    if (this.#signal.aborted) throw new TrialError('it was ended');
+    if (this.#signal.aborted) throw new TrialError('the run was interrupted');
     if (this.#replicas.isWithoutPort)
-      throw new UnfairTrialError('two replicas listen on the same port: let the controller listen on port 0');
-    if (this.#replicas.isBroken) throw new TrialError('the controller ends by itself');
+      throw new UnfairTrialError('two replicas listen on the same port: make the controller listen on port 0');
+    if (this.#replicas.isBroken) throw new TrialError('the controller keeps exiting');
     return false;
   }
 }

@@ -187,7 +187,7 @@ class ControllerTrial {
   async #playAll(): Promise<boolean> {
     const { first, steps } = this.#test.workload;
     await this.#write(first);
-    await this.#waits.until(() => this.#isServed(), restTimeoutMs, 'the kinds of --crds are not served');
+    await this.#waits.until(() => this.#isServed(), restTimeoutMs, 'the kinds in --crds are not served');
     for (const plan of this.#plans) this.#faults.push(prepareFault(plan, this.#disturbedRun));
     this.#replicas.start();
     for (const fault of this.#faults) if (fault instanceof SecondReplica) await fault.start();
@@ -242,7 +242,7 @@ class ControllerTrial {
     await this.#waits.until(
       () => engine.now() >= startMs + afterMs,
       afterMs / speed + restTimeoutMs,
-      `step ${i + 1} never came`,
+      `step ${i + 1} never started`,
     );
     if (when !== undefined) {
       let seen = '';
@@ -279,7 +279,7 @@ class ControllerTrial {
         await performUserWrite(this.#cluster, write);
       } catch (error) {
         const { message } = error as Error;
-        throw new TrialError(`${step}: ${message}`, { step, seen: `it is refused: ${message}` });
+        throw new TrialError(`${step}: ${message}`, { step, seen: `rejected: ${message}` });
       }
       this.#conditions.noteWrite(write);
     }

@@ -38,22 +38,22 @@ function describeError(error: ControllerError): string[] {
       return [name, ...lines, ...(more > 0 ? [`      and ${more} more fields`] : [])];
     }
     case 'missing':
-      return [`${name}   is not there at the end`];
+      return [`${name}   is missing at the end`];
     case 'left behind':
       return [`${name}   is left behind`];
     case 'replaced':
       return [`${name}   was created ${error.times} times, not ${error.expectedTimes}`];
     case 'stuck':
-      return [`${name} of the workload waits in vain: ${error.seen}`];
+      return [`${name} of the workload timed out: ${error.seen}`];
     case 'not so':
-      return [`    not so: ${error.key}`, `      ${error.seen}`];
+      return [`    does not hold: ${error.key}`, `      ${error.seen}`];
     case 'restless':
-      return [`${name}   and more writes without end`];
+      return [`${name}   and further writes that never stop`];
     case 'broken':
-      return [`${name}   was its last write: it ends by itself again and again`];
+      return [`${name}   was its last write: the controller keeps exiting`];
   }
 }
 
 function describeField({ path, expected, actual }: FieldMismatch): string {
-  return `${path}   ${describeValue(expected)} expected, ${describeValue(actual)} for good`;
+  return `${path}   expected ${describeValue(expected)}, got ${describeValue(actual)}`;
 }

@@ -50,7 +50,7 @@ function stateOf({ status = {} }: Pod): string | undefined {
   const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   if (unscheduled !== undefined) return `is ${phase}: ${unscheduled.message ?? unscheduled.reason}`;
   if (phase === 'Running' && conditions.some(({ type, status }) => type === 'Ready' && status === 'False'))
-    return 'is Running, and not ready';
+    return 'is Running but not ready';
   return phase === 'Running' || phase === 'Succeeded'
     ? undefined
     : `is ${phase}${reason === undefined ? '' : `: ${reason}`}`;

@@ -7,7 +7,7 @@ import { FaultReach } from './fault-reach.ts';
 import type { ControllerFunction } from './virtual/controller-function.ts';
 import { testController } from './virtual/test-controller.ts';
 
-const present = 'it asked the API server for the object itself, and got the present one';
+const present = 'it read the object directly from the API server and got the current version';
 
 describe('an old object', () => {
   const missedAfter = (...events: readonly ('old' | 'present' | 'write')[]) => {
@@ -19,7 +19,7 @@ describe('an old object', () => {
 
   test.each([
     ['is read from a cache', ['old'], undefined],
-    ['is never read', [], 'it has not read the old object'],
+    ['is never read', [], 'it never read the old object'],
     ['is read, but the present one is asked for before anything is done', ['old', 'present', 'write'], present],
     ['is written, and read again after a conflict', ['old', 'write', 'present'], undefined],
   ] as const)('%s', (_, events, missed) => {

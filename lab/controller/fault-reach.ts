@@ -25,9 +25,9 @@ export class FaultReach {
 
   /** Why the fault says nothing about the controller; undefined where it does. */
   get missed(): string | undefined {
-    if (this.#isEvaded) return 'it asked the API server for the object itself, and got the present one';
+    if (this.#isEvaded) return 'it read the object directly from the API server and got the current version';
     if (this.#isReached) return undefined;
-    return this.#event === 'old' ? 'it has not read the old object' : 'it does not watch the object';
+    return this.#event === 'old' ? 'it never read the old object' : 'it does not watch the object';
   }
 
   readonly observe: FrozenKindObserver = (event, includes) => {

@@ -28,7 +28,7 @@ export function findingPage(reference: Reference, result: PlanResult, again: Com
 <style>${style}</style>
 <h1>${escapeHtml(title)}</h1>
 <pre>${escapeHtml(lines.join('\n'))}</pre>
-${run.lastLines.length === 0 ? '' : `<h2>The controller ended by itself</h2>\n<pre>${escapeHtml(run.lastLines.join('\n'))}</pre>`}
+${run.lastLines.length === 0 ? '' : `<h2>The controller exited</h2>\n<pre>${escapeHtml(run.lastLines.join('\n'))}</pre>`}
 <h2>What the controller wrote</h2>
 ${writesTable(reference, plan, run.writes)}
 <h2>See it again</h2>

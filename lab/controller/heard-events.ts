@@ -109,10 +109,10 @@ const shownObjects = 4;
 /** Describes what led to a write, as far as it can be known from outside. */
 export function describeCause({ objects, isStart }: WriteCause): string {
   const [first, ...others] = objects;
-  if (isStart) return 'no event: it had just listed all objects, as at its start';
-  if (first === undefined) return 'no event: a timer, another try, or a long wait';
-  if (others.length === 0) return `a change of ${first}`;
+  if (isStart) return 'no event: it had just relisted all objects, as at startup';
+  if (first === undefined) return 'no event: a timer, a retry or a long wait';
+  if (others.length === 0) return `a change to ${first}`;
   const more = objects.length - shownObjects;
   const names = [...objects.slice(0, shownObjects), ...(more > 0 ? [`${more} more`] : [])].join(', ');
-  return `not known, as several objects had just changed: ${names}`;
+  return `unknown, because several objects had just changed: ${names}`;
 }

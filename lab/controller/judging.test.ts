@@ -111,7 +111,7 @@ test('objects are told with their owner', () => {
   const all = { 'webs default/a': objectOf('Web', 'a'), 'services default/a': objectOf('Service', 'a', 'a') };
   const errors = judgeRun(learnReference([runWith(all)]), runWith({}));
   expect(describeErrors(errors)).toEqual([
-    '    webs default/a   is not there at the end',
+    '    webs default/a   is missing at the end',
     '    and one object that these own',
   ]);
 });

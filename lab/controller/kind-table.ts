@@ -45,7 +45,7 @@ export class KindTable {
   /** Returns what to do about an object whose kind is not served. */
   fixForObject({ apiVersion = '', kind = '' }: Partial<KubernetesObject>): string {
     if (kind === 'CustomResourceDefinition')
-      return `write it as apiextensions.k8s.io/v1: Kubernetes 1.22 has removed ${apiVersion}`;
+      return `write it as apiextensions.k8s.io/v1: Kubernetes 1.22 removed ${apiVersion}`;
     const served = this.#all.filter((one) => apiVersionOf(one) === apiVersion);
     const versions = this.#all.filter((one) => one.kind === kind).map(apiVersionOf);
     const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
@@ -87,6 +87,6 @@ export class KindTable {
 }
 
 function fixFor(close: string | undefined): string {
-  const definition = 'name its definition by --crds';
+  const definition = 'pass its CRD with --crds';
   return close === undefined ? definition : `did you mean "${close}"? Otherwise ${definition}`;
 }

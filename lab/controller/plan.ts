@@ -185,7 +185,7 @@ export function describePlan(plan: TestPlan): string {
     case 'stale': {
       const others = plan.kinds.length - 1;
       const more = others === 0 ? '' : `, and ${others} more ${others === 1 ? 'kind' : 'kinds'} as they were then`;
-      return `stale restart: ${plan.key} as in its version ${plan.nth} (${plan.past})${more}`;
+      return `stale restart: ${plan.key} at version ${plan.nth} (${plan.past})${more}`;
     }
     case 'lag':
       return 'write' in plan

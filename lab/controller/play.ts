@@ -179,7 +179,7 @@ function notPlayed(plan: TestPlan, run: RecordedRun, reason: string): PlanResult
 
 /** Says which moment a plan has waited for in vain. */
 function missingMoment(plan: TestPlan): string {
-  return 'write' in plan ? 'this write never came' : 'its moment never came';
+  return 'write' in plan ? 'this write never happened' : 'the run never reached its injection point';
 }
 
 /** Returns whether a run says something about the controller. */

@@ -25,7 +25,7 @@ export function describeUnfinished(runs: readonly RecordedRun[]): string[] {
   const error = runs.find(({ connectionError }) => connectionError !== undefined)?.connectionError;
   if (error === undefined) return [];
   return [
-    '         it cannot reach a program, without a fault either, so the status of what users write is not compared:',
+    "         it cannot reach a server even without faults, so the status of the workload's objects is not compared:",
     `         ${error}`,
   ];
 }
@@ -54,13 +54,13 @@ export function describeWarnings(runs: readonly RecordedRun[]): string[] {
   const names = [...leftOut.slice(0, shownMasks), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   return [
     ...new Set(runs.flatMap(({ lostStatuses = [] }) => lostStatuses)),
-    ...(leftOut.length === 0 ? [] : [`neither disturbed nor compared: ${names}`]),
+    ...(leftOut.length === 0 ? [] : [`excluded from faults and comparison: ${names}`]),
   ];
 }
 
-/** Describes what the undisturbed runs had: `23 writes from 2 runs; 5 fields differ by themselves`. */
+/** Describes what the undisturbed runs had: `23 writes from 2 runs; 5 fields vary between runs`. */
 export function describeReference({ writes, masked }: Reference): string {
-  return `${plural(writes.length, 'write', 'writes')} from 2 runs; ${plural(masked.size, 'field differs by itself', 'fields differ by themselves')}`;
+  return `${plural(writes.length, 'write', 'writes')} from 2 runs; ${plural(masked.size, 'field varies', 'fields vary')} between runs`;
 }
 
 /** Describes the plans by their patterns: `23 crashes, 1 hidden transition`. */
@@ -75,7 +75,7 @@ export function describePlans({ plans, omitted, irregularWrites }: TestPlans): s
   const irregular = has((plan) => 'write' in plan) && irregularWrites.length > 0;
   return [
     parts.length === 0 ? 'none' : parts.join(', '),
-    ...(left > 0 ? [`${left} left out, as they cannot differ`] : []),
+    ...(left > 0 ? [`${left} skipped because they cannot change the result`] : []),
     ...(irregular ? [`none for ${irregularWrites.join(', ')}, which not every run has`] : []),
   ].join('; ');
 }
@@ -86,7 +86,7 @@ export function describeResult(
   { plan, errors, sameAs, run }: PlanResult,
   again: CommandForPlan,
 ): string[] {
-  if (sameAs !== undefined) return [describePlan(plan), `    the same as with ${sameAs}`];
+  if (sameAs !== undefined) return [describePlan(plan), `    same errors as ${sameAs}`];
   const missing = 'write' in plan ? missingWrite(reference, run, plan) : undefined;
   const difference = firstDifference(reference, plan, run);
   const differing = difference === undefined ? [] : describeDifference(difference);
@@ -94,10 +94,10 @@ export function describeResult(
     describePlan(plan),
     ...describeErrors(errors),
     ...('write' in plan ? [`    between:  ${formatNumbered(plan)}   ← ${patterns[plan.pattern].mark}`] : []),
-    ...(missing === undefined ? [] : [`              ${missing}   never came`]),
+    ...(missing === undefined ? [] : [`              ${missing}   never happened`]),
     // What never came is named already.
     ...differing.slice(missing !== undefined && difference?.write === missing ? 1 : 0),
-    ...run.lastLines.map((line, i) => `    ${i === 0 ? 'it ended: ' : '          '}${line}`),
+    ...run.lastLines.map((line, i) => `    ${i === 0 ? 'exited:   ' : '          '}${line}`),
     `    again:    ${again(planName(plan))}`,
   ];
 }

@@ -70,7 +70,7 @@ export class WorkloadConditions {
     const { objects } = this.#etcd;
     return [
       ...always.flatMap((claim) => {
-        const seen = this.held.has(claim) ? this.held.get(claim) : 'it has never been so';
+        const seen = this.held.has(claim) ? this.held.get(claim) : 'it never held';
         return seen === undefined ? [] : [{ claim: nameOf(claim), seen }];
       }),
       ...expect.flatMap((claim) => {

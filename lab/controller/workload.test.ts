@@ -22,17 +22,14 @@ test('a custom kind is known by its definition', () => {
 });
 
 test.each([
-  ['- delete: boxes/a', 'there is no kind as in "boxes/a"\n    fix: name its definition by --crds'],
+  ['- delete: boxes/a', 'unknown kind in "boxes/a"\n    fix: pass its CRD with --crds'],
   ['- patch: {pods: {spec: {}}}', 'fix: write a kind and a name, such as pods/web'],
-  [
-    '- delete: shop/deploymnts/web',
-    'fix: did you mean "shop/deployments/web"? Otherwise name its definition by --crds',
-  ],
+  ['- delete: shop/deploymnts/web', 'fix: did you mean "shop/deployments/web"? Otherwise pass its CRD with --crds'],
   ['- apply: {apiVersion: v1, kind: Deployment, metadata: {name: a}}', 'fix: did you mean "apps/v1"?'],
   ['- apply: {apiVersion: apps/v1beta2, kind: Deployment, metadata: {name: a}}', 'fix: did you mean "apps/v1"?'],
   ['- apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: a}}', 'fix: name its definition by'],
-  ['- crash: {node: node-1}', 'a workload has no "crash"'],
-  ['- {when: {traffic: {of: web}}, delete: pods/a}', 'a workload cannot look at "traffic"'],
+  ['- crash: {node: node-1}', '"crash" is not supported in a workload'],
+  ['- {when: {traffic: {of: web}}, delete: pods/a}', 'the condition "traffic" is not supported in a workload'],
   ['- {when: {cel: podz.size() > 1}, delete: pods/a}', 'there is no "podz"\n    fix: did you mean "pods"?'],
   ['- after: 5s', 'does nothing'],
 ])('%s', (step, message) => {

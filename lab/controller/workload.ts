@@ -122,7 +122,7 @@ function readWorkloadText(file: string): string {
     return readTextFile(file);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new InputError([{ file, what: error.what, fix: 'name a file with steps, as in docs/guides/controllers.md' }]);
+    throw new InputError([{ file, what: error.what, fix: 'give a file with steps, as in docs/guides/controllers.md' }]);
   }
 }
 
@@ -177,7 +177,11 @@ class WorkloadReader {
     const { when, within = '10m', after = '0' } = step;
     for (const name of Object.keys(step))
       if (!fields.includes(name))
-        this.#refuse([...path, name], `a workload has no "${name}"`, `its steps have ${fields.join(', ')}`);
+        this.#refuse(
+          [...path, name],
+          `"${name}" is not supported in a workload`,
+          `steps can have ${fields.join(', ')}`,
+        );
     if (when !== undefined) this.#checkCondition(when, [...path, 'when']);
     const writes = this.#writesOf(step, path);
     return { afterMs: parseMs(after), withinMs: parseMs(within), writes, ...(when !== undefined && { when }) };
@@ -217,15 +221,18 @@ class WorkloadReader {
 
   #referenced(text: string, path: YamlPath): ObjectReference[] {
     const reference = this.#kinds.parseReference(text);
-    if (reference === undefined)
-      this.#refuse(path, `there is no kind as in "${text}"`, this.#kinds.fixForReference(text));
+    if (reference === undefined) this.#refuse(path, `unknown kind in "${text}"`, this.#kinds.fixForReference(text));
     return reference === undefined ? [] : [reference];
   }
 
   #checkCondition({ cel, ...condition }: Condition, path: YamlPath): void {
     for (const name of Object.keys(condition)) {
       if (conditions.includes(name) || name === 'say') continue;
-      this.#refuse([...path, name], `a workload cannot look at "${name}"`, `write ${conditions.join(', ')}`);
+      this.#refuse(
+        [...path, name],
+        `the condition "${name}" is not supported in a workload`,
+        `use one of ${conditions.join(', ')}`,
+      );
     }
     if (cel === undefined) return;
     const result = compile(cel, this.#environment, 'truth');

@@ -26,7 +26,7 @@ test('a write with another value is named with both', () => {
   const found = findDifference(expected, writes, 0);
   expect(found === undefined ? [] : describeDifference(found)).toEqual([
     '    differs:  update configmaps/a   size 2, not 3',
-    '    led by:   a change of boxes.example.com default/a',
+    '    cause:    a change to boxes.example.com default/a',
   ]);
 });
 
@@ -40,8 +40,8 @@ test('a write that comes too often is one, and a status counts only if nothing e
 test('without another write, it is the first one that never came', () => {
   const found = findDifference(expected, usual.slice(0, 1), 0);
   expect(found === undefined ? [] : describeDifference(found)).toEqual([
-    '    differs:  update configmaps/a   never came',
-    '    led by:   a change of boxes.example.com default/a',
+    '    differs:  update configmaps/a   never happened',
+    '    cause:    a change to boxes.example.com default/a',
   ]);
 });
 
@@ -76,10 +76,10 @@ test('the only object that others have changed led to a write', () => {
   const { hear, write } = listener();
   hear('a', 1);
   // Its own writes are heard, too: of a deletion the event can come first.
-  expect(write('create', 'b', 2)).toBe('a change of configmaps default/a');
+  expect(write('create', 'b', 2)).toBe('a change to configmaps default/a');
   hear('b', 2);
   hear('b', 3, 'DELETED');
-  expect(write('delete', 'b', 2)).toBe('a change of configmaps default/a');
+  expect(write('delete', 'b', 2)).toBe('a change to configmaps default/a');
 });
 
 test('where several objects have changed, nobody can know which one it was', () => {
@@ -87,7 +87,7 @@ test('where several objects have changed, nobody can know which one it was', () 
   hear('a', 1);
   hear('b', 2);
   expect(write('create', 'c', 3)).toBe(
-    'not known, as several objects had just changed: configmaps default/a, configmaps default/b',
+    'unknown, because several objects had just changed: configmaps default/a, configmaps default/b',
   );
 });
 
@@ -96,13 +96,13 @@ test('without an event it was the start, or a timer', () => {
   heard.noteStart();
   clock.ms = 5_000;
   heard.noteActivity();
-  expect(write('create', 'a', 1)).toBe('no event: it had just listed all objects, as at its start');
+  expect(write('create', 'a', 1)).toBe('no event: it had just relisted all objects, as at startup');
   hear('a', 1);
   clock.ms = 10_000;
   heard.noteActivity();
-  expect(write('create', 'b', 2)).toBe('no event: a timer, another try, or a long wait');
+  expect(write('create', 'b', 2)).toBe('no event: a timer, a retry or a long wait');
   // A watch that has expired begins with a list, too.
   clock.ms = 20_000;
   heard.noteList();
-  expect(write('create', 'c', 3)).toBe('no event: it had just listed all objects, as at its start');
+  expect(write('create', 'c', 3)).toBe('no event: it had just relisted all objects, as at startup');
 });

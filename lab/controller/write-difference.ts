@@ -108,12 +108,12 @@ function compareEffects(a: NotedWrite, b: NotedWrite, masked: ReadonlySet<string
 /** Describes a difference and what led to it, one thing a line. */
 export function describeDifference(difference: WriteDifference): string[] {
   const { write, cause } = difference;
-  return [`    differs:  ${write}   ${whatDiffers(difference)}`, `    led by:   ${describeCause(cause)}`];
+  return [`    differs:  ${write}   ${whatDiffers(difference)}`, `    cause:    ${describeCause(cause)}`];
 }
 
 function whatDiffers({ fields: [field], isMissing }: WriteDifference): string {
-  if (isMissing === true) return 'never came';
-  if (field === undefined) return 'no run without a fault has it';
+  if (isMissing === true) return 'never happened';
+  if (field === undefined) return 'never happens without a fault';
   const path = field.path === '' ? '' : `${field.path} `;
   return `${path}${describeValue(field.actual)}, not ${describeValue(field.expected)}`;
 }

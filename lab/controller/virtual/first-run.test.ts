@@ -94,7 +94,7 @@ test.each([
   async (place, subresources, lost) => {
     const options = { workload: workload(place, hasStatus), crds: [definition(place, subresources)] };
     const error = await testController(jarController(place), options).catch(({ message }: Error) => message);
-    expect(error).toContain(`without any fault, step 2 waits in vain: ${hasStatus}`);
+    expect(error).toContain(`without any fault, step 2 timed out: ${hasStatus}`);
     expect(error).toContain(lost);
     expect(error).toContain('jars/a has no status');
     expect(error).toMatch(/pods\/a-pod is Pending: .*node/);
@@ -121,5 +121,7 @@ test('writes that the test does not look at are told', async () => {
   const condition = 'configmaps.exists(c, c.metadata.name == "a" && c.metadata.namespace == "default")';
   const options = { workload: workload('marker', condition), crds: [definition('marker', '{}')] };
   const { warnings } = await testController(marker, { ...options, patterns: ['lease'] });
-  expect(warnings).toEqual(['neither disturbed nor compared: patch nodes/node-1, create kube-system/configmaps/a']);
+  expect(warnings).toEqual([
+    'excluded from faults and comparison: patch nodes/node-1, create kube-system/configmaps/a',
+  ]);
 });

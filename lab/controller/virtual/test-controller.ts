@@ -150,10 +150,10 @@ class SeededTrials {
     const { test } = this.#first;
     const trial = seed === firstSeeds[0] ? this.#first : new VirtualTrial(test, seed);
     const { problem, isSettled, writes } = trial.undisturbed;
-    const what = problem ?? (isSettled ? undefined : `it does not come to rest: ${writes.at(-1)}`);
+    const what = problem ?? (isSettled ? undefined : `the controller never settles: ${writes.at(-1)}`);
     if (what !== undefined) {
       const causes = describeCauses(trial.undisturbed).map((line) => `\n    ${line}`);
-      const fix = 'see that it works with cluster({ controllers: [...] }) first';
+      const fix = 'check that it works with cluster({ controllers: [...] }) first';
       throw new InputError([{ file: test.controller.name, what: `without any fault, ${what}${causes.join('')}`, fix }]);
     }
     this.#trials.set(seed, trial);

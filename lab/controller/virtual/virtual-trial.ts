@@ -166,7 +166,7 @@ export class VirtualTrial {
       reply = this.user.takeReceived().find(({ request }) => request === number);
       return reply !== undefined;
     });
-    if (reply === undefined) throw new TrialError('the API server does not answer');
+    if (reply === undefined) throw new TrialError('the API server did not respond');
     return reply;
   }
 
@@ -267,8 +267,8 @@ export class VirtualTrial {
       const all = [...this.etcd.objects.of<Node>('nodes').values()];
       return all.length === nodes && all.every(isReady);
     };
-    if (!this.#until(areReady, readyTimeoutMs)) throw new TrialError('the nodes do not become Ready');
-    if (!this.#until(() => this.#isUp(), readyTimeoutMs)) throw new TrialError('the cluster does not come up');
+    if (!this.#until(areReady, readyTimeoutMs)) throw new TrialError('the nodes did not become Ready');
+    if (!this.#until(() => this.#isUp(), readyTimeoutMs)) throw new TrialError('the cluster did not come up');
     for (const write of workload.first) this.#write(write);
     if (!this.#until(() => this.#isServed(), readyTimeoutMs)) throw new TrialError('the kinds are not served');
   }

@@ -24,10 +24,10 @@ test('a controller without a bug passes all plans', async () => {
 });
 
 test.each([
-  ['crash', 'crash:delete configmaps/a-server #2', 'data.size   2 expected, 3 for good'],
+  ['crash', 'crash:delete configmaps/a-server #2', 'data.size   expected 2, got 3'],
   ['stale', 'stale:boxes.example.com default/a #2', 'configmaps default/a-server   was created'],
   ['lag', 'lag:delete configmaps/a-server', 'configmaps default/a-server   was created'],
-  ['hidden', 'hidden:boxes.example.com default/a #2', 'data.size   3 expected, 2 for good'],
+  ['hidden', 'hidden:boxes.example.com default/a #2', 'data.size   expected 3, got 2'],
 ] as const)('a planted bug: %s', async (bug, plan, report) => {
   const { findings } = await testController(boxController(bug), { ...options, plan });
   expect(findings[0]?.report).toContain(report);

@@ -4,7 +4,19 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledSources, showSource } from './test/compiled-sources.ts';
 import { findProcessTests, findRealTimeTests } from './test/test-groups.ts';
 
-const folders = ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'cli', 'page', 'test'];
+const folders = [
+  'protocol',
+  'engine',
+  'actors',
+  'deploy',
+  'lab',
+  'replay',
+  'gateway',
+  'harness',
+  'cli',
+  'page',
+  'test',
+];
 const realTimeTests = findRealTimeTests(folders);
 /** `test/run.mjs` runs the tests that start no process a second time, on another version of Node. */
 const leftOut = process.env.TROUPE_TEST_NO_PROCESSES ? findProcessTests(folders) : [];

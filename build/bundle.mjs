@@ -22,8 +22,8 @@ const innerEntries = [
   'lab/trial/worker',
   'page/server/worker',
   'page/statecharts/lay-out',
-  'cli/live/test-cluster-process',
-  'cli/test-controller/trial-process',
+  'harness/cluster/test-cluster-process',
+  'harness/controller/trial-process',
 ];
 
 /** Stands for the relative path from a bundle to the output folder, until that is known. */

@@ -2,11 +2,11 @@
 
 import { InputError } from '../deploy/input-error.ts';
 import { isThisMachine, parseAddress } from '../gateway/egress/reachable-hosts.ts';
+import { RestClient } from '../harness/cluster/rest-client.ts';
 import { endForward, keepForward, startForward } from './forward/forward-service.ts';
 import { provideCertificate } from './forward/serving-certificate.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';
 import { contextFor } from './live/kubeconfig-contexts.ts';
-import { RestClient } from './live/rest-client.ts';
 import { untilSignal } from './live/until-signal.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';

@@ -1,5 +1,6 @@
 /** `troupe test-controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
 
+import { TrialPool } from '../harness/controller/trial-pool.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
@@ -7,7 +8,6 @@ import { checkOutputFile, makeOutputFolder } from './shared/output-files.ts';
 import { checkProgram } from './test-controller/check-program.ts';
 import { parseTestOptions, testControllerArgs } from './test-controller/options.ts';
 import { ControllerTestSession } from './test-controller/session.ts';
-import { TrialPool } from './test-controller/trial-pool.ts';
 
 /** How much longer a run may take to reach the expected objects than to come to rest. */
 const patienceFactor = 5;

@@ -7,10 +7,10 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { RestClient } from '../cli/live/rest-client.ts';
 import { reservePort } from '../engine/nats/testing/reserved-port.ts';
 import { issueClientCertificate, type KeyedCertificate } from '../gateway/certificates/authority.ts';
 import { makeCredentials } from '../gateway/live/credentials.ts';
+import { RestClient } from '../harness/cluster/rest-client.ts';
 import { builtProgram } from './built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-envtest-test-'));

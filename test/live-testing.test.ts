@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { TestCluster } from '../cli/live/test-cluster.ts';
+import type { TestCluster } from '../harness/cluster/test-cluster.ts';
 import { builtProgram } from './built.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -17,8 +17,8 @@ let live: TestCluster;
 
 beforeAll(async () => {
   const { up } = (await import(
-    pathToFileURL(join(builtProgram(), 'cli', 'testing-api.js')).href
-  )) as typeof import('../cli/testing-api.ts');
+    pathToFileURL(join(builtProgram(), 'harness', 'testing-api.js')).href
+  )) as typeof import('../harness/testing-api.ts');
   live = await up({ nodes: 1, seed: 7, speed: 10 });
 });
 afterAll(() => live.down());

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { RestClient } from '../cli/live/rest-client.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
+import { RestClient } from '../harness/cluster/rest-client.ts';
 import { builtProgram } from './built.ts';
 
 const main = join(builtProgram(), 'cli', 'main.js');

@@ -11,8 +11,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { playRun } from '../cli/test-controller/trial.ts';
-import { patienceOf } from '../cli/test-controller/trial-waits.ts';
+import { playRun } from '../harness/controller/trial.ts';
+import { patienceOf } from '../harness/controller/trial-waits.ts';
 import { judgeRun } from '../lab/controller/judge.ts';
 import { learnReference } from '../lab/controller/learn.ts';
 import { makePlans, planName } from '../lab/controller/plan.ts';

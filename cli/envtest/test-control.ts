@@ -7,12 +7,12 @@ import { HostFaults } from '../../deploy/faults/host-faults.ts';
 import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
 import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
 import { StatusError } from '../../gateway/http/status-error.ts';
+import type { EphemeralCluster } from '../../harness/cluster/ephemeral-cluster.ts';
+import { QuietWatch } from '../../harness/cluster/quiet-cluster.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { parseFaultLine } from '../fault/fault-line.ts';
 import { targetError } from '../fault/send-fault.ts';
-import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
-import { QuietWatch } from '../live/quiet-cluster.ts';
 
 /** Where requests are sent: `POST` with JSON, as an administrator. */
 export const controlPath = '/troupe/control';

@@ -10,9 +10,9 @@ import {
   restorePatch,
 } from '../../deploy/forward/forwarded-service.ts';
 import { InputError } from '../../deploy/input-error.ts';
+import { type RestClient, RestError } from '../../harness/cluster/rest-client.ts';
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
-import { type RestClient, RestError } from '../live/rest-client.ts';
 
 /** The Service, and its port if it has several. */
 export interface ForwardTarget {

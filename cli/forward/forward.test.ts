@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodesOf, singleControlPlane } from '../../deploy/cluster/cluster-spec.ts';
 import { startHttpsServer, type TestHttpsServer } from '../../gateway/egress/testing/https-server.ts';
+import { EphemeralCluster } from '../../harness/cluster/ephemeral-cluster.ts';
+import { RestClient } from '../../harness/cluster/rest-client.ts';
 import { rerunAndCompare } from '../../replay/rerun/compared-rerun.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
-import { EphemeralCluster } from '../live/ephemeral-cluster.ts';
-import { RestClient } from '../live/rest-client.ts';
 import { endForward, startForward } from './forward-service.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-forward-'));

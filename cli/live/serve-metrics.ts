@@ -17,8 +17,8 @@ import { processMetrics } from '../../deploy/metrics/process-metrics.ts';
 import { version } from '../../deploy/version.ts';
 import type { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { NodeStates } from '../../gateway/live/node-states.ts';
+import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import type { MetricsAddress } from './metrics-address.ts';
-import type { RequestTracer } from './request-tracer.ts';
 
 /** Interval in ms between two exports of spans. */
 const spansEveryMs = 5_000;
@@ -107,8 +107,8 @@ export class ProcessMonitor {
   async openTracer(gateway: string): Promise<RequestTracer | undefined> {
     if (this.#otlp?.traces === undefined) return undefined;
     const { traces, sampling, resource } = this.#otlp;
-    const { RequestTracer } = await import('./request-tracer.ts');
-    const { TraceSampler } = await import('./trace-sampler.ts');
+    const { RequestTracer } = await import('../../replay/export/otlp/request-tracer.ts');
+    const { TraceSampler } = await import('../../replay/export/otlp/trace-sampler.ts');
     const sender = this.#openSender(traces, 'traces');
     const tracer = new RequestTracer({
       sampler: new TraceSampler(sampling),

@@ -3,13 +3,13 @@
 import { version } from '../../deploy/version.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
+import { RestClient } from '../../harness/cluster/rest-client.ts';
 import { HostsPage } from '../../page/live/hosts-page.ts';
 import type { KubernetesList } from '../../protocol/messages/api.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { currentContextOf } from './kubeconfig-contexts.ts';
 import { openPage, type PageAccess } from './page-access.ts';
-import { RestClient } from './rest-client.ts';
 
 /** The objects that the page shows something of: their paths, and the beginnings of their keys in etcd. */
 const shownObjects: Readonly<Record<string, string>> = {

@@ -3,8 +3,8 @@
 import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { FileError } from '../../deploy/file-error.ts';
+import type { ControllerCommand } from '../../harness/controller/controller-process.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import type { ControllerCommand } from './controller-process.ts';
 
 /** Checks that there is a program that can be started. @throws FileError */
 export function checkProgram({ program, env }: Pick<ControllerCommand, 'program' | 'env'>): void {

@@ -3,15 +3,15 @@
 import { resolve } from 'node:path';
 import type { ArgsDef } from 'citty';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import type { ControllerCommand } from '../../harness/controller/controller-process.ts';
+import type { AttachedCommand, ControllerTest } from '../../harness/controller/controller-test.ts';
+import type { Isolation } from '../../harness/controller/isolated-process.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/patterns.ts';
 import { parseDuration } from '../../protocol/flags.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
-import type { ControllerCommand } from './controller-process.ts';
-import type { AttachedCommand, ControllerTest } from './controller-test.ts';
-import type { Isolation } from './isolated-process.ts';
 
 /** The arguments. */
 export const testControllerArgs = {

@@ -3,6 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../deploy/input-error.ts';
+import type { ControllerTest } from '../../harness/controller/controller-test.ts';
+import { defaultJobs } from '../../harness/controller/default-jobs.ts';
+import { GoCoverage } from '../../harness/controller/go-coverage.ts';
+import { SavedProgress } from '../../harness/controller/saved-progress.ts';
+import type { TrialPool } from '../../harness/controller/trial-pool.ts';
 import { maskOf } from '../../lab/controller/differences.ts';
 import { findingPage } from '../../lab/controller/finding-page.ts';
 import { learnReference, type Reference, unfinishedFields } from '../../lab/controller/learn.ts';
@@ -22,16 +27,11 @@ import { StatusLine, stderrStatus } from '../lab/status-line.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { terminalOutput } from '../shared/terminal.ts';
-import type { ControllerTest } from './controller-test.ts';
-import { defaultJobs } from './default-jobs.ts';
-import { GoCoverage } from './go-coverage.ts';
 import { jsonReporter } from './json-reporter.ts';
 import type { TestControllerOptions } from './options.ts';
 import { PlanProgress } from './plan-progress.ts';
-import { SavedProgress } from './saved-progress.ts';
 import type { TestReporter } from './test-reporter.ts';
 import { textReporter } from './text-reporter.ts';
-import type { TrialPool } from './trial-pool.ts';
 
 /** Undisturbed runs at the beginning, and at most: more are played when something is found. */
 const [firstRuns, runsMax] = [2, 8];

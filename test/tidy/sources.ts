@@ -13,11 +13,12 @@ export const mayImport: Record<string, readonly string[]> = {
   actors: ['protocol'],
   deploy: ['protocol', 'engine', 'actors'],
   lab: ['protocol', 'engine', 'actors', 'deploy'],
-  replay: ['protocol', 'engine', 'actors', 'deploy', 'lab'],
+  replay: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'gateway'],
   gateway: ['protocol', 'engine', 'actors', 'deploy'],
   page: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway'],
-  cli: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page'],
-  bench: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page', 'cli'],
+  harness: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'gateway'],
+  cli: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page', 'harness'],
+  bench: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page', 'harness', 'cli'],
   'protocol/kubernetes/schema/generate': [],
 };
 

@@ -13,8 +13,8 @@ import { findDifference } from '../../lab/controller/write-difference.ts';
 import { WriteNotes } from '../../lab/controller/write-notes.ts';
 import type { ObjectWrite } from '../../lab/invariants/cluster/stored-objects.ts';
 import type { Lease } from '../../protocol/objects.ts';
-import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
-import { QuietWatch } from '../live/quiet-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
+import { QuietWatch } from '../cluster/quiet-cluster.ts';
 import { PacedClock } from './paced-clock.ts';
 
 const leaseResource = 'leases.coordination.k8s.io';

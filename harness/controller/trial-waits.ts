@@ -6,7 +6,7 @@ import type { PlannedFault } from '../../lab/controller/patterns.ts';
 import type { StuckStep } from '../../lab/controller/recorded-run.ts';
 import { stableObjects } from '../../lab/controller/stable-objects.ts';
 import { stuckError, TrialError, UnfairTrialError } from '../../lab/controller/trial-error.ts';
-import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import type { ControllerReplicas } from './controller-replicas.ts';
 import type { ControllerTest } from './controller-test.ts';
 import type { ControllerRecorder } from './run-recorder.ts';

@@ -6,7 +6,7 @@ import { FaultReach } from '../../lab/controller/fault-reach.ts';
 import { PlannedFault, patterns } from '../../lab/controller/patterns.ts';
 import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../../lab/controller/plan.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
-import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import type { ControllerReplicas } from './controller-replicas.ts';
 import { type ControllerRecorder, controllerUser, outsideClients } from './run-recorder.ts';
 

@@ -24,7 +24,7 @@ import { WorkloadConditions } from '../../lab/controller/workload-conditions.ts'
 import { describeCondition } from '../../lab/story/conditions/conditions.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused } from '../../protocol/messages/api.ts';
-import { EphemeralCluster } from '../live/ephemeral-cluster.ts';
+import { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { AttachedController } from './attached-controller.ts';
 import { ControllerProcess, endsMax } from './controller-process.ts';
 import { ControllerReplicas } from './controller-replicas.ts';

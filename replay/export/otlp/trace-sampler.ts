@@ -1,6 +1,6 @@
 /** Decides which requests are traced, as the samplers of OpenTelemetry do. */
 
-import type { TraceSampling } from '../../deploy/metrics/otlp/settings.ts';
+import type { TraceSampling } from '../../../deploy/metrics/otlp/settings.ts';
 
 /** The context of a request whose sender traces, too (W3C Trace Context). */
 export interface RemoteParent {

@@ -8,20 +8,20 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomBytes } from 'node:crypto';
-import type { TracePropagation } from '../../deploy/metrics/traced-transport.ts';
-import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
-import type { FiredTimer, Recorder } from '../../engine/core/recorder.ts';
-import type { Engine } from '../../engine/engine.ts';
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
-import { requestInfo } from '../../gateway/http/request-attributes.ts';
-import { PodNames } from '../../lab/tracks/pod-names.ts';
-import { groupResource } from '../../protocol/kubernetes/resources.ts';
-import { causeId, type Message, messageId, type WireMessage } from '../../protocol/message.ts';
-import { type Resource, resourceOf } from '../../replay/export/otlp/resources.ts';
-import { messagingAttributes, rpcAttributes, spanNameOf } from '../../replay/export/otlp/span-attributes.ts';
-import { type Span, SpanLines, spanKind } from '../../replay/export/otlp/span-lines.ts';
-import { errorStatusOf, type SpanStatus, timeoutStatusOf } from '../../replay/export/otlp/span-status.ts';
-import { RecentMap } from '../../replay/export/recent-map.ts';
+import type { TracePropagation } from '../../../deploy/metrics/traced-transport.ts';
+import { REPLY, REQUEST, SYSTEM } from '../../../engine/core/envelope.ts';
+import type { FiredTimer, Recorder } from '../../../engine/core/recorder.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import type { HttpRequest, HttpResponse } from '../../../gateway/http/http.ts';
+import { requestInfo } from '../../../gateway/http/request-attributes.ts';
+import { PodNames } from '../../../lab/tracks/pod-names.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { causeId, type Message, messageId, type WireMessage } from '../../../protocol/message.ts';
+import { RecentMap } from '../recent-map.ts';
+import { type Resource, resourceOf } from './resources.ts';
+import { messagingAttributes, rpcAttributes, spanNameOf } from './span-attributes.ts';
+import { type Span, SpanLines, spanKind } from './span-lines.ts';
+import { errorStatusOf, type SpanStatus, timeoutStatusOf } from './span-status.ts';
 import { parseTraceparent, type TraceSampler } from './trace-sampler.ts';
 
 /** The options of a tracer. */

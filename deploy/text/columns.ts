@@ -1,19 +1,24 @@
 /** Formats rows as a table with columns, as kubectl does. */
 
-const gap = '   ';
+/** The spaces between two columns. */
+const gap = 3;
 
-/** Formats rows as lines. Each column is as wide as its widest cell; the last column is not padded. */
+/** Formats rows as lines without spaces at their ends. */
 export function formatColumns(rows: readonly (readonly string[])[]): string[] {
+  return padColumns(rows).map((line) => line.trimEnd());
+}
+
+/** Pads all cells but the last of each row. A column with its gap is at least `leastWidth` characters wide. */
+export function padColumns(rows: readonly (readonly string[])[], leastWidth = 0): string[] {
   const widths: number[] = [];
-  for (const row of rows) {
-    row.forEach((cell, i) => {
-      widths[i] = Math.max(widths[i] ?? 0, cell.length);
-    });
-  }
+  for (const row of rows)
+    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? leastWidth, lengthOf(cell) + gap);
   return rows.map((row) =>
-    row
-      .map((cell, i) => cell.padEnd(widths[i] as number))
-      .join(gap)
-      .trimEnd(),
+    row.map((cell, i) => (i === row.length - 1 ? cell : cell + ' '.repeat((widths[i] ?? 0) - lengthOf(cell)))).join(''),
   );
+}
+
+/** Counts characters, not UTF-16 units. */
+export function lengthOf(text: string): number {
+  return [...text].length;
 }

@@ -1,5 +1,6 @@
 /** Formats tables as kubectl does: columns as wide as their widest cell, separated by three spaces. */
 
+import { padColumns } from '../../../deploy/text/columns.ts';
 import { showControls } from '../../../deploy/text/visible-text.ts';
 import type { KindTable } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
@@ -43,22 +44,11 @@ export function formatCell(cell: unknown): string {
   return end < 0 ? cell : `${cell.slice(0, end)}...`;
 }
 
-/** The space between two columns, and the minimum width of a column with it (kubectl's tabwriter: 6, 4, 3). */
-const padding = 3;
+/** The minimum width of a column with the gap after it, as in kubectl's tabwriter. */
 const leastWidth = 6;
 
 /** Formats a table as lines. The last column is not padded. Names with line breaks or control characters stay in their row. */
 export function formatTable(texts: Rows): string[] {
   const rows = texts.map((row) => row.map((cell) => showControls(cell).replaceAll('\n', ' ')));
-  const widths = (rows[0] ?? []).map((_, column) =>
-    Math.max(leastWidth, ...rows.map((row) => lengthOf(row[column] ?? '') + padding)),
-  );
-  return rows.map((row) =>
-    row.map((cell, i) => (i === row.length - 1 ? cell : cell + ' '.repeat((widths[i] ?? 0) - lengthOf(cell)))).join(''),
-  );
-}
-
-/** Counts characters, not UTF-16 units. */
-function lengthOf(text: string): number {
-  return [...text].length;
+  return padColumns(rows, leastWidth);
 }

@@ -1,5 +1,7 @@
 /** Columns aligned by blanks, as Go's `text/tabwriter` does: a tab ends a cell, and neighbouring lines share widths. */
 
+import { lengthOf } from '../../../deploy/text/columns.ts';
+
 /** The widths of columns: their least width, and the blanks after the longest cell. */
 export interface ColumnOptions {
   readonly minWidth: number;
@@ -66,13 +68,6 @@ export class TabWriter {
     this.#remembered[column] = widest;
     return widest;
   }
-}
-
-/** Counts characters as Go does, by code points. */
-function lengthOf(text: string): number {
-  let count = 0;
-  for (const _ of text) count++;
-  return count;
 }
 
 function alignCells(cells: readonly string[], widths: readonly number[]): string {

@@ -31,7 +31,7 @@ const imports = /^(?:import|export)\s+([^'";]*?)\s*from\s*'(\.[^']+)'/gm;
 
 /** Returns each circle, as the files on the way from one back to itself. Type imports from and in `excepted` are ignored. */
 export function importCircles(sources: readonly Source[], excepted = Object.values(recursiveTypes).flat()): string[] {
-  const targets = new Map(sources.map((source) => [source.path, importedFiles(source, excepted)]));
+  const targets = new Map(sources.map((source) => [source.path, new Set(importedFiles(source, excepted))]));
   const done = new Set<string>();
   const circles: string[] = [];
   const follow = (path: string, way: readonly string[]) => {

@@ -2,10 +2,10 @@
 
 import { ownField } from '../../../protocol/copy-object.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { isHardTaint } from '../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { Node, Pod, Taint } from '../../../protocol/objects.ts';
 import { hostnameLabel, zoneLabel } from './labels.ts';
 import { addAmounts, noAmounts, type PodRequirements, type ResourceTotals, totalsOf } from './pod-requirements.ts';
-import { isHardTaint } from './taints.ts';
 
 /** A pod on a node. */
 export interface PodInfo {

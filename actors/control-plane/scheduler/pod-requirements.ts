@@ -2,10 +2,10 @@
 
 import { podRequests, type ResourceAmounts } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { claimNamesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { type NodeAffinity, nodeAffinityOf } from '../../../protocol/kubernetes/selectors/node-terms.ts';
 import { memoizeByObject } from '../../../protocol/memoize.ts';
 import type { Container, Pod } from '../../../protocol/objects.ts';
 import { type Affinity, affinityOf } from './affinity.ts';
-import { type NodeAffinity, nodeAffinityOf } from './node-terms.ts';
 import { type SpreadConstraint, spreadConstraintsOf } from './spread.ts';
 
 /** Amounts as integers: CPU in millicores, memory and ephemeral storage in bytes, and extended resources by name. */

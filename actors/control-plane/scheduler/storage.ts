@@ -14,9 +14,9 @@ import {
   type VolumeAttachment,
 } from '../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
+import { matchesRequired, nodeAffinityOfTerms } from '../../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../protocol/objects.ts';
 import { makeStore, type Store } from '../../client-go/store.ts';
-import { matchesRequired, nodeAffinityOfTerms } from './node-terms.ts';
 import type { PodRequirements } from './pod-requirements.ts';
 
 /** Claims, volumes, classes, and what CSI drivers have attached, by group-resource. */

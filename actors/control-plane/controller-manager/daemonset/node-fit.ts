@@ -1,8 +1,8 @@
 /** The decision which nodes run a pod of a DaemonSet (`NodeShouldRunDaemonPod`). */
 
+import { matchesRequired, nodeAffinityOf } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
+import { findUntoleratedTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { DaemonSet, Node } from '../../../../protocol/objects.ts';
-import { matchesRequired, nodeAffinityOf } from '../../scheduler/node-terms.ts';
-import { findUntoleratedTaint } from '../../scheduler/taints.ts';
 import { podOf } from '../pods/template.ts';
 import { tolerationsOf } from './daemon-pod.ts';
 

@@ -8,12 +8,12 @@
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { objectKey, splitKey } from '../../../../protocol/kubernetes/meta.ts';
+import { toleratesTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Node, Pod, Taint } from '../../../../protocol/objects.ts';
 import { type PodConditionContent, podCondition } from '../../../client-go/pod-condition.ts';
 import { applyChange, byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter, removeKey } from '../../../client-go/work-queue.ts';
-import { toleratesTaint } from '../../scheduler/taints.ts';
 import { patchCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordControllerEvent } from '../controller/reconciler.ts';
 import { type CallFor, type StageTable, stagesOf } from '../controller/stages.ts';

@@ -3,9 +3,9 @@
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import { cpuMilli } from '../../../../protocol/kubernetes/quantity.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
+import { matchesRequired, nodeAffinityOfTerms } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import type { Node, Pod } from '../../../../protocol/objects.ts';
-import { matchesRequired, nodeAffinityOfTerms } from '../node-terms.ts';
 import { type SchedulingContext, SchedulingError } from '../plugin.ts';
 import { AllocationError } from './allocation-error.ts';
 import { makeAllocator, type NodeAllocation } from './allocator.ts';

@@ -1,9 +1,9 @@
 /** The pools of devices that a node can reach. A driver publishes each pool as one or more ResourceSlices. */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import { matchesRequired, nodeAffinityOfTerms } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { byIndex, type Indexers, type Store } from '../../../client-go/store.ts';
-import { matchesRequired, nodeAffinityOfTerms } from '../node-terms.ts';
 import { devicesOf, poolKey, type ResourceSlice, type SliceDevice } from './slice-devices.ts';
 
 /** A pool as one node sees it. */

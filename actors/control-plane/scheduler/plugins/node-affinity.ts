@@ -1,6 +1,6 @@
 /** The plugin that places pods by node labels, with nodeSelector and node affinity. */
 
-import { acceptsAny, matchesRequired, preferenceFor } from '../node-terms.ts';
+import { acceptsAny, matchesRequired, preferenceFor } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import { type FilterRefusal, normalizeByHighest, type Plugin } from '../plugin.ts';
 
 const name = 'NodeAffinity';

@@ -1,8 +1,8 @@
 /** The plugin that refuses cordoned nodes. */
 
+import { toleratesTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { FilterRefusal, Plugin } from '../plugin.ts';
-import { toleratesTaint } from '../taints.ts';
 
 const name = 'NodeUnschedulable';
 const refusal: FilterRefusal = { plugin: name, reasons: ['node(s) were unschedulable'], isResolvable: false };

@@ -1,6 +1,8 @@
 /** The plugin that spreads related pods over nodes, zones and other topologies. */
 
 import { isEverything, matchesLabels } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
+import { acceptsAny, matchesRequired } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
+import { findUntoleratedTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import {
   countByPlace,
   countByTopology,
@@ -12,11 +14,9 @@ import {
 } from '../cache.ts';
 import { hostnameLabel } from '../labels.ts';
 import { labelOf, type NodeInfo } from '../node-pods.ts';
-import { acceptsAny, matchesRequired } from '../node-terms.ts';
 import { type FilterRefusal, maxNodeScore, type NodesToScore, type Plugin, type SchedulingContext } from '../plugin.ts';
 import { defaultConstraints, type SpreadConstraint } from '../spread.ts';
 import { isSpreadChanged } from '../spread-hints.ts';
-import { findUntoleratedTaint } from '../taints.ts';
 
 const name = 'PodTopologySpread';
 const noLabel: FilterRefusal = {

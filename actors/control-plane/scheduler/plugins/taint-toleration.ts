@@ -3,11 +3,15 @@
  * taints.
  */
 
+import {
+  findUntoleratedTaint,
+  isHardTaint,
+  toleratesTaint,
+} from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { Node, Pod, Taint } from '../../../../protocol/objects.ts';
 import { nodeTable } from '../cache.ts';
 import { column, columnCount } from '../node-table.ts';
 import { type FilterRefusal, normalizeByHighest, type Plugin } from '../plugin.ts';
-import { findUntoleratedTaint, isHardTaint, toleratesTaint } from '../taints.ts';
 
 const name = 'TaintToleration';
 const refusal: FilterRefusal = { plugin: name, reasons: ['node(s) had untolerated taint(s)'], isResolvable: false };

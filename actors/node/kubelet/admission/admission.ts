@@ -2,10 +2,11 @@
 
 import { isMirror } from '../../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { qosClass, type ResourceAmounts } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { matchesRequired, nodeAffinityOf } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
+import { findUntoleratedTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { TerminationStatus } from '../../../../protocol/messages/pod-worker.ts';
-import type { Node, Pod } from '../../../../protocol/objects.ts';
+import type { Node, Pod, Taint } from '../../../../protocol/objects.ts';
 import type { Pressure } from '../eviction/signals.ts';
-import { matchesNodeSelection, untoleratedTaint } from './node-selection.ts';
 import { type PodResourceUse, podResourceUseOf } from './pod-resource-use.ts';
 
 /** The facts that an admission decision is based on. */
@@ -136,7 +137,7 @@ function byResourceOrder(a: InsufficientResource, b: InsufficientResource): numb
 
 function failedPredicate(pod: Pod, { node, usedPorts }: AdmissionFacts, { ports }: PodResourceUse): string | undefined {
   // A static pod is refused too, although it cannot run on another node.
-  if (!matchesNodeSelection(pod, node)) return 'NodeAffinity';
+  if (!matchesRequired(nodeAffinityOf(pod), node)) return 'NodeAffinity';
   if (pod.spec.nodeName && pod.spec.nodeName !== node.metadata.name) return 'NodeName';
   if (ports.some((port) => isTaken(port, usedPorts))) return 'NodePorts';
   if (!isStatic(pod) && untoleratedTaint(pod, node) !== undefined) return 'TaintToleration';
@@ -153,4 +154,10 @@ function isTaken(port: string, usedPorts: ReadonlyMap<string, number>): boolean 
     if (ip === usedIP || ip === '0.0.0.0' || usedIP === '0.0.0.0') return true;
   }
   return false;
+}
+
+/** Returns a NoExecute taint of the node that the pod does not tolerate. Such a pod may not start there. */
+function untoleratedTaint(pod: Pod, node: Node): Taint | undefined {
+  const taints = node.spec?.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
+  return findUntoleratedTaint(taints, pod.spec.tolerations);
 }

@@ -1,8 +1,6 @@
 /** Checks that all pods that can run do so, and that deleted pods end. */
 
-import { matchesRequired, nodeAffinityOf } from '../../../../actors/control-plane/scheduler/node-terms.ts';
 import { isReachable } from '../../../../actors/control-plane/scheduler/storage.ts';
-import { findUntoleratedTaint } from '../../../../actors/control-plane/scheduler/taints.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { amountsOf, podRequests } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import {
@@ -14,6 +12,8 @@ import {
 } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { csiSourceOf, isForManyNodes } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../../protocol/kubernetes/meta.ts';
+import { matchesRequired, nodeAffinityOf } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
+import { findUntoleratedTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../../protocol/objects.ts';
 import type { StoredObjects } from '../stored-objects.ts';
 import type { LivenessProperty } from './liveness-property.ts';

@@ -1,12 +1,8 @@
 /** The requirements of a pod on the labels and the name of its node: nodeSelector and node affinity. */
 
-import { ownField } from '../../../protocol/copy-object.ts';
-import {
-  meetsRequirement,
-  type Requirement,
-  type SelectorOperator,
-} from '../../../protocol/kubernetes/selectors/requirements.ts';
-import type { Node, Pod } from '../../../protocol/objects.ts';
+import { ownField } from '../../copy-object.ts';
+import type { Node, Pod } from '../../objects.ts';
+import { meetsRequirement, type Requirement, type SelectorOperator } from './requirements.ts';
 
 /** A node selector term. All its requirements must match. A term without requirements matches no node. */
 export interface NodeTerm {

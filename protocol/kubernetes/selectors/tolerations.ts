@@ -1,6 +1,6 @@
 /** The taints that a pod tolerates. */
 
-import type { Taint, Toleration } from '../../../protocol/objects.ts';
+import type { Taint, Toleration } from '../../objects.ts';
 
 /** Returns whether a taint keeps pods away, and not only lowers the score of its node. */
 export function isHardTaint({ effect }: Taint): boolean {

@@ -40,3 +40,6 @@ function declareNames<Name extends string>(kind: string, names: Name[]): Record<
     );
   return Object.fromEntries(names.map((name) => [name, placeholder(name)])) as unknown as Record<Name, () => never>;
 }
+
+/** Returns the guard `isAbout` for replies to the requests about one topic. */
+export const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;

@@ -5,6 +5,7 @@
 
 import { ownField } from './copy-object.ts';
 import { isJsonObject } from './json-object.ts';
+import { getOrCreate } from './memoize.ts';
 
 /** The part of JSON Schema that Troupe's schemas use. */
 export interface SchemaPart {
@@ -124,7 +125,5 @@ function hasType(value: unknown, type: string): boolean {
 const patterns = new Map<string, RegExp>();
 
 function patternOf(pattern: string): RegExp {
-  const known = patterns.get(pattern) ?? new RegExp(pattern, 'u');
-  patterns.set(pattern, known);
-  return known;
+  return getOrCreate(patterns, pattern, () => new RegExp(pattern, 'u'));
 }

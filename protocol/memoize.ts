@@ -25,3 +25,16 @@ export function memoizeByPair<First extends object, Second extends object, Answe
   const resultsOf = memoizeByObject((first: First) => memoizeByObject((second: Second) => workOut(first, second)));
   return (first, second) => resultsOf(first)(second);
 }
+
+/** Returns the value of a key. A missing one is created and stored first; it must not be undefined. */
+export function getOrCreate<Key, Value>(
+  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  create: () => NoInfer<Value>,
+): Value {
+  const known = map.get(key);
+  if (known !== undefined) return known;
+  const value = create();
+  map.set(key, value);
+  return value;
+}

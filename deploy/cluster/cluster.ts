@@ -8,6 +8,7 @@ import { nvidiaDriver } from '../../actors/node/device-driver/nvidia/nvidia-driv
 import type { Engine } from '../../engine/engine.ts';
 import { copyWith } from '../../protocol/copy-object.ts';
 import { cpuMilli } from '../../protocol/kubernetes/quantity.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { DeviceDriverInput } from '../../protocol/messages/device-plugin.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import {
@@ -56,9 +57,7 @@ export class Cluster {
 
   /** Returns the settings of all components in a version of Kubernetes. */
   configsOf(version = newestVersion): ComponentConfigs {
-    const configs = this.#configs.get(version) ?? parseSettings(this.spec.settings, version);
-    this.#configs.set(version, configs);
-    return configs;
+    return getOrCreate(this.#configs, version, () => parseSettings(this.spec.settings, version));
   }
 
   /** The version of the oldest API server, which new nodes get. */

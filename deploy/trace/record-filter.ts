@@ -1,5 +1,6 @@
 /** Selects records of a trace by time, by actor, by the type of the message and by the API object that it concerns. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
@@ -66,11 +67,6 @@ function recordAddresses(record: TraceRecord): string[] {
 function memoize(test: (text: string) => boolean): (text: string) => boolean {
   const results = new Map<string, boolean>();
   return (text) => {
-    let result = results.get(text);
-    if (result === undefined) {
-      result = test(text);
-      results.set(text, result);
-    }
-    return result;
+    return getOrCreate(results, text, () => test(text));
   };
 }

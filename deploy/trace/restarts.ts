@@ -1,5 +1,6 @@
 /** Finds the processes of a recorded run that crashed or were restarted. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { isProcess } from '../../protocol/subjects.ts';
 import type { ActorEnded, ActorSpawned, TraceRecord } from '../../protocol/trace/records.ts';
 
@@ -55,11 +56,13 @@ export class RestartCounter {
   }
 
   #processOf({ address, kind }: ActorSpawned | ActorEnded): ProcessRecord {
-    const existing = this.#processes.get(address);
-    if (existing !== undefined) return existing;
-    const process = { kind, pod: undefined, restarts: 0, crashes: 0, error: undefined };
-    this.#processes.set(address, process);
-    return process;
+    return getOrCreate(this.#processes, address, () => ({
+      kind,
+      pod: undefined,
+      restarts: 0,
+      crashes: 0,
+      error: undefined,
+    }));
   }
 }
 

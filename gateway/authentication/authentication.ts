@@ -5,6 +5,7 @@
 
 import { userFields } from '../../protocol/kubernetes/authorization/subjects.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Requester, RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
@@ -83,11 +84,9 @@ const userByCertificate = new WeakMap<ClientCertificate, UserInfo>();
 /** Returns the user of a certificate: common name and organizations are user and groups, as in kube-apiserver. */
 function certificateUserOf(certificate: ClientCertificate | undefined): UserInfo | undefined {
   if (certificate === undefined || certificate.commonName === '') return undefined;
-  const cached = userByCertificate.get(certificate);
-  if (cached !== undefined) return cached;
-  const user = withAuthenticatedGroup({ name: certificate.commonName, groups: certificate.organizations });
-  userByCertificate.set(certificate, user);
-  return user;
+  return getOrCreate(userByCertificate, certificate, () =>
+    withAuthenticatedGroup({ name: certificate.commonName, groups: certificate.organizations }),
+  );
 }
 
 /** Adds the group `system:authenticated`, which every authenticated user belongs to. */

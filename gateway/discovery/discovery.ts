@@ -1,6 +1,7 @@
 /** Discovery: the documents that tell clients which resources the API serves. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { DocumentBytes } from '../http/document-bytes.ts';
 import type { HttpRequest, HttpResponse } from '../http/http.ts';
 import { isPretty, readRanges } from '../http/negotiation.ts';
@@ -54,12 +55,12 @@ export class Discovery {
     return {
       status: 200,
       headers,
-      body: memoize(this.#plain, `${format} ${indent} ${path}`, () => write(make(), format, indent)),
+      body: getOrCreate(this.#plain, `${format} ${indent} ${path}`, () => write(make(), format, indent)),
     };
   }
 
   #aggregatedDocument(path: string, format: DocumentFormat['format'], version: AggregatedVersion): DocumentBytes {
-    return memoize(this.#aggregated, `${format} ${version} ${path}`, () => {
+    return getOrCreate(this.#aggregated, `${format} ${version} ${path}`, () => {
       const groups = this.#groups.filter(({ name }) => (name === '') === (path === '/api'));
       const type = `application/${format};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
       return new DocumentBytes(type, write(aggregatedDiscovery(groups, version), format));
@@ -104,14 +105,6 @@ function formatOf(accept: string | undefined, isRoot: boolean): DocumentFormat {
 
 function write(document: object, format: DocumentFormat['format'], indent = 0): string {
   return format === 'json' ? `${JSON.stringify(document, undefined, indent)}\n` : writeYaml(document);
-}
-
-function memoize<T>(cache: Map<string, T>, key: string, make: () => T): T {
-  const cached = cache.get(key);
-  if (cached !== undefined) return cached;
-  const value = make();
-  cache.set(key, value);
-  return value;
 }
 
 /** The versions of the document. They differ only in name. */

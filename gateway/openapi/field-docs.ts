@@ -5,6 +5,8 @@
  * Without the package there is no documentation.
  */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
+
 /** The documentation of one type. */
 export interface TypeDocs {
   readonly description: string | undefined;
@@ -31,11 +33,7 @@ export class FieldDocs {
   }
 
   #typesOf(file: string): ReadonlyMap<string, TypeDocs> {
-    const cached = this.#files.get(file);
-    if (cached !== undefined) return cached;
-    const types = readTypes(this.#read(file) ?? '');
-    this.#files.set(file, types);
-    return types;
+    return getOrCreate(this.#files, file, () => readTypes(this.#read(file) ?? ''));
   }
 }
 

@@ -6,9 +6,9 @@ import { Definitions } from './definitions.ts';
 import * as documents from './document-routes.ts';
 import type { FieldDocs } from './field-docs.ts';
 import { optionsKinds } from './options-kinds.ts';
-import { pathParameter, queryParameter } from './parameters.ts';
+import type { Parameter } from './parameters.ts';
+import { type OperationExtensions, type PathItem, pathsOf, responsesOf } from './paths.ts';
 import { type Route, routesOfAll } from './routes.ts';
-import { statusTexts } from './status-texts.ts';
 
 /** A parameter in version 2, or a reference to one. */
 export interface ParameterV2 {
@@ -23,7 +23,7 @@ export interface ParameterV2 {
 }
 
 /** An operation in version 2. */
-export interface OperationV2 {
+export interface OperationV2 extends OperationExtensions {
   readonly consumes: readonly string[];
   readonly description: string;
   readonly operationId: string;
@@ -32,14 +32,10 @@ export interface OperationV2 {
   readonly responses: Readonly<Record<string, { readonly description: string; readonly schema?: JsonSchema }>>;
   readonly schemes: readonly string[];
   readonly tags: readonly string[];
-  readonly 'x-kubernetes-action'?: string;
-  readonly 'x-kubernetes-group-version-kind'?: object;
 }
 
 /** The operations of one path. */
-export type PathV2 = { readonly parameters?: readonly ParameterV2[] } & Readonly<
-  Partial<Record<Route['method'], OperationV2>>
->;
+export type PathV2 = PathItem<ParameterV2, OperationV2>;
 
 /** A document in version 2. */
 export interface DocumentV2 {
@@ -56,7 +52,11 @@ export interface DocumentV2 {
 export async function openApiV2(groups: readonly ServedGroup[], version: string, docs: FieldDocs): Promise<DocumentV2> {
   const definitions = new Definitions('v2', docs);
   const shared = new Map<string, ParameterV2>();
-  const paths = pathsOf(await allRoutes(groups, definitions), shared);
+  const paths = pathsOf(
+    await allRoutes(groups, definitions),
+    (parameter) => shareParameter(parameterV2(parameter), shared),
+    (route, query) => operation(route, [...bodyOf(route).map((body) => shareParameter(body, shared)), ...query]),
+  );
   definitions.meta('DeleteOptions', optionsKinds(groups, 'DeleteOptions'));
   definitions.meta('WatchEvent', optionsKinds(groups, 'WatchEvent'));
   definitions.meta('Status', [{ group: '', kind: 'Status', version: 'v1' }]);
@@ -87,61 +87,26 @@ async function allRoutes(groups: readonly ServedGroup[], definitions: Definition
   return routes;
 }
 
-function pathsOf(routes: readonly Route[], shared: Map<string, ParameterV2>): Readonly<Record<string, PathV2>> {
-  const paths: Record<string, PathV2> = {};
-  for (const route of [...routes].sort((a, b) => (a.path < b.path ? -1 : 1))) {
-    const parameters = pathParameterV2(route).map((parameter) => shareParameter(parameter, shared));
-    const path = paths[route.path] ?? (parameters.length > 0 ? { parameters } : {});
-    paths[route.path] = { ...path, [route.method]: operation(route, shared) };
-  }
-  return paths;
-}
-
-function operation(route: Route, shared: Map<string, ParameterV2>): OperationV2 {
-  const parameters = [...bodyOf(route), ...route.parameters.filter((name) => name !== 'path').map(queryParameterV2)];
+function operation(route: Route, parameters: readonly ParameterV2[]): OperationV2 {
   return {
     consumes: route.consumes,
     description: route.description,
     operationId: route.operationId,
-    ...(parameters.length > 0 && { parameters: parameters.map((one) => shareParameter(one, shared)) }),
+    ...(parameters.length > 0 && { parameters }),
     produces: route.produces,
-    responses: responsesOf(route),
+    responses: responsesOf(route, { schema: route.responseSchema }),
     schemes: ['https'],
     tags: [route.tag],
-    ...(route.action !== undefined && { 'x-kubernetes-action': route.action }),
-    ...(route.kind !== undefined && { 'x-kubernetes-group-version-kind': route.kind }),
   };
 }
 
-function responsesOf({ codes, responseSchema }: Route): OperationV2['responses'] {
-  const responses = codes.map(
-    (code) => [String(code), { description: statusTexts[code] ?? '', schema: responseSchema }] as const,
-  );
-  return { ...Object.fromEntries(responses), 401: { description: 'Unauthorized' } };
+function parameterV2({ name, in: place, type, description }: Parameter): ParameterV2 {
+  return { description, in: place, name, ...(place === 'path' && { required: true }), type, uniqueItems: true };
 }
+
 function bodyOf({ body }: Route): ParameterV2[] {
   if (body === undefined) return [];
   return [{ in: 'body', name: 'body', ...(body.isRequired && { required: true }), schema: body.schema }];
-}
-
-function queryParameterV2(name: string): ParameterV2 {
-  const { description, type } = queryParameter(name);
-  return { description, in: 'query', name, type, uniqueItems: true };
-}
-
-function pathParameterV2({ path, owner, action }: Route): ParameterV2[] {
-  const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => pathParameter(name, owner ?? ''));
-  const inPath = names.map(
-    ({ name, type, description }): ParameterV2 => ({
-      description,
-      in: 'path',
-      name,
-      required: true,
-      type,
-      uniqueItems: true,
-    }),
-  );
-  return action === undefined || action === 'connect' ? inPath : [...inPath, queryParameterV2('pretty')];
 }
 
 /**

@@ -7,9 +7,9 @@ import { Definitions } from './definitions.ts';
 import * as documents from './document-routes.ts';
 import type { FieldDocs } from './field-docs.ts';
 import { isBuiltIn, optionsKinds } from './options-kinds.ts';
-import { pathParameter, queryParameter } from './parameters.ts';
+import type { Parameter } from './parameters.ts';
+import { type OperationExtensions, type PathItem, pathsOf, responsesOf } from './paths.ts';
 import { type Route, routesOfAll } from './routes.ts';
-import { statusTexts } from './status-texts.ts';
 
 /** A parameter in version 3. */
 export interface ParameterV3 {
@@ -24,21 +24,17 @@ export interface ParameterV3 {
 export type ContentV3 = Readonly<Record<string, { readonly schema: JsonSchema }>>;
 
 /** An operation in version 3. */
-export interface OperationV3 {
+export interface OperationV3 extends OperationExtensions {
   readonly tags: readonly string[];
   readonly description: string;
   readonly operationId: string;
   readonly parameters?: readonly ParameterV3[];
   readonly requestBody?: { readonly content: ContentV3; readonly required?: boolean };
   readonly responses: Readonly<Record<string, { readonly description: string; readonly content?: ContentV3 }>>;
-  readonly 'x-kubernetes-action'?: string;
-  readonly 'x-kubernetes-group-version-kind'?: object;
 }
 
 /** The operations of one path. */
-export type PathV3 = { readonly parameters?: readonly ParameterV3[] } & Readonly<
-  Partial<Record<Route['method'], OperationV3>>
->;
+export type PathV3 = PathItem<ParameterV3, OperationV3>;
 
 /** A document in version 3. */
 export interface DocumentV3 {
@@ -95,7 +91,7 @@ function documentOf(
   routes: readonly Route[],
   optionsKindsOf: (kind: string) => readonly GroupVersionKind[],
 ): DocumentV3 {
-  const paths = pathsOf(routes);
+  const paths = pathsOf(routes, parameterV3, operation);
   if ('io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions' in definitions.all()) {
     definitions.meta('DeleteOptions', optionsKindsOf('DeleteOptions'));
     definitions.meta('Status', [{ group: '', kind: 'Status', version: 'v1' }]);
@@ -120,19 +116,8 @@ function documentOf(
   };
 }
 
-function pathsOf(routes: readonly Route[]): Readonly<Record<string, PathV3>> {
-  const paths: Record<string, PathV3> = {};
-  for (const route of [...routes].sort((a, b) => (a.path < b.path ? -1 : 1))) {
-    const parameters = pathParameterV3(route);
-    const path = paths[route.path] ?? (parameters.length > 0 ? { parameters } : {});
-    paths[route.path] = { ...path, [route.method]: operation(route) };
-  }
-  return paths;
-}
-
-function operation(route: Route): OperationV3 {
+function operation(route: Route, parameters: readonly ParameterV3[]): OperationV3 {
   const { body } = route;
-  const parameters = route.parameters.filter((name) => name !== 'path').map(queryParameterV3);
   return {
     tags: [route.tag],
     description: route.description,
@@ -141,37 +126,20 @@ function operation(route: Route): OperationV3 {
     ...(body !== undefined && {
       requestBody: { content: contentOf(route.consumes, body.schema), ...(body.isRequired && { required: true }) },
     }),
-    responses: responsesOf(route),
-    ...(route.action !== undefined && { 'x-kubernetes-action': route.action }),
-    ...(route.kind !== undefined && { 'x-kubernetes-group-version-kind': route.kind }),
+    responses: responsesOf(route, { content: contentOf(route.produces, route.responseSchema) }),
   };
-}
-
-function responsesOf({ codes, responseSchema, produces }: Route): OperationV3['responses'] {
-  const content = contentOf(produces, responseSchema);
-  const responses = codes.map((code) => [String(code), { description: statusTexts[code] ?? '', content }] as const);
-  return { ...Object.fromEntries(responses), 401: { description: 'Unauthorized' } };
 }
 
 function contentOf(types: readonly string[], schema: JsonSchema): ContentV3 {
   return Object.fromEntries(types.map((type) => [type, { schema }]));
 }
 
-function queryParameterV3(name: string): ParameterV3 {
-  const { description, type } = queryParameter(name);
-  return { name, in: 'query', description, schema: { type, uniqueItems: true } };
-}
-
-function pathParameterV3({ path, owner, action }: Route): ParameterV3[] {
-  const names = [...path.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => pathParameter(name, owner ?? ''));
-  const inPath = names.map(
-    ({ name, type, description }): ParameterV3 => ({
-      name,
-      in: 'path',
-      description,
-      required: true,
-      schema: { type, uniqueItems: true },
-    }),
-  );
-  return action === undefined || action === 'connect' ? inPath : [...inPath, queryParameterV3('pretty')];
+function parameterV3({ name, in: place, type, description }: Parameter): ParameterV3 {
+  return {
+    name,
+    in: place,
+    description,
+    ...(place === 'path' && { required: true }),
+    schema: { type, uniqueItems: true },
+  };
 }

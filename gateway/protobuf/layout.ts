@@ -2,6 +2,7 @@
 
 import { kinds } from '../../protocol/kubernetes/schema/openapi-fields.ts';
 import { messages } from '../../protocol/kubernetes/schema/protobuf-messages.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 
 /** A value that is not a list, a map or a message with its own fields. Some of them are messages on the wire. */
 export type Scalar =
@@ -127,11 +128,9 @@ export function layoutOfList(apiVersion: string, listKind: string): MessageLayou
   const item = messageNameOf(apiVersion, listKind.slice(0, -'List'.length));
   if (item === undefined) return undefined;
   const name = `${item}List`;
-  const cached = cache.get(name);
-  if (cached !== undefined) return cached;
-  const layout = layoutWith(name, ['metadata!=1:ListMeta', `items!=2:[${item}]`].map(readField));
-  cache.set(name, layout);
-  return layout;
+  return getOrCreate(cache, name, () =>
+    layoutWith(name, ['metadata!=1:ListMeta', `items!=2:[${item}]`].map(readField)),
+  );
 }
 
 /** Returns the names of all messages. */

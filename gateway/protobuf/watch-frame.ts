@@ -1,6 +1,7 @@
 /** Watch events in protobuf: each is a `metav1.WatchEvent` after its length in four bytes. */
 
 import protobuf from 'protobufjs';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { writeEnvelope } from './envelope.ts';
 import { lengthDelimited } from './wire-tags.ts';
 
@@ -19,9 +20,5 @@ export function writeFrame(type: string, object: object): Uint8Array {
 
 /** Encodes an object. One without a message becomes an empty object. */
 function sharedEnvelope(object: object): Uint8Array {
-  const cached = envelopes.get(object);
-  if (cached !== undefined) return cached;
-  const bytes = writeEnvelope(object) ?? new Uint8Array();
-  envelopes.set(object, bytes);
-  return bytes;
+  return getOrCreate(envelopes, object, () => writeEnvelope(object) ?? new Uint8Array());
 }

@@ -1,5 +1,6 @@
 /** Encoding of watch events. Events that several watches send in the same form are encoded once. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ObjectChanged } from '../../protocol/messages/api.ts';
 import type { MediaType } from '../http/negotiation.ts';
 import { writeFrame } from '../protobuf/watch-frame.ts';
@@ -28,11 +29,7 @@ const frame = memoizeByEvent(writeEventFrame);
 function memoizeByEvent(write: EncodeEvent): EncodeEvent {
   const written = new WeakMap<object, Uint8Array>();
   return (event) => {
-    const cached = written.get(event);
-    if (cached !== undefined) return cached;
-    const bytes = write(event);
-    written.set(event, bytes);
-    return bytes;
+    return getOrCreate(written, event, () => write(event));
   };
 }
 
@@ -45,11 +42,7 @@ function writeLine({ type, object }: RepresentedEvent): Uint8Array {
 
 /** Returns the JSON of an object. After a reconnection watches get their own events, but the object is the same. */
 function textOf(object: object): string {
-  const cached = texts.get(object);
-  if (cached !== undefined) return cached;
-  const text = JSON.stringify(object);
-  texts.set(object, text);
-  return text;
+  return getOrCreate(texts, object, () => JSON.stringify(object));
 }
 
 function writeEventFrame({ type, object }: RepresentedEvent): Uint8Array {

@@ -8,6 +8,7 @@ import { type ContainerProgram, programAnnotation, type RegistryImage } from '..
 import { isSidecar } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import { findKind } from '../../protocol/kubernetes/resources.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { type ClusterInventory, type InventoryContainer, titleOf } from '../../protocol/model-scope.ts';
 import type { Container, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { parseProgram } from '../../protocol/parse-program.ts';
@@ -87,9 +88,7 @@ export class Inventory implements ClusterInventory {
   }
 
   #programOf(image: string): ImageProgram {
-    const program = this.#programs.get(image) ?? findProgram(this.images, image);
-    this.#programs.set(image, program);
-    return program;
+    return getOrCreate(this.#programs, image, () => findProgram(this.images, image));
   }
 }
 

@@ -1,6 +1,7 @@
 /** The differences between the final objects of two runs, field by field. */
 
 import { ownField } from '../../protocol/copy-object.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { JsonValue, StableObjects } from './stable-objects.ts';
 
 /** A field with different values; undefined where it is missing. */
@@ -47,12 +48,7 @@ const knownJson = new WeakMap<object, string>();
 
 function jsonOf(object: JsonValue | undefined): string | undefined {
   if (typeof object !== 'object' || object === null) return JSON.stringify(object);
-  let json = knownJson.get(object);
-  if (json === undefined) {
-    json = JSON.stringify(object);
-    knownJson.set(object, json);
-  }
-  return json;
+  return getOrCreate(knownJson, object, () => JSON.stringify(object));
 }
 
 /**

@@ -10,14 +10,7 @@ import {
 } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-
-/** An object by its kind, namespace and name. */
-export interface ObjectReference {
-  readonly kind: ResourceKind;
-  /** Empty for a cluster-scoped object. */
-  readonly namespace: string;
-  readonly name: string;
-}
+import type { ObjectName } from '../story/value-formats.ts';
 
 /** The built-in kinds, and those that some objects define. */
 export class KindTable {
@@ -34,7 +27,7 @@ export class KindTable {
   }
 
   /** Parses `rc/web`, `shop/rc/web` or `rabbitmqclusters/rabbit`; undefined for an unknown kind. */
-  parseReference(text: string): ObjectReference | undefined {
+  parseReference(text: string): ObjectName | undefined {
     const parts = text.split('/');
     const [word = '', name = ''] = parts.slice(-2);
     const kind = this.#findCustom(word) ?? findByAnyName(word);

@@ -1,6 +1,7 @@
 /** The objects of a cluster without what differs from run to run by its nature: times, uids, addresses, random names. */
 
 import { volumeAnnotations } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 
@@ -128,12 +129,7 @@ const known = new WeakMap<KubernetesObject, JsonValue>();
 
 /** Returns what is stable of an object, the same value each time. */
 export function stableObject(resource: string, object: KubernetesObject): JsonValue {
-  let stable = known.get(object);
-  if (stable === undefined) {
-    stable = stablePart(resource, withStableName(object));
-    known.set(object, stable);
-  }
-  return stable;
+  return getOrCreate(known, object, () => stablePart(resource, withStableName(object)));
 }
 
 /** Returns an object with the name that it has in every run. */

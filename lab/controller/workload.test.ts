@@ -27,7 +27,10 @@ test.each([
   ['- delete: shop/deploymnts/web', 'fix: did you mean "shop/deployments/web"? Otherwise pass its CRD with --crds'],
   ['- apply: {apiVersion: v1, kind: Deployment, metadata: {name: a}}', 'fix: did you mean "apps/v1"?'],
   ['- apply: {apiVersion: apps/v1beta2, kind: Deployment, metadata: {name: a}}', 'fix: did you mean "apps/v1"?'],
-  ['- apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: a}}', 'fix: name its definition by'],
+  [
+    '- apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: a}}',
+    'fix: pass its CRD with --crds',
+  ],
   ['- crash: {node: node-1}', '"crash" is not supported in a workload'],
   ['- {when: {traffic: {of: web}}, delete: pods/a}', 'the condition "traffic" is not supported in a workload'],
   ['- {when: {cel: podz.size() > 1}, delete: pods/a}', 'there is no "podz"\n    fix: did you mean "pods"?'],

@@ -24,12 +24,12 @@ import { namesDeletedBy } from '../story/story-actions.ts';
 import { clusterSpecOf } from '../story/story-cluster.ts';
 import { mistakeOfProblem } from '../story/story-manifests.ts';
 import { findExcesses } from '../story/validation/limits.ts';
-import { parseMs } from '../story/value-formats.ts';
+import { type ObjectName, parseMs } from '../story/value-formats.ts';
 import { YamlSource } from '../story/yaml-source.ts';
-import { KindTable, type ObjectReference } from './kind-table.ts';
+import { KindTable } from './kind-table.ts';
 
 /** A write of a user. */
-export type UserWrite = ObjectReference &
+export type UserWrite = ObjectName &
   (
     | { readonly verb: 'apply'; readonly object: KubernetesObject }
     | { readonly verb: 'patch'; readonly patch: object }
@@ -219,7 +219,7 @@ class WorkloadReader {
     return [];
   }
 
-  #referenced(text: string, path: YamlPath): ObjectReference[] {
+  #referenced(text: string, path: YamlPath): ObjectName[] {
     const reference = this.#kinds.parseReference(text);
     if (reference === undefined) this.#refuse(path, `unknown kind in "${text}"`, this.#kinds.fixForReference(text));
     return reference === undefined ? [] : [reference];

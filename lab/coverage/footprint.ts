@@ -11,6 +11,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { lowHash } from '../../engine/hash/hash.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { RunObserver } from '../story/play/run-observer.ts';
 
 /** When each behavior first occurred, in ms since the start, by its hash. */
@@ -91,11 +92,7 @@ class NameTable<Name> {
   readonly #names: Name[] = [];
 
   numberOf(name: Name): number {
-    const existing = this.#numbers.get(name);
-    if (existing !== undefined) return existing;
-    const number = this.#names.push(name);
-    this.#numbers.set(name, number);
-    return number;
+    return getOrCreate(this.#numbers, name, () => this.#names.push(name));
   }
 
   nameOf(number: number): Name | undefined {

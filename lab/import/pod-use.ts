@@ -5,7 +5,8 @@ import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resource
 import { findResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { parseProgram } from '../../protocol/parse-program.ts';
-import { type ImportedRecording, keyOf, type ObjectIdentity, type ObjectVersion, type PodUse } from './recording.ts';
+import type { ObjectName } from '../story/value-formats.ts';
+import { type ImportedRecording, keyOf, type ObjectVersion, type PodUse } from './recording.ts';
 import { changeTemplate, type RecordedPodTemplate, templateOf } from './templates.ts';
 
 interface Usage {
@@ -95,11 +96,7 @@ const podSuffixes: readonly (readonly [resource: string, suffix: RegExp])[] = [
 ];
 
 /** Returns the key of the played object that a pod belongs to: by its owners, or by its name if it was not recorded. */
-function workloadOf(
-  pod: ObjectIdentity,
-  recording: ImportedRecording,
-  played: ReadonlySet<string>,
-): string | undefined {
+function workloadOf(pod: ObjectName, recording: ImportedRecording, played: ReadonlySet<string>): string | undefined {
   let key: string | undefined = keyOf(pod);
   for (let level = 0; key !== undefined && level < 10; level++, key = recording.controllers.get(key))
     if (played.has(key)) return key;

@@ -11,6 +11,7 @@ import {
 } from '../../protocol/kubernetes/resources.ts';
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import type { ObjectName } from '../story/value-formats.ts';
 import { PodLifetimes } from './pod-lifetimes.ts';
 import { unknownFields, withoutNulls } from './record-form.ts';
 import { stripServerFields } from './strip-server-fields.ts';
@@ -45,16 +46,8 @@ export interface PodUse {
   readonly memoryBytes: number;
 }
 
-/** The identity of an object, whether it exists or not. */
-export interface ObjectIdentity {
-  readonly kind: ResourceKind;
-  /** Empty for a cluster-scoped object. */
-  readonly namespace: string;
-  readonly name: string;
-}
-
 /** An object from a time on, as a client wrote it; `object` is undefined after a deletion. */
-export interface ObjectVersion extends ObjectIdentity {
+export interface ObjectVersion extends ObjectName {
   readonly key: string;
   readonly atMs: number;
   readonly object: KubernetesObject | undefined;
@@ -92,7 +85,7 @@ export class ImportedRecording {
   /** The values of priority classes, by name. */
   readonly priorities = new Map<string, number>();
   /** What pods used when they were measured, by their keys. The namespace is empty where the measurement has none. */
-  readonly podUse = new Map<string, PodUse & ObjectIdentity>();
+  readonly podUse = new Map<string, PodUse & ObjectName>();
   /** The name of the format, for people: `SimKube trace, version 2`. */
   format: string;
   /** Whether its times are dates. */
@@ -165,7 +158,7 @@ export class ImportedRecording {
   }
 
   /** Returns the last version of an object, complete; undefined where it does not exist. */
-  find(identity: ObjectIdentity): KubernetesObject | undefined {
+  find(identity: ObjectName): KubernetesObject | undefined {
     if (identity.kind.kind === 'Node') return this.nodes.get(identity.name)?.node;
     return this.#last.get(keyOf(identity))?.whole;
   }
@@ -177,7 +170,7 @@ export class ImportedRecording {
   }
 
   /** Returns the identity of an object; undefined for one of a kind that is not imported. */
-  #identify(object: KubernetesObject): ObjectIdentity | undefined {
+  #identify(object: KubernetesObject): ObjectName | undefined {
     const { apiVersion, metadata } = object;
     const name = object.kind;
     const kind = findRecordedKind(apiVersion, name);
@@ -198,7 +191,7 @@ export class ImportedRecording {
   }
 
   /** Records the controller of an object. */
-  recordController(identity: ObjectIdentity, { metadata }: KubernetesObject): void {
+  recordController(identity: ObjectName, { metadata }: KubernetesObject): void {
     const { namespace } = identity;
     const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
     const kind = owner?.apiVersion ? findRecordedKind(owner.apiVersion, owner.kind) : undefined;
@@ -232,7 +225,7 @@ function decodeMetadata(metadata: object) {
 }
 
 /** Returns the key of an object, the same in all tables of an import. */
-export function keyOf({ kind, namespace, name }: ObjectIdentity): string {
+export function keyOf({ kind, namespace, name }: ObjectName): string {
   return `${groupResource(kind)} ${namespace}/${name}`;
 }
 

@@ -1,6 +1,7 @@
 /** The test of delta debugging: finds the first of several smaller stories that still fails for the same reason. */
 
 import { InputError } from '../../deploy/input-error.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Story } from '../story/format/story.ts';
 import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
 import { isFault } from '../story/validation/step-times.ts';
@@ -167,9 +168,7 @@ export class Oracle {
 
   #play(story: PreparedStory): Promise<Trial> {
     const key = keyOf(story);
-    const trial = this.#trialsByKey.get(key) ?? this.#options.play(story);
-    this.#trialsByKey.set(key, trial);
-    return trial;
+    return getOrCreate(this.#trialsByKey, key, () => this.#options.play(story));
   }
 
   /**

@@ -1,5 +1,7 @@
 /** The colours and the font of the theme, for what is drawn on a canvas. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
+
 /** The variables of `app.css` that canvases use. */
 export type ColourName =
   | 'card'
@@ -33,9 +35,5 @@ function themeValue(name: string): string {
   const root = document.documentElement;
   if (theme !== root.dataset.theme) values.clear();
   theme = root.dataset.theme;
-  const known = values.get(name);
-  if (known !== undefined) return known;
-  const value = getComputedStyle(root).getPropertyValue(name);
-  values.set(name, value);
-  return value;
+  return getOrCreate(values, name, () => getComputedStyle(root).getPropertyValue(name));
 }

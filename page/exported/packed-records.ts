@@ -3,6 +3,7 @@
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/tracks/track-groups.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { MessageDelivered, MessageDropped, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
@@ -46,11 +47,7 @@ class ValueNumbering {
   readonly #numbers = new Map<string, number>();
 
   numberOf(value: string): number {
-    const existing = this.#numbers.get(value);
-    if (existing !== undefined) return existing;
-    const number = this.#numbers.size;
-    this.#numbers.set(value, number);
-    return number;
+    return getOrCreate(this.#numbers, value, () => this.#numbers.size);
   }
 
   /** All values, in the order of their numbers. */

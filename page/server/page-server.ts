@@ -12,6 +12,7 @@ import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { textBefore } from '../../protocol/cut-text.ts';
 import { tryParseJson } from '../../protocol/json-object.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { type OpenPage, RunSession, type RunSessionOptions } from '../session/run-session.ts';
 import type { PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
 import { builtFolder, pageFile } from './page-files.ts';
@@ -128,9 +129,7 @@ class SocketPage implements OpenPage {
 const texts = new WeakMap<ServerMessage, string>();
 
 function textOf(message: ServerMessage): string {
-  const text = texts.get(message) ?? JSON.stringify(message);
-  texts.set(message, text);
-  return text;
+  return getOrCreate(texts, message, () => JSON.stringify(message));
 }
 
 /** Returns whether a request names the server by an address or as localhost: another name may be another site's. */

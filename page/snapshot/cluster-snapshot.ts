@@ -1,5 +1,6 @@
 /** A cluster at one moment, as the page shows it: the sum of all changes until then. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { addToSet } from '../../protocol/multimap.ts';
 import {
   type ClusterChange,
@@ -61,12 +62,9 @@ export class ClusterSnapshot {
    * them changes.
    */
   podsOn(node: string): readonly ShownPod[] {
-    let pods = this.#podLists.get(node);
-    if (pods === undefined) {
-      pods = [...(this.#podsOnNodes.get(node) ?? [])].flatMap((id) => this.pods.get(id) ?? []);
-      this.#podLists.set(node, pods);
-    }
-    return pods;
+    return getOrCreate(this.#podLists, node, () =>
+      [...(this.#podsOnNodes.get(node) ?? [])].flatMap((id) => this.pods.get(id) ?? []),
+    );
   }
 
   apply(change: ClusterChange): void {

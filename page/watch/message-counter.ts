@@ -1,5 +1,6 @@
 /** Counts messages between places: the replicas of the control plane and the nodes, or the zones of a large cluster. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { MessageCount } from '../snapshot/cluster-change.ts';
 
@@ -22,11 +23,7 @@ export class PlacedMessageCounter {
   count(from: string, to: string): void {
     const [source, target] = [this.#placeOf(from), this.#placeOf(to)];
     if (source === target || source === '' || target === '') return;
-    let counts = this.#counts.get(source);
-    if (counts === undefined) {
-      counts = new Map();
-      this.#counts.set(source, counts);
-    }
+    const counts = getOrCreate(this.#counts, source, () => new Map());
     counts.set(target, (counts.get(target) ?? 0) + 1);
   }
 

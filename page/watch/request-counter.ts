@@ -4,6 +4,7 @@ import type { TrafficState } from '../../actors/client/traffic/state.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TargetsFind } from '../../protocol/messages/balancers.ts';
 import type {
@@ -220,9 +221,7 @@ export class RequestCounter {
   }
 
   #secondOf(service: string): SecondOfService {
-    const second = this.#second.get(service) ?? { answered: 0, failed: 0, latency: {}, nodes: {} };
-    this.#second.set(service, second);
-    return second;
+    return getOrCreate(this.#second, service, () => ({ answered: 0, failed: 0, latency: {}, nodes: {} }));
   }
 
   #count({ service, client, fromMs, node }: PendingRequest, isAnswered: boolean, atMs: number): void {

@@ -3,6 +3,7 @@
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { NodePower, NodeUse, ShownNode } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
@@ -134,11 +135,13 @@ export class WatchedNodes {
   }
 
   #nodeOf(name: string): WatchedNode {
-    const existing = this.#nodes.get(name);
-    if (existing !== undefined) return existing;
-    const watched = { shown: undefined, use: undefined, renewedMs: 0, hasKubelet: false, hasNetwork: false };
-    this.#nodes.set(name, watched);
-    return watched;
+    return getOrCreate(this.#nodes, name, () => ({
+      shown: undefined,
+      use: undefined,
+      renewedMs: 0,
+      hasKubelet: false,
+      hasNetwork: false,
+    }));
   }
 }
 

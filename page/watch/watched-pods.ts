@@ -2,6 +2,7 @@
 
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { PodHealth, ShownPod } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
@@ -113,11 +114,7 @@ export class WatchedPods {
 
   /** A pod may run before the API server tells of it, and after it was deleted. */
   #podOf(uid: string): WatchedPod {
-    const existing = this.#pods.get(uid);
-    if (existing !== undefined) return existing;
-    const watched: WatchedPod = { shown: undefined, hasBeenReady: false, containers: new Set() };
-    this.#pods.set(uid, watched);
-    return watched;
+    return getOrCreate(this.#pods, uid, () => ({ shown: undefined, hasBeenReady: false, containers: new Set() }));
   }
 
   #forget(uid: string, { shown, containers }: WatchedPod): void {

@@ -1,6 +1,6 @@
 /** The conversion of built-in objects between served versions and the version that is stored. */
 
-import { memoizeByObject } from '../memoize.ts';
+import { getOrCreate, memoizeByObject } from '../memoize.ts';
 import type { KubernetesList } from '../messages/api.ts';
 import type { KubernetesObject } from '../objects.ts';
 import type { FieldError } from './field-errors.ts';
@@ -39,7 +39,5 @@ export function convertObject(kind: ResourceKind, object: KubernetesObject): Kub
   const conversion = conversionOf(kind);
   const cache = convertedObjects.get(conversion) ?? new WeakMap<KubernetesObject, KubernetesObject>();
   convertedObjects.set(conversion, cache);
-  const converted = cache.get(object) ?? conversion.toServed(object);
-  cache.set(object, converted);
-  return converted;
+  return getOrCreate(cache, object, () => conversion.toServed(object));
 }

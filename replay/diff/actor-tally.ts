@@ -2,6 +2,7 @@
 
 import { CONTROL } from '../../engine/core/envelope.ts';
 import type { StopReason } from '../../protocol/actor.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 
 /** The counts of one actor. */
@@ -36,10 +37,6 @@ export class ActorTally {
   }
 
   #rowOf(address: string): ActorRow {
-    const existing = this.rows.get(address);
-    if (existing !== undefined) return existing;
-    const row: ActorRow = { address, sent: new Map(), lives: 0, ends: new Map() };
-    this.rows.set(address, row);
-    return row;
+    return getOrCreate(this.rows, address, () => ({ address, sent: new Map(), lives: 0, ends: new Map() }));
   }
 }

@@ -10,6 +10,7 @@ import { hash } from 'node:crypto';
 import { FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import { REPLY, REQUEST, STREAM_MESSAGE, STREAM_OPEN, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
 import type {
   MessageDelivered,
@@ -314,9 +315,7 @@ class SpanWriter {
   }
 
   #resource(address: string): Resource {
-    const resource = this.#resources.get(address) ?? resourceOf(address, this.#pods);
-    this.#resources.set(address, resource);
-    return resource;
+    return getOrCreate(this.#resources, address, () => resourceOf(address, this.#pods));
   }
 
   /** Returns the kind of a span. Messages within one process are internal calls. */

@@ -3,6 +3,7 @@
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import type { ContainerProgram, RegistryImage } from '../../../protocol/container-program.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type {
   ImageFetch,
   ImageFetched,
@@ -104,9 +105,7 @@ function untilNextDue(self: RegistrySelf): number {
 }
 
 function imageOf({ state }: RegistrySelf, image: string): RegistryImage {
-  const found = state.found.get(image) ?? findImage(state.input.images, image);
-  state.found.set(image, found);
-  return found;
+  return getOrCreate(state.found, image, () => findImage(state.input.images, image));
 }
 
 function ratesOf({ state }: RegistrySelf): DownloadRates {

@@ -6,6 +6,7 @@
  * number, and a change costs no more on a large cluster.
  */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import {
   type DeadlineHeap,
   deadlineOf,
@@ -119,11 +120,7 @@ function moveDownloads(downloads: Downloads, keys: ReadonlySet<string>, from: nu
 }
 
 function addToGroup({ groups }: Downloads, size: number, key: string, bytes: number): void {
-  let group = groups.get(size);
-  if (group === undefined) {
-    group = { servedBytes: 0, bytesPerSecond: 0, ends: makeDeadlineHeap() };
-    groups.set(size, group);
-  }
+  const group = getOrCreate(groups, size, () => ({ servedBytes: 0, bytesPerSecond: 0, ends: makeDeadlineHeap() }));
   setDeadline(group.ends, key, group.servedBytes + bytes);
 }
 

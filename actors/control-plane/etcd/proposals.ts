@@ -1,6 +1,7 @@
 /** The proposals of a member: requests that wait until their entry is applied, and those answered recently. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { EntryReply } from './store/store.ts';
 
@@ -84,11 +85,7 @@ function recordReply(history: RequesterHistory, { request, body }: Message, repl
 }
 
 function historyOf({ answers }: Proposals, requester: string): RequesterHistory {
-  const existing = answers.get(requester);
-  if (existing !== undefined) return existing;
-  const newHistory: RequesterHistory = { waiting: new Set(), latest: new Map(), before: new Map() };
-  answers.set(requester, newHistory);
-  return newHistory;
+  return getOrCreate(answers, requester, () => ({ waiting: new Set(), latest: new Map(), before: new Map() }));
 }
 
 /**

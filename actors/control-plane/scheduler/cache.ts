@@ -1,6 +1,7 @@
 /** The scheduler's cache of nodes and their pods, including assumed ones. Each change updates it incrementally. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import { appendTo } from '../../../protocol/multimap.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import type { PodMatch } from './affinity.ts';
@@ -105,11 +106,7 @@ export function removeNode(cache: SchedulerCache, name: string): void {
 }
 
 function nodeInfoFor(cache: SchedulerCache, name: string): NodeInfo {
-  const known = cache.nodes.get(name);
-  if (known !== undefined) return known;
-  const entry = makeNodeInfo(name);
-  cache.nodes.set(name, entry);
-  return entry;
+  return getOrCreate(cache.nodes, name, () => makeNodeInfo(name));
 }
 
 /** Updates the amounts of a node in the table, unless all are written anew before the next search. */

@@ -3,6 +3,7 @@
  * removed pod.
  */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import { matchesPod, type NamespaceLabels, type PodMatch } from './affinity.ts';
 import { labelOf, type NodeInfo, type PodInfo } from './node-pods.ts';
 
@@ -85,11 +86,7 @@ export function matchCountFor(
 }
 
 function openScope({ byNamespace }: MatchCounts, name: string): NamespaceCounts {
-  const known = byNamespace.get(name);
-  if (known !== undefined) return known;
-  const scope: NamespaceCounts = { byId: new Map(), byHandle: new Map() };
-  byNamespace.set(name, scope);
-  return scope;
+  return getOrCreate(byNamespace, name, () => ({ byId: new Map(), byHandle: new Map() }));
 }
 
 /** Returns the label of the first equality requirement. Any one is sufficient, since a pod must match them all. */

@@ -8,7 +8,7 @@
  */
 
 import { setup } from 'xstate';
-import { actions, delays, guards } from '../../../protocol/declare-names.ts';
+import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type {
   ClaimsPrepare,
@@ -42,8 +42,6 @@ type Event =
   | RequestExpired
   | StreamClosed
   | InternalEvent;
-
-const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;
 
 export const machine = setup({
   types: { events: {} as Event },

@@ -4,6 +4,7 @@ import {
   isEndpointReady,
   isServingWhileTerminating,
 } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { Endpoint, EndpointSlice, ServicePort } from '../../../protocol/objects.ts';
 
@@ -61,9 +62,7 @@ export function backendsOf(slices: readonly EndpointSlice[], port: ServicePort):
     merged.set(first, known);
   }
   const key = `${port.name ?? ''}/${port.protocol ?? 'TCP'}`;
-  const backends = known.byPort.get(key) ?? mergeBackends(slices, key);
-  known.byPort.set(key, backends);
-  return backends;
+  return getOrCreate(known.byPort, key, () => mergeBackends(slices, key));
 }
 
 function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {

@@ -15,7 +15,7 @@
  */
 
 import { setup } from 'xstate';
-import { actions, delays, guards } from '../../../protocol/declare-names.ts';
+import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type {
   ContainerChanged,
@@ -108,8 +108,6 @@ type Event =
   | StreamBroken
   | ActorEnded
   | InternalEvent;
-
-const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;
 
 export const machine = setup({
   types: { events: {} as Event },

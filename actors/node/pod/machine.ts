@@ -12,7 +12,7 @@
  */
 
 import { setup } from 'xstate';
-import { actions, delays, guards } from '../../../protocol/declare-names.ts';
+import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { ObjectChanged, RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type {
   ContainerChanged,
@@ -104,8 +104,6 @@ type Event =
   | ClaimUnprepared
   | PluginMissing
   | InternalEvent;
-
-const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;
 
 /** Devices come after volumes. */
 const volumesReady = [

@@ -1,6 +1,6 @@
 /** The state of the pod worker's statechart in which nothing of the pod runs any more. */
 
-const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;
+import { isAbout } from '../../../protocol/declare-names.ts';
 
 /**
  * The final status is written, the object is deleted if that was requested, and the rest on the node is removed. The

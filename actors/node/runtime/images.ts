@@ -1,5 +1,6 @@
 /** The images of a node and their pulls. An image is never pulled twice at once, and only the layers that are missing. */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type {
   CriRefused,
@@ -51,11 +52,13 @@ export function describeImage(self: RuntimeSelf, event: ImageDescribe): void {
 export function requestPull(self: RuntimeSelf, image: string, requester: Message | string): void {
   const { pulls } = self.state;
   const key = canonicalReference(image);
-  let pull = pulls.get(key);
-  if (pull === undefined) {
-    pull = { image, phase: 'queued', askers: [], sandboxes: [], found: undefined };
-    pulls.set(key, pull);
-  }
+  const pull = getOrCreate(pulls, key, () => ({
+    image,
+    phase: 'queued' as const,
+    askers: [],
+    sandboxes: [],
+    found: undefined,
+  }));
   if (typeof requester === 'string') pull.sandboxes.push(requester);
   else pull.askers.push(requester);
   startPulls(self);

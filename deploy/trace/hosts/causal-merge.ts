@@ -5,6 +5,7 @@
  * measured clock may be wrong, and the order of sending and receiving cannot.
  */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { RecordedMessage, TraceRecord } from '../../../protocol/trace/records.ts';
 
 /** The limits on what a merge keeps in memory. */
@@ -178,18 +179,14 @@ export class CausalMerge {
   }
 
   #queueOf(host: string): HostQueue {
-    const existing = this.#hosts.get(host);
-    if (existing !== undefined) return existing;
-    const queue = {
+    return getOrCreate(this.#hosts, host, () => ({
       name: host,
       records: [],
       first: 0,
       reachedMs: Number.NEGATIVE_INFINITY,
       reachedClockMs: Number.NEGATIVE_INFINITY,
       hasEnded: false,
-    };
-    this.#hosts.set(host, queue);
-    return queue;
+    }));
   }
 }
 

@@ -12,9 +12,10 @@ import {
 import { isSelected, selectionOf } from '../../../protocol/kubernetes/storage/selection.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339, isRfc3339 } from '../../../protocol/time.ts';
+import type { ObjectName } from '../../story/value-formats.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';
 import { withoutNulls } from '../record-form.ts';
-import { hasRightTypes, ImportedRecording, keyOf, type ObjectIdentity } from '../recording.ts';
+import { hasRightTypes, ImportedRecording, keyOf } from '../recording.ts';
 import { isOwnerKind } from '../select-objects.ts';
 import { importError, linesOf, type RecordingFile } from '../source.ts';
 import type { AuditEvent } from './audit-event.ts';
@@ -25,7 +26,7 @@ import { isExternalUser } from './control-plane-users.ts';
 interface AuditedWrite {
   readonly atMs: number;
   readonly verb: string;
-  readonly identity: ObjectIdentity;
+  readonly identity: ObjectName;
   readonly subresource: string;
   readonly sent: unknown;
   readonly answered: unknown;
@@ -251,7 +252,7 @@ class AuditReader {
     }
   }
 
-  #makeName({ kind, namespace }: ObjectIdentity, prefix: string): string {
+  #makeName({ kind, namespace }: ObjectName, prefix: string): string {
     const key = `${groupResource(kind)} ${namespace}/${prefix}`;
     const names = this.#generated.get(key) ?? [];
     const name = `${prefix}${String(names.length + 1).padStart(5, '0')}`;
@@ -260,7 +261,7 @@ class AuditReader {
   }
 
   /** Finds an object with a name that we made, for a generated name: the prefix and five characters. */
-  #findGenerated({ kind, namespace, name }: ObjectIdentity): ObjectIdentity | undefined {
+  #findGenerated({ kind, namespace, name }: ObjectName): ObjectName | undefined {
     const names = this.#generated.get(`${groupResource(kind)} ${namespace}/${name.slice(0, -5)}`) ?? [];
     const found = names.find((one) => this.#recording.find({ kind, namespace, name: one }) !== undefined);
     return found === undefined ? undefined : { kind, namespace, name: found };
@@ -275,13 +276,13 @@ function isCompleteObject(value: unknown): value is KubernetesObject {
 
 /** Returns an object with its identity from the request's URI, as the object itself may lack it. */
 function withIdentity(
-  { kind, namespace, name }: ObjectIdentity,
+  { kind, namespace, name }: ObjectName,
   { metadata }: Partial<KubernetesObject> = {},
 ): KubernetesObject {
   const scope = kind.namespaced ? { namespace: namespace || metadata?.namespace || 'default' } : {};
   return { apiVersion: apiVersionOf(kind), kind: kind.kind, metadata: { ...metadata, ...scope, name } };
 }
 
-function identityOnly(identity: ObjectIdentity): KubernetesObject {
+function identityOnly(identity: ObjectName): KubernetesObject {
   return withIdentity(identity);
 }

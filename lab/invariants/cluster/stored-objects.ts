@@ -1,6 +1,7 @@
 /** The API objects as etcd stores them, updated with every write. */
 
 import { collectionPrefix, resourceOfKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 
@@ -35,11 +36,7 @@ export class StoredObjects {
   applyChange({ key, value, modRevision, version }: KeyValue): ObjectWrite | undefined {
     const resource = resourceOfKey(key);
     if (resource === undefined) return undefined;
-    let objects = this.byResource.get(resource);
-    if (objects === undefined) {
-      objects = new Map();
-      this.byResource.set(resource, objects);
-    }
+    const objects = getOrCreate(this.byResource, resource, () => new Map());
     const name = key.slice(collectionPrefix(resource, '').length);
     const before = objects.get(name);
     const now = version > 0 ? (value as KubernetesObject) : undefined;

@@ -5,6 +5,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../../protocol/kubernetes/kinds/core/node.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
@@ -110,11 +111,7 @@ export class NodesAndPods implements RunObserver {
 }
 
 function trackedIn(all: Map<string, TrackedObject>, key: string, name: string): TrackedObject {
-  const existing = all.get(key);
-  if (existing !== undefined) return existing;
-  const tracked = { name, spans: new SpanBuilder(), node: undefined, mood: undefined };
-  all.set(key, tracked);
-  return tracked;
+  return getOrCreate(all, key, () => ({ name, spans: new SpanBuilder(), node: undefined, mood: undefined }));
 }
 
 function conditionOfNode(node: KubernetesObject): TrackState {

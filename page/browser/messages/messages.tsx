@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { countBefore } from '../../../protocol/binary-search.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import { nowMs, run, snapshotVersion } from '../viewer.ts';
 import { formatCount } from '../words.ts';
 import { loadEvents, openedMessage } from './event-loading.ts';
@@ -101,12 +102,7 @@ function searchEvents(events: RecordedEvents, text: string): Int32Array | undefi
 function wordTest(pattern: string, isExcluded: boolean): (events: RecordedEvents, event: number) => boolean {
   const known = new Map<string, boolean>();
   const has = (text: string) => {
-    let isMatch = known.get(text);
-    if (isMatch === undefined) {
-      isMatch = text.toLowerCase().includes(pattern);
-      known.set(text, isMatch);
-    }
-    return isMatch;
+    return getOrCreate(known, text, () => text.toLowerCase().includes(pattern));
   };
   return (events, event) => {
     const actors = [events.senderOf(event), events.receiverOf(event)];

@@ -1,5 +1,6 @@
 /** The commands that play a run again with a change, as the page does. */
 
+import { shellQuote } from '../../../deploy/text/shell-quote.ts';
 import type { ShownRecording } from '../../snapshot/page-messages.ts';
 
 /** A change at a moment; without a fault and a setting, the fault that began then is left out. */
@@ -12,9 +13,9 @@ export interface WantedChange {
 /** Returns the commands, each on a line. */
 export function commandOf({ atMs, fault, set }: WantedChange, recording: ShownRecording | undefined): string {
   const { file = '', madeBy } = recording ?? {};
-  const changed = fault === undefined ? `--set ${quote(set ?? '')}` : `--fault ${quote(fault)}`;
+  const changed = fault === undefined ? `--set ${shellQuote(set ?? '')}` : `--fault ${shellQuote(fault)}`;
   const option = fault === undefined && set === undefined ? '--without-fault' : changed;
-  const whatIf = `troupe whatif ${quote(file)} --at ${atMs / 1000}s ${option}`;
+  const whatIf = `troupe whatif ${shellQuote(file)} --at ${atMs / 1000}s ${option}`;
   return madeBy === undefined ? whatIf : `${madeBy}\n${whatIf}`;
 }
 
@@ -22,9 +23,4 @@ export function commandOf({ atMs, fault, set }: WantedChange, recording: ShownRe
 export function splitOption(option: string): Pick<WantedChange, 'fault' | 'set'> {
   const [, name, value = ''] = /^--(fault|set) (.*)$/s.exec(option) ?? [];
   return name === undefined ? {} : { [name]: value };
-}
-
-/** Quotes a word for a shell where it has to be. */
-function quote(word: string): string {
-  return /^[\w./:=,@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,6 +1,7 @@
 /** PersistentVolumeClaims, in the words of `kubectl describe`. */
 
 import type * as core from 'kubernetes-types/core/v1.js';
+import { oldClass } from '../../../protocol/kubernetes/kinds/core/persistent-volume.ts';
 import { ageSince } from '../../../protocol/kubernetes/tables/age.ts';
 import { quantityOf } from '../../../protocol/kubernetes/tables/quantities.ts';
 import type { ObjectMeta, PersistentVolumeClaim, Pod } from '../../../protocol/objects.ts';
@@ -17,14 +18,12 @@ import {
   timeText,
 } from './lines.ts';
 
-const betaClass = 'volume.beta.kubernetes.io/storage-class';
-
 /** Returns the storage class of a claim or a volume. An annotation from before the field takes precedence. */
 export function storageClassOf(
   metadata: { annotations?: Record<string, string> } | undefined,
   spec: { storageClassName?: string } | undefined,
 ): string {
-  return metadata?.annotations?.[betaClass] ?? spec?.storageClassName ?? '';
+  return metadata?.annotations?.[oldClass] ?? spec?.storageClassName ?? '';
 }
 
 /** The short names of access modes, in the order in which they are shown. */

@@ -1,5 +1,6 @@
 /** Writes objects as kubectl does: with a dry run, a field manager, and one line for what was done. */
 
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import { toRfc3339Micro } from '../../../protocol/time.ts';
 import { pathOf } from '../api/discovery.ts';
 import type { JsonFields, Query } from '../api/rest-client.ts';
@@ -29,9 +30,7 @@ const dryRuns = new WeakMap<Invocation, DryRun>();
 
 /** Returns what `--dry-run` says. @throws CommandError */
 export function dryRunOf(call: Invocation): DryRun {
-  const dryRun = dryRuns.get(call) ?? readDryRun(call);
-  dryRuns.set(call, dryRun);
-  return dryRun;
+  return getOrCreate(dryRuns, call, () => readDryRun(call));
 }
 
 function readDryRun(call: Invocation): DryRun {

@@ -9,6 +9,7 @@
  */
 
 import { keysOf, largeMapKeys, rememberKeys } from '../../large-maps.ts';
+import { getOrCreate } from '../../memoize.ts';
 import { parseElement, sortElements } from './path-element.ts';
 
 /** A set of fields by their first path element. It is immutable. */
@@ -208,11 +209,7 @@ const storedForms = new WeakMap<FieldSet, FieldsV1>();
 
 /** Returns the stored form of a set, with its elements sorted. */
 export function writeFieldSet(set: FieldSet): FieldsV1 {
-  const known = storedForms.get(set);
-  if (known !== undefined) return known;
-  const written = writeChildren({}, set);
-  storedForms.set(set, written);
-  return written;
+  return getOrCreate(storedForms, set, () => writeChildren({}, set));
 }
 
 function writeChildren(written: Record<string, FieldsV1>, set: FieldSet): FieldsV1 {

@@ -1,5 +1,7 @@
 /** The values of CEL expressions, as in cel-go. Integers are `bigint` and doubles are `number`. */
 
+import { decodeBase64 } from '../base64.ts';
+
 /** An unsigned integer. */
 export class Uint {
   readonly value: bigint;
@@ -40,18 +42,8 @@ export class Bytes {
 
   /** Decodes base64. Returns undefined if it is invalid. */
   static fromBase64(text: string): Bytes | undefined {
-    const clean = text.replace(/[\r\n]/g, '');
-    if (clean.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(clean)) return undefined;
-    const octets: number[] = [];
-    let [bits, count] = [0, 0];
-    for (const sign of clean.replaceAll('=', '')) {
-      bits = ((bits << 6) | base64.indexOf(sign)) & 0xffff;
-      count += 6;
-      if (count < 8) continue;
-      count -= 8;
-      octets.push((bits >> count) & 255);
-    }
-    return new Bytes(octets);
+    const bytes = decodeBase64(text);
+    return bytes && new Bytes([...bytes]);
   }
 
   /** Decodes the bytes as UTF-8. Returns undefined if they are invalid. */
@@ -64,8 +56,6 @@ export class Bytes {
     }
   }
 }
-
-const base64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 /** A duration. */
 export class Duration {

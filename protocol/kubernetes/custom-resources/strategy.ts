@@ -2,6 +2,7 @@
 
 import { copyWith, withFields } from '../../copy-object.ts';
 import { deepEqual } from '../../deep-equal.ts';
+import { getOrCreate } from '../../memoize.ts';
 import type { KubernetesObject } from '../../objects.ts';
 import { kwokWarnings } from '../declared-machine.ts';
 import { type FieldError, invalid } from '../field-errors.ts';
@@ -25,9 +26,7 @@ const strategies = new WeakMap<ResourceKind, Strategy<WithStatus>>();
 
 /** Returns the strategy of one version of a custom resource. */
 export function customStrategy(custom: CustomKind, kind: ResourceKind): Strategy<WithStatus> {
-  const strategy = strategies.get(kind) ?? makeStrategy(custom, kind);
-  strategies.set(kind, strategy);
-  return strategy;
+  return getOrCreate(strategies, kind, () => makeStrategy(custom, kind));
 }
 
 function makeStrategy(custom: CustomKind, kind: ResourceKind): Strategy<WithStatus> {

@@ -1,6 +1,8 @@
 /** Which pods a drain takes from a node, and which stand in its way. */
 
+import { appendTo } from '../../multimap.ts';
 import type { Pod } from '../../objects.ts';
+import { fromRfc3339 } from '../../time.ts';
 import { isMirror } from '../kinds/core/pod/pod-facts.ts';
 import { controllerOf, objectKey } from '../meta.ts';
 
@@ -50,7 +52,7 @@ export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaem
 /** Returns whether a pod is being deleted for so long that nobody waits for it. */
 export function isSkipped({ metadata }: Pod, { skipAfterMs }: DrainRules, nowMs: number): boolean {
   const { deletionTimestamp } = metadata;
-  return skipAfterMs > 0 && deletionTimestamp !== undefined && nowMs - Date.parse(deletionTimestamp) > skipAfterMs;
+  return skipAfterMs > 0 && deletionTimestamp !== undefined && nowMs - fromRfc3339(deletionTimestamp) > skipAfterMs;
 }
 
 /** A pod with the decision about it. */
@@ -66,7 +68,7 @@ export function groupByMessage(pods: readonly JudgedPod[], kind: 'warning' | 'er
   const groups = new Map<string, string[]>();
   for (const one of pods) {
     const message = one[kind];
-    if (message !== undefined) groups.set(message, [...(groups.get(message) ?? []), objectKey(one.pod)]);
+    if (message !== undefined) appendTo(groups, message, objectKey(one.pod));
   }
   return [...groups].map(([message, names]) => `${message}: ${names.join(', ')}`);
 }

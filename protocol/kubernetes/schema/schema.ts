@@ -1,5 +1,6 @@
 /** The schema of every built-in kind: fields, types, and how lists and maps merge. */
 
+import { getOrCreate } from '../../memoize.ts';
 import { kinds, types } from './openapi-fields.ts';
 
 /** The type of a value. */
@@ -169,11 +170,7 @@ export function mergeKeyOf(node: SchemaNode | undefined): string | undefined {
 }
 
 function typeNode(name: string): BuiltInNode {
-  const cached = cache.get(name);
-  if (cached !== undefined) return cached;
-  const node = objectNode(name.slice(name.indexOf('.') + 1), fieldTexts.get(name) ?? '');
-  cache.set(name, node);
-  return node;
+  return getOrCreate(cache, name, () => objectNode(name.slice(name.indexOf('.') + 1), fieldTexts.get(name) ?? ''));
 }
 
 function objectNode(name: string, text: string): BuiltInNode {
@@ -206,9 +203,7 @@ function readAttribute(text: string): FieldAttributes {
 const withoutZeros = new Map<string, SchemaNode>();
 
 function withoutZero(typeText: string, node: BuiltInNode): SchemaNode {
-  const known = withoutZeros.get(typeText) ?? node.with({ isUnsetByZero: true });
-  withoutZeros.set(typeText, known);
-  return known;
+  return getOrCreate(withoutZeros, typeText, () => node.with({ isUnsetByZero: true }));
 }
 
 function withFacts(typeText: string, own: FieldAttributes): SchemaNode {

@@ -1,6 +1,7 @@
 /** The table of a custom resource, with the printer columns of its definition. */
 
 import { isJsonObject } from '../../json-object.ts';
+import { getOrCreate } from '../../memoize.ts';
 import { sortedMap } from '../field-errors.ts';
 import { ageSince, timeOf } from './age.ts';
 import {
@@ -40,12 +41,7 @@ const tables = new WeakMap<readonly CustomColumn[], KindTable>();
  */
 export function customTable(columns: readonly CustomColumn[]): KindTable {
   if (columns.length === 0) return withoutColumns;
-  let table = tables.get(columns);
-  if (table === undefined) {
-    table = kindTable([nameColumn, ...readable(columns)]);
-    tables.set(columns, table);
-  }
-  return table;
+  return getOrCreate(tables, columns, () => kindTable([nameColumn, ...readable(columns)]));
 }
 
 const withoutColumns = kindTable([nameColumn, defaultColumn]);

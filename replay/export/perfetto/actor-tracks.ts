@@ -1,6 +1,7 @@
 /** The tracks of one actor: one for its lifetime and its work, and one for each region of its chart that changes. */
 
 import { regionsOf } from '../../../lab/tracks/state-regions.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SliceArguments, Track } from './track.ts';
 
 /**
@@ -96,11 +97,11 @@ export class ActorTracks {
       if (!regions.some((region) => region.name === name)) yield* this.#change(row, [], atNs);
     }
     for (const { name, states } of regions) {
-      let row = this.#rows.get(name);
-      if (row === undefined) {
-        row = { states: [], sinceNs: atNs, track: name === '' ? this.main : undefined };
-        this.#rows.set(name, row);
-      }
+      const row = getOrCreate(this.#rows, name, () => ({
+        states: [],
+        sinceNs: atNs,
+        track: name === '' ? this.main : undefined,
+      }));
       yield* this.#change(row, states, atNs);
     }
   }

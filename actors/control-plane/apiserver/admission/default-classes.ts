@@ -2,6 +2,7 @@
 
 import type * as core from 'kubernetes-types/core/v1.js';
 import type * as networking from 'kubernetes-types/networking/v1.js';
+import { oldClass } from '../../../../protocol/kubernetes/kinds/core/persistent-volume.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf } from '../watch/watch-cache.ts';
@@ -10,7 +11,6 @@ type Claim = Omit<core.PersistentVolumeClaim, 'apiVersion' | 'kind' | 'metadata'
 type Ingress = Omit<networking.Ingress, 'apiVersion' | 'kind' | 'metadata'> & KubernetesObject;
 type Caches = Pick<ApiServerState, 'caches'>;
 
-const oldStorageAnnotation = 'volume.beta.kubernetes.io/storage-class';
 const oldIngressAnnotation = 'kubernetes.io/ingress.class';
 const storageDefaults = [
   'storageclass.kubernetes.io/is-default-class',
@@ -21,7 +21,7 @@ const ingressDefaults = ['ingressclass.kubernetes.io/is-default-class'];
 /** Sets the default storage class in a claim without a class. An empty name counts as a class. */
 export function addStorageClass(state: Caches, claim: Claim): Claim {
   const { spec, metadata } = claim;
-  if (spec?.storageClassName !== undefined || metadata.annotations?.[oldStorageAnnotation] !== undefined) return claim;
+  if (spec?.storageClassName !== undefined || metadata.annotations?.[oldClass] !== undefined) return claim;
   const storageClassName = defaultOf(state, 'storageclasses.storage.k8s.io', storageDefaults);
   return storageClassName === undefined ? claim : { ...claim, spec: { ...spec, storageClassName } };
 }

@@ -11,6 +11,7 @@
 
 import type { Self } from '../../../../protocol/actor.ts';
 import { systemMasters } from '../../../../protocol/kubernetes/authorization/users.ts';
+import { getOrCreate } from '../../../../protocol/memoize.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import type { AuthorizedUser, InFlightRequest } from '../request/in-flight-request.ts';
@@ -145,12 +146,7 @@ function deadlineKey(id: number): string {
 }
 
 function useOf({ levels }: SeatUse, level: string): LevelUse {
-  let use = levels.get(level);
-  if (use === undefined) {
-    use = { inUse: 0, queues: new Map() };
-    levels.set(level, use);
-  }
-  return use;
+  return getOrCreate(levels, level, () => ({ inUse: 0, queues: new Map() }));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The endpoints that a Service should have, made from its pods and grouped by their ports. */
 
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
-import { memoizeByPair } from '../../../../protocol/memoize.ts';
+import { getOrCreate, memoizeByPair } from '../../../../protocol/memoize.ts';
 import type { Endpoint, EndpointPort, Node, Pod, Service } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
 import { targetPortOf } from '../endpoint/target-port.ts';
@@ -60,11 +60,7 @@ export function desiredEndpoints(
 }
 
 function groupOf(groups: Map<string, PortGroup>, { key, ports }: ServedPorts): PortGroup {
-  const existing = groups.get(key);
-  if (existing !== undefined) return existing;
-  const group: PortGroup = { ports, endpoints: new Map() };
-  groups.set(key, group);
-  return group;
+  return getOrCreate(groups, key, () => ({ ports, endpoints: new Map() }));
 }
 
 interface ServedPorts {

@@ -1,6 +1,7 @@
 /** The cache of the node-lifecycle controller: nodes, their leases and pods, their health, and their zones. */
 
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
+import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Lease, Node, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
@@ -95,11 +96,7 @@ export function podsOn({ pods }: NodeCache, node: string): Iterable<Pod> {
 export function zoneFor(self: NodeController, node: Node): EvictionZone {
   const { known, input } = self.state;
   const name = zoneOf(node);
-  const existing = known.zones.get(name);
-  if (existing !== undefined) return existing;
-  const zone = makeZone(input.config['node-eviction-rate']);
-  known.zones.set(name, zone);
-  return zone;
+  return getOrCreate(known.zones, name, () => makeZone(input.config['node-eviction-rate']));
 }
 
 /** Records an event about a node. */

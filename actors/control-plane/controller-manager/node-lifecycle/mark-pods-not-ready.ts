@@ -3,9 +3,8 @@
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
-import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { replaceCall } from '../controller/patches.ts';
-import { recordControllerEvent } from '../controller/reconciler.ts';
+import { recordObjectEvent } from '../controller/reconciler.ts';
 import type { CallFor } from '../controller/stages.ts';
 import { type ApiResult, isRefusedAs } from '../controller/sync.ts';
 import type { NodeController } from './cache.ts';
@@ -35,11 +34,6 @@ export function markCall(pod: Pod, nowMs: number): CallFor<Pod> {
 /** Handles the result for a pod. Returns false if it must be tried again. */
 export function handleMarkResult(self: NodeController, pod: Pod, answer: ApiResult | undefined): boolean {
   if (isRefusedAs(answer, 'NotFound')) return true;
-  recordControllerEvent(self, {
-    regarding: referenceTo(pod),
-    type: 'Warning',
-    reason: 'NodeNotReady',
-    message: 'Node is not ready',
-  });
+  recordObjectEvent(self, pod, 'Warning', 'NodeNotReady', 'Node is not ready');
   return answer?.refusal === undefined;
 }

@@ -1,5 +1,7 @@
 /** A range of addresses that is divided into equal parts, each of which is allocated once (`cidrset`). */
 
+import { parseAddress } from '../../../../protocol/kubernetes/allocation/cluster-ip.ts';
+
 /** The parts of a range. Each part is identified by its number. */
 export interface CidrSet {
   /** The first address of the range, as a number. */
@@ -19,12 +21,9 @@ type PartSpan = readonly [first: number, end: number];
 
 /** Parses a range such as `10.244.0.0/16`. Returns undefined if it is not an IPv4 range. */
 export function parseCidr(text: string): { base: number; prefix: number } | undefined {
-  const parts = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text);
-  if (parts === null) return undefined;
-  const numbers = parts.slice(1).map(Number);
-  const prefix = numbers.pop() ?? 0;
-  if (numbers.some((byte) => byte > 255) || prefix > 32) return undefined;
-  const address = numbers.reduce((sum, byte) => sum * 256 + byte, 0);
+  const [, ip = '', bits] = /^([\d.]+)\/(\d{1,2})$/.exec(text) ?? [];
+  const [address, prefix] = [parseAddress(ip), Number(bits)];
+  if (address === undefined || prefix > 32) return undefined;
   const size = 2 ** (32 - prefix);
   return { base: Math.floor(address / size) * size, prefix };
 }

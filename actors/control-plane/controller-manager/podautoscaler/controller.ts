@@ -13,14 +13,14 @@ import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/ki
 import { splitKey } from '../../../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import { matchesLabels, parseSelector } from '../../../../protocol/kubernetes/selectors/label-selectors.ts';
+import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { Status } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
-import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { byIndex } from '../../../client-go/store.ts';
 import type { Scale } from '../../apiserver/verbs/scale-object.ts';
 import { findKindOfGroup, groupOf } from '../controller/custom-kinds.ts';
 import { replaceCall } from '../controller/patches.ts';
-import { type ControllerSelf, type Reconciler, recordControllerEvent } from '../controller/reconciler.ts';
+import { type ControllerSelf, type Reconciler, recordObjectEvent } from '../controller/reconciler.ts';
 import { type CallFor, type StageTable, stagesOf } from '../controller/stages.ts';
 import { type ApiResult, finishSync, requeueAfter } from '../controller/sync.ts';
 import { type AutoscalerCache, autoscalerResource, handleChange, makeCache } from './cache.ts';
@@ -212,9 +212,7 @@ function sizeOf({ spec }: Scale): number {
 
 /** Returns the recent proposals and changes of an autoscaler. */
 function pastOf({ state: { known } }: AutoscalerSelf, key: string): AutoscalerHistory {
-  const past = known.past.get(key) ?? { proposals: [], growth: [], shrinkage: [] };
-  known.past.set(key, past);
-  return past;
+  return getOrCreate(known.past, key, () => ({ proposals: [], growth: [], shrinkage: [] }));
 }
 
 function recordEvent(
@@ -223,7 +221,7 @@ function recordEvent(
   type: 'Normal' | 'Warning',
   { reason, message }: ConditionReason,
 ): void {
-  recordControllerEvent(self, { regarding: referenceTo(autoscaler), type, reason, message });
+  recordObjectEvent(self, autoscaler, type, reason, message);
 }
 
 /** Adds or replaces a condition in the status. Its transition time is kept if its status is the same. */

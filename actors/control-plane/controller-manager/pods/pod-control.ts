@@ -2,10 +2,9 @@
 
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
-import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { type Expectations, observeCreation, observeDeletion } from '../controller/expectations.ts';
 import { createCall, deleteCall } from '../controller/patches.ts';
-import { type ControllerSelf, recordControllerEvent } from '../controller/reconciler.ts';
+import { type ControllerSelf, recordObjectEvent } from '../controller/reconciler.ts';
 import type { CallFor } from '../controller/stages.ts';
 import { type ApiResult, errorOf, isNamespaceTerminating, isRefusedAs, refusalsOf } from '../controller/sync.ts';
 
@@ -84,17 +83,11 @@ function recordCreation<Cache>(
   owner: KubernetesObject,
   { object, refusal }: ApiResult,
 ): void {
-  const regarding = referenceTo(owner);
   if (object !== undefined) {
     const message = `Created pod: ${object.metadata.name}`;
-    recordControllerEvent(self, { regarding, type: 'Normal', reason: 'SuccessfulCreate', message });
+    recordObjectEvent(self, owner, 'Normal', 'SuccessfulCreate', message);
   } else if (!isNamespaceTerminating(refusal)) {
-    recordControllerEvent(self, {
-      regarding,
-      type: 'Warning',
-      reason: 'FailedCreate',
-      message: `Error creating: ${refusal.message}`,
-    });
+    recordObjectEvent(self, owner, 'Warning', 'FailedCreate', `Error creating: ${refusal.message}`);
   }
 }
 
@@ -105,12 +98,11 @@ function recordDeletion<Cache>(
   pod: Pod,
   answer: ApiResult | undefined,
 ): void {
-  const regarding = referenceTo(owner);
   if (answer?.object !== undefined) {
     const message = `Deleted pod: ${pod.metadata.name}`;
-    recordControllerEvent(self, { regarding, type: 'Normal', reason: 'SuccessfulDelete', message });
+    recordObjectEvent(self, owner, 'Normal', 'SuccessfulDelete', message);
   } else if (!isRefusedAs(answer, 'NotFound')) {
     const message = `Error deleting: ${answer?.refusal?.message}`;
-    recordControllerEvent(self, { regarding, type: 'Warning', reason: 'FailedDelete', message });
+    recordObjectEvent(self, owner, 'Warning', 'FailedDelete', message);
   }
 }

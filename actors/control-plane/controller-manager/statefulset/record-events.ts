@@ -1,8 +1,7 @@
 /** The events of the StatefulSet controller about pods and claims (`recordPodEvent`, `recordClaimEvent`). */
 
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '../../../../protocol/objects.ts';
-import { referenceTo } from '../../../client-go/event-recorder.ts';
-import { type ControllerSelf, recordControllerEvent } from '../controller/reconciler.ts';
+import { type ControllerSelf, recordObjectEvent } from '../controller/reconciler.ts';
 
 /** Records that a pod was created or deleted, or why that failed. */
 export function recordPodEvent<Cache>(
@@ -42,12 +41,7 @@ export function recordConflict<Cache>(
   // Kubernetes writes the words like this.
   const problem = 'has a conflicting OwnerReference that acts as a manging controller';
   const message = `PersistentVolumeClaim ${name} ${problem}, the retention policy is ignored for this claim`;
-  recordControllerEvent(self, {
-    regarding: referenceTo(set),
-    type: 'Warning',
-    reason: 'ConflictingController',
-    message,
-  });
+  recordObjectEvent(self, set, 'Warning', 'ConflictingController', message);
 }
 
 function recordEvent<Cache>(
@@ -59,5 +53,5 @@ function recordEvent<Cache>(
 ): void {
   const [type, outcome] =
     failure === undefined ? (['Normal', 'Successful'] as const) : (['Warning', 'Failed'] as const);
-  recordControllerEvent(self, { regarding: referenceTo(set), type, reason: `${outcome}${verb}`, message });
+  recordObjectEvent(self, set, type, `${outcome}${verb}`, message);
 }

@@ -1,6 +1,6 @@
 /** The state of the pod worker's statechart in which drivers prepare the devices that the pod claims. */
 
-const isAbout = (topic: string) => ({ type: 'isAbout', params: { what: topic } }) as const;
+import { isAbout } from '../../../../protocol/declare-names.ts';
 
 /**
  * As the kubelet's DRA manager: it reads the claims, and lets each driver prepare its devices. After a failure nothing is

@@ -13,6 +13,7 @@ import { pathSegmentProblems } from '../../validation/fields.ts';
 import { validateMeta } from '../../validation/metadata.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
 import { mapFields, mapItems } from './fields.ts';
+import { isEmbedded } from './prune.ts';
 import { shownJson } from './shown-json.ts';
 
 /** The problems found while decoding: unknown fields in metadata, and the first field of a wrong type. */
@@ -21,7 +22,6 @@ export interface EmbeddedProblems {
   error: FieldError | undefined;
 }
 
-const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
 const hasEmbedded = hasAnywhere(isEmbedded);
 
 /** Decodes the metadata of all embedded objects and returns the whole value. */

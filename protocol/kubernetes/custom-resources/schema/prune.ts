@@ -11,7 +11,7 @@ import { mapFields, mapItems } from './fields.ts';
 const metaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 const preserves = (schema: StructuralSchema) => schema['x-kubernetes-preserve-unknown-fields'] === true;
-const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
+export const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
 
 /**
  * Returns a value without the fields that its schema does not specify. Returns the value itself if it has no such

@@ -1,5 +1,6 @@
 /** Runs the statements of an `awk` program, and counts their work and memory. */
 
+import { getOrCreate } from '../../../../../protocol/memoize.ts';
 import { type AwkExpression, type AwkRule, type AwkStatement, unescapeAwk } from './awk-parser.ts';
 import { type CommandRun, checkMemory, spend } from './command-run.ts';
 import { formatText } from './printf.ts';
@@ -78,9 +79,7 @@ export class AwkMachine {
   }
 
   #pattern(source: string): LinePattern {
-    const pattern = this.#patterns.get(source) ?? compilePattern(this.#run, source, 'E');
-    this.#patterns.set(source, pattern);
-    return pattern;
+    return getOrCreate(this.#patterns, source, () => compilePattern(this.#run, source, 'E'));
   }
 
   /** Sets a variable or an element, or removes it. */
@@ -178,9 +177,7 @@ export class AwkMachine {
   }
 
   #array(name: string): Map<string, Value> {
-    const array = this.#memory.arrays.get(name) ?? new Map<string, Value>();
-    this.#memory.arrays.set(name, array);
-    return array;
+    return getOrCreate(this.#memory.arrays, name, () => new Map<string, Value>());
   }
 
   #isTrue(expression: AwkExpression): boolean {

@@ -1,5 +1,6 @@
 /** What an ingress controller knows: the objects that it watches, and the routes that it has made of them. */
 
+import { getOrCreate } from '../../../../../protocol/memoize.ts';
 import type { EndpointSlice, KubernetesObject, Service } from '../../../../../protocol/objects.ts';
 import { makeStore, type Store } from '../../../../client-go/store.ts';
 import { type Gateway, type GatewayClass, gatewayResources, type HttpRoute, parentKeyOf } from './gateway-routes.ts';
@@ -101,12 +102,7 @@ export function makeIngressState(known: KnownController): IngressState {
 
 /** Returns the store of a resource. */
 export function storeOf({ objects }: IngressState, resource: string): Store {
-  let store = objects.get(resource);
-  if (store === undefined) {
-    store = makeStore();
-    objects.set(resource, store);
-  }
-  return store;
+  return getOrCreate(objects, resource, () => makeStore());
 }
 
 /** Returns whether the controller serves an Ingress. */

@@ -3,12 +3,12 @@
 import type { ListedActivity } from '../deploy/hosts/actor-list.ts';
 import { liveHosts, readCluster } from '../deploy/hosts/cluster-admin.ts';
 import { type PlacedActor, queryActors } from '../deploy/hosts/query-hosts.ts';
-import { formatColumns } from '../deploy/text/columns.ts';
 import type { NatsClient } from '../engine/nats/nats-client.ts';
 import { describeState } from '../engine/statechart/state-name.ts';
 import { natsClusterArgs } from './nats/options.ts';
 import { withCluster } from './nats/visit.ts';
 import { defineCommand } from './shared/cli-command.ts';
+import { formatColumns } from './shared/columns.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
 import { printJson, printLine, printWarning } from './shared/terminal.ts';
 

@@ -11,13 +11,13 @@ import {
 import { describeNodes, describeRoles } from '../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../deploy/hosts/query-hosts.ts';
 import { upgradeProgress } from '../deploy/hosts/version-skew.ts';
-import { formatColumns } from '../deploy/text/columns.ts';
 import type { NatsClient } from '../engine/nats/nats-client.ts';
 import { humanDuration } from '../protocol/kubernetes/tables/age.ts';
 import { natsClusterArgs } from './nats/options.ts';
 import { withCluster } from './nats/visit.ts';
 import { parseWholeNumber, UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
+import { formatColumns } from './shared/columns.ts';
 import { printJson, printLine, printWarning } from './shared/terminal.ts';
 
 /** The command. */

@@ -1,7 +1,6 @@
 /** `troupe replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
 import { InputError } from '../deploy/input-error.ts';
-import { formatColumns } from '../deploy/text/columns.ts';
 import { shellQuote } from '../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../deploy/trace/header.ts';
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
@@ -15,6 +14,7 @@ import { headerOf } from '../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords } from '../replay/walk/addresses.ts';
 import { UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
+import { formatColumns } from './shared/columns.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
 import { printLine } from './shared/terminal.ts';
 import { missingLinesUntil } from './trace/damage.ts';

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
-import { formatColumns } from '../../deploy/text/columns.ts';
 import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { messageOf } from '../../deploy/trace/record-filter.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
@@ -18,6 +17,7 @@ import { messageSubject } from '../../replay/diff/message-subject.ts';
 import { isSameMoment, type ObjectDifference } from '../../replay/diff/object-differences.ts';
 import type { TimelineDifference } from '../../replay/diff/timeline-differences.ts';
 import type { FieldDifference } from '../../replay/rerun/field-difference.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { formatNamePair, formatShortValue } from '../shared/values.ts';
 import { formatRecordLine } from '../trace/record-line.ts';
 

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { formatColumns } from '../../deploy/text/columns.ts';
 import { UsageError } from '../shared/arguments.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { printLine, printNote } from '../shared/terminal.ts';
 import { outageTriggers, type TriggerName, triggerNames } from './outage-triggers.ts';
 

@@ -1,7 +1,7 @@
 /** Prints the outages by theme, a line for each. */
 
-import { formatColumns } from '../../deploy/text/columns.ts';
 import { outageThemes, type ShippedOutage } from '../../lab/outages/shipped-outages.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { printJson, terminalOutput } from '../shared/terminal.ts';
 
 /** Prints the list. Returns the exit code. */

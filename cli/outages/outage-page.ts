@@ -1,7 +1,6 @@
 /** Plays one outage: tells what it is and what it cost, and serves the page on which it plays in the browser. */
 
 import { resolve } from 'node:path';
-import { formatColumns } from '../../deploy/text/columns.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { type TextOutput, wrap } from '../../deploy/text/text-output.ts';
 import { playOutage } from '../../lab/outages/outage-trials.ts';
@@ -16,6 +15,7 @@ import { serveSite } from '../../page/site/site-server.ts';
 import { openPage } from '../live/page-access.ts';
 import { whenAborted } from '../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { printSurprises } from './outage-check.ts';
 

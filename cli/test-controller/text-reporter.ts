@@ -1,6 +1,5 @@
 /** Tells a test to people. Plans that pass are only counted. */
 
-import { formatColumns } from '../../deploy/text/columns.ts';
 import type { TextOutput } from '../../deploy/text/text-output.ts';
 import type { ProgramCoverage } from '../../harness/controller/go-coverage.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
@@ -16,6 +15,7 @@ import {
   describeWarnings,
   wordForTest,
 } from '../../lab/controller/report.ts';
+import { formatColumns } from '../shared/columns.ts';
 import type { TestOutcome, TestReporter } from './test-reporter.ts';
 
 /** Functions that are named of those that no run has entered. */

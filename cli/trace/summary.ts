@@ -1,6 +1,5 @@
 /** `troupe trace info`: summarizes a trace. */
 
-import { formatColumns } from '../../deploy/text/columns.ts';
 import type { BlockDamage } from '../../deploy/trace/block-scan.ts';
 import { type FaultSpan, FaultSpans, faultKinds } from '../../deploy/trace/fault-spans.ts';
 import { lifecycleKinds, type RestartCount, RestartCounter } from '../../deploy/trace/restarts.ts';
@@ -11,6 +10,7 @@ import { asJson } from '../../protocol/trace/as-json.ts';
 import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
 import { formatSeconds, missingLines } from './damage.ts';
 

@@ -1,6 +1,5 @@
 /** The commands of `troupe walk`. */
 
-import { formatColumns } from '../../deploy/text/columns.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
@@ -11,6 +10,7 @@ import { receiverOf } from '../../replay/walk/record-index.ts';
 import type { TraceCursor } from '../../replay/walk/trace-cursor.ts';
 import { lossesBefore } from '../../replay/walk/unknown-state.ts';
 import { WalkError } from '../../replay/walk/walk-error.ts';
+import { formatColumns } from '../shared/columns.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';
 import { formatRecordTime } from '../trace/record-line.ts';
 import { printActor } from './print-actor.ts';

@@ -3,11 +3,6 @@
 /** The spaces between two columns. */
 const gap = 3;
 
-/** Formats rows as lines without spaces at their ends. */
-export function formatColumns(rows: readonly (readonly string[])[]): string[] {
-  return padColumns(rows).map((line) => line.trimEnd());
-}
-
 /** Pads all cells but the last of each row. A column with its gap is at least `leastWidth` characters wide. */
 export function padColumns(rows: readonly (readonly string[])[], leastWidth = 0): string[] {
   const widths: number[] = [];

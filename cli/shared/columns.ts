@@ -1,0 +1,8 @@
+/** Formats the tables that commands print. */
+
+import { padColumns } from '../../deploy/text/columns.ts';
+
+/** Formats rows as lines without spaces at their ends. */
+export function formatColumns(rows: readonly (readonly string[])[]): string[] {
+  return padColumns(rows).map((line) => line.trimEnd());
+}

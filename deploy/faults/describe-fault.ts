@@ -8,14 +8,8 @@
 import type { CloudPart } from '../../protocol/messages/cloud.ts';
 import type { AimedFault } from './apply-fault.ts';
 import { type FaultKind, faultCatalog, formOf } from './fault-catalog.ts';
-import type { FaultSpec, LinkSpec, TargetFields, TargetName } from './fault-command.ts';
-import {
-  type AimForm,
-  faultAims,
-  type LinkPlaces,
-  type MessageChoice,
-  type MessageSelector,
-} from './fault-definition.ts';
+import type { FaultSpec, LinkPlaces, LinkSpec, MessageSelector, TargetFields, TargetName } from './fault-command.ts';
+import { type AimForm, faultAims, type MessageChoice } from './fault-definition.ts';
 
 const targetDescriptions: { readonly [Form in AimForm]: (fields: TargetFields[Form], noun: string) => string } = {
   links: describeLink,

@@ -1,7 +1,6 @@
 /** A client that sends fault requests to all hosts of a cluster, and merges their answers. */
 
-import type { FaultSpec } from './fault-command.ts';
-import type { FoundPods, LinkPlaces } from './fault-definition.ts';
+import type { FaultSpec, FoundPods, LinkPlaces } from './fault-command.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from './fault-requests.ts';
 
 /** A client for the hosts of one cluster. */

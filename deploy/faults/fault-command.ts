@@ -2,7 +2,39 @@
 
 import type { CloudPart, ZonePart } from '../../protocol/messages/cloud.ts';
 import type { FaultKind, FormOfKind, ParametersOf } from './fault-catalog.ts';
-import type { AimedAt, AimForm, FoundPods, LinkPlaces, MessageSelector } from './fault-definition.ts';
+import type { AimedAt, AimForm } from './fault-definition.ts';
+
+/** Selects the messages that a fault affects. A field that is not set selects all. */
+export interface MessageSelector {
+  /** Address or pattern of the sender, with or without the cluster's token in front. */
+  readonly from?: string;
+  /** Address or pattern of the receiver, or of the group that the message was sent to. */
+  readonly to?: string;
+  /** Type of the messages; `*` stands for any text. */
+  readonly message?: string;
+  /** Selects requests to an API server about this resource, by any of its names. */
+  readonly resource?: string;
+  /** The two ends of a link. */
+  readonly between?: readonly [a: LinkPlaces, b: LinkPlaces];
+  /** Only messages from the first end of `between` to the second. */
+  readonly oneWay?: boolean;
+  /** The part of the messages that is chosen at random: `5%`. */
+  readonly share?: string;
+  /** Lets this many messages pass first. With several hosts, `from` must select senders on one of them. */
+  readonly skip?: number;
+  /** Affects no more than this many messages; with several hosts, as for `skip`. */
+  readonly count?: number;
+  readonly pods?: FoundPods;
+}
+
+/**
+ * The addresses of the containers behind the pods that the ends of a link name. A commander of several hosts asks all
+ * of them. A single host finds its pods by itself.
+ */
+export type FoundPods = Readonly<Record<string, readonly string[]>>;
+
+/** What is at one end of a link: a place, a pod or a process, written as in `TargetName`; or several of them. */
+export type LinkPlaces = string | readonly string[];
 
 /** The link between two ends. */
 export interface LinkSpec {

@@ -1,7 +1,6 @@
 /** The requests to a host about its faults, and its answers: JSON, on the host's own socket and over NATS. */
 
-import type { FaultCommand } from './fault-command.ts';
-import type { FoundPods } from './fault-definition.ts';
+import type { FaultCommand, FoundPods } from './fault-command.ts';
 
 /** A request. `fault` is also sent again to keep a fault without an end in force. */
 export type FaultRequest =

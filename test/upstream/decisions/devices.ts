@@ -2,11 +2,7 @@
 
 import fc from 'fast-check';
 import { makeStore, putObject } from '../../../actors/client-go/store.ts';
-import {
-  type AllocatedDevices,
-  countAllocation,
-  makeAllocatedDevices,
-} from '../../../actors/control-plane/scheduler/devices/allocated-devices.ts';
+import { allocatedBy } from '../../../actors/control-plane/scheduler/devices/allocated-devices.ts';
 import { AllocationError } from '../../../actors/control-plane/scheduler/devices/allocation-error.ts';
 import { makeAllocator } from '../../../actors/control-plane/scheduler/devices/allocator.ts';
 import { extendedClaimOf } from '../../../actors/control-plane/scheduler/devices/extended-claim.ts';
@@ -362,10 +358,3 @@ export const decisions = [
     kept: 150,
   }),
 ];
-
-/** Returns the devices of some claims. */
-function allocatedBy(claims: readonly ResourceClaim[]): AllocatedDevices {
-  const allocated = makeAllocatedDevices();
-  for (const { status } of claims) countAllocation(allocated, status?.allocation, 1n);
-  return allocated;
-}

@@ -2,6 +2,7 @@
 
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { parseAmounts, type UsedCapacity, useCapacity } from './capacity.ts';
+import type { ResourceClaim } from './requested-devices.ts';
 
 /** The allocated devices of a cluster, by id. Access for administrators does not count. */
 export interface AllocatedDevices {
@@ -14,6 +15,13 @@ export interface AllocatedDevices {
 /** Makes an empty table. */
 export function makeAllocatedDevices(): AllocatedDevices {
   return { dedicated: new Set(), shared: new Map() };
+}
+
+/** Returns the devices of some claims. */
+export function allocatedBy(claims: readonly ResourceClaim[]): AllocatedDevices {
+  const allocated = makeAllocatedDevices();
+  for (const { status } of claims) countAllocation(allocated, status?.allocation, 1n);
+  return allocated;
 }
 
 /** Adds the devices of an allocation, or removes them. */

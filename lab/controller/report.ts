@@ -1,6 +1,7 @@
 /** Tells the results of a controller's test: as lines for people, and as a JUnit report for CI systems. */
 
 import { plural } from '../../deploy/text/counts.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
@@ -119,7 +120,7 @@ const shownUnplayed = 3;
 export function describeUnplayed(results: readonly PlanResult[]): string[] {
   const byReason = new Map<string, string[]>();
   for (const { verdict, reason = '', plan } of results)
-    if (verdict === 'not played') byReason.set(reason, [...(byReason.get(reason) ?? []), planName(plan)]);
+    if (verdict === 'not played') appendTo(byReason, reason, planName(plan));
   return [...byReason].flatMap(([reason, names]) => {
     const more = names.length - shownUnplayed;
     return [

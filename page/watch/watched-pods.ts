@@ -1,6 +1,7 @@
 /** The pods of a run: what the API says of each, and whether its containers really run. */
 
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
+import { startingStatus } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Pod } from '../../protocol/objects.ts';
@@ -26,8 +27,6 @@ export interface PodPlace {
 
 /** The pods that are remembered after their end. */
 const goneMax = 10_000;
-/** The status of a pod that is starting normally. */
-const startingStatus = /^(Pending|ContainerCreating|PodInitializing|SchedulingGated|Init:\d+\/\d+)$/;
 
 /** Follows all pods, by their UIDs. */
 export class WatchedPods {

@@ -4,6 +4,7 @@ import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../../protocol/kubernetes/kinds/core/node.ts';
+import { startingStatus } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
@@ -36,9 +37,6 @@ interface TrackedObject {
 
 /** The most changes that a chart can show: more would be too narrow to see. */
 const countsMax = 600;
-
-/** The status of a pod that is starting normally. */
-const startingStatus = /^(Pending|ContainerCreating|PodInitializing|SchedulingGated|Init:\d+\/\d+)$/;
 
 /** Records the states of the nodes and pods of one run. */
 export class NodesAndPods implements RunObserver {

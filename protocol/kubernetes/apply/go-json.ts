@@ -12,11 +12,8 @@ export function goJson(value: unknown): string {
   if (typeof value === 'string') return plain.test(value) ? `"${value}"` : escapeHtml(JSON.stringify(value));
   if (Array.isArray(value)) return `[${value.map(goJson).join(',')}]`;
   if (typeof value === 'object' && value !== null) {
-    const fields = Object.entries(value).filter(([, inner]) => inner !== undefined);
-    return `{${fields
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, inner]) => `${goJson(name)}:${goJson(inner)}`)
-      .join(',')}}`;
+    const fields = sortedEntries(value as JsonObject).filter(([, inner]) => inner !== undefined);
+    return `{${fields.map(([name, inner]) => `${goJson(name)}:${goJson(inner)}`).join(',')}}`;
   }
   return JSON.stringify(value);
 }

@@ -9,3 +9,6 @@ export const mirrorKey = 'kubernetes.io/config.mirror';
 export function isMirror({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[mirrorKey] !== undefined;
 }
+
+/** The status of a pod that is starting normally. */
+export const startingStatus = /^(Pending|ContainerCreating|PodInitializing|SchedulingGated|Init:\d+\/\d+)$/;

@@ -2,7 +2,6 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { getOrCreate } from '../../../../memoize.ts';
 import { GenerateError } from '../document/generate-error.ts';
 import { packageOf, shortName } from '../document/type-names.ts';
 import { type GoConstant, type GoField, type GoPackage, parsePackage } from './go-package.ts';
@@ -52,9 +51,11 @@ export class GoSources {
   }
 
   #package(name: string): GoPackage {
-    return getOrCreate(this.#packages, name, () =>
-      parsePackage(readFiles(join(this.#checkout, modules, ...name.replace(/^io\.k8s\./, '').split('.')))),
-    );
+    const known = this.#packages.get(name);
+    if (known !== undefined) return known;
+    const read = parsePackage(readFiles(join(this.#checkout, modules, ...name.replace(/^io\.k8s\./, '').split('.'))));
+    this.#packages.set(name, read);
+    return read;
   }
 }
 

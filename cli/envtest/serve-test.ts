@@ -4,8 +4,8 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import { EphemeralCluster } from '../../harness/cluster/ephemeral-cluster.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
-import { EphemeralCluster } from '../live/ephemeral-cluster.ts';
 import { readGatewayOptions } from '../live/gateway-options.ts';
 import { readCertificates } from './certificates.ts';
 import { endWithParent } from './end-with-parent.ts';
@@ -26,7 +26,7 @@ const startAloneMs = 2_000;
 /** Serves until the process is told to end, or its parent ends. */
 export async function serveTest(flags: ServerFlags, env: NodeJS.ProcessEnv): Promise<void> {
   const { own, ignored } = flags;
-  for (const flag of new Set(ignored)) warn(`${flag} has no effect here`);
+  for (const flag of new Set(ignored)) warn(`${flag} is ignored`);
   const parts = parseParts(env[partsVariable]);
   const { credentials, ...certificates } = await readCertificates(flags);
   const { close, ...files } = readGatewayOptions({

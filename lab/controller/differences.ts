@@ -1,6 +1,7 @@
 /** The differences between the final objects of two runs, field by field. */
 
 import { ownField } from '../../protocol/copy-object.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { JsonValue, StableObjects } from './stable-objects.ts';
 
 /** A field with different values; undefined where it is missing. */
@@ -47,12 +48,7 @@ const knownJson = new WeakMap<object, string>();
 
 function jsonOf(object: JsonValue | undefined): string | undefined {
   if (typeof object !== 'object' || object === null) return JSON.stringify(object);
-  let json = knownJson.get(object);
-  if (json === undefined) {
-    json = JSON.stringify(object);
-    knownJson.set(object, json);
-  }
-  return json;
+  return getOrCreate(knownJson, object, () => JSON.stringify(object));
 }
 
 /**
@@ -123,4 +119,13 @@ function identityOf(item: JsonValue): string {
 
 function isRecord(value: JsonValue | undefined): value is { readonly [field: string]: JsonValue } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Characters that are shown of a value. */
+export const shownCharacters = 60;
+
+/** Describes a value in a few characters. */
+export function describeValue(value: unknown): string {
+  const text = value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value);
+  return text.length <= shownCharacters ? text : `${text.slice(0, shownCharacters)}…`;
 }

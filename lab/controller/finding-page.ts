@@ -1,9 +1,10 @@
 /** The HTML page of a plan that has found something: what differs, and what the controller wrote with and without. */
 
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
-import { formatNumbered, numberWrites, type Reference } from './learn.ts';
+import type { Reference } from './learn.ts';
 import { describePlan, planName, type TestPlan } from './plan.ts';
 import type { PlanResult } from './play.ts';
+import { formatNumbered, numberWrites } from './write-difference.ts';
 
 const style = `
 :root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }
@@ -27,7 +28,7 @@ export function findingPage(reference: Reference, result: PlanResult, again: Com
 <style>${style}</style>
 <h1>${escapeHtml(title)}</h1>
 <pre>${escapeHtml(lines.join('\n'))}</pre>
-${run.lastLines.length === 0 ? '' : `<h2>The controller ended by itself</h2>\n<pre>${escapeHtml(run.lastLines.join('\n'))}</pre>`}
+${run.lastLines.length === 0 ? '' : `<h2>The controller exited</h2>\n<pre>${escapeHtml(run.lastLines.join('\n'))}</pre>`}
 <h2>What the controller wrote</h2>
 ${writesTable(reference, plan, run.writes)}
 <h2>See it again</h2>

@@ -10,14 +10,7 @@ import {
 } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-
-/** An object by its kind, namespace and name. */
-export interface ObjectReference {
-  readonly kind: ResourceKind;
-  /** Empty for a cluster-scoped object. */
-  readonly namespace: string;
-  readonly name: string;
-}
+import type { ObjectName } from '../story/value-formats.ts';
 
 /** The built-in kinds, and those that some objects define. */
 export class KindTable {
@@ -34,7 +27,7 @@ export class KindTable {
   }
 
   /** Parses `rc/web`, `shop/rc/web` or `rabbitmqclusters/rabbit`; undefined for an unknown kind. */
-  parseReference(text: string): ObjectReference | undefined {
+  parseReference(text: string): ObjectName | undefined {
     const parts = text.split('/');
     const [word = '', name = ''] = parts.slice(-2);
     const kind = this.#findCustom(word) ?? findByAnyName(word);
@@ -45,7 +38,7 @@ export class KindTable {
   /** Returns what to do about an object whose kind is not served. */
   fixForObject({ apiVersion = '', kind = '' }: Partial<KubernetesObject>): string {
     if (kind === 'CustomResourceDefinition')
-      return `write it as apiextensions.k8s.io/v1: Kubernetes 1.22 has removed ${apiVersion}`;
+      return `write it as apiextensions.k8s.io/v1: Kubernetes 1.22 removed ${apiVersion}`;
     const served = this.#all.filter((one) => apiVersionOf(one) === apiVersion);
     const versions = this.#all.filter((one) => one.kind === kind).map(apiVersionOf);
     const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
@@ -87,6 +80,6 @@ export class KindTable {
 }
 
 function fixFor(close: string | undefined): string {
-  const definition = 'name its definition by --crds';
+  const definition = 'pass its CRD with --crds';
   return close === undefined ? definition : `did you mean "${close}"? Otherwise ${definition}`;
 }

@@ -1,38 +1,19 @@
 /** Tells the results of a controller's test: as lines for people, and as a JUnit report for CI systems. */
 
+import { plural } from '../../deploy/text/counts.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
-import { formatNumbered, numberWrites, type Reference } from './learn.ts';
-import { type BugPattern, bugPatterns, describePlan, planName, type TestPlan, type TestPlans } from './plan.ts';
+import type { Reference } from './learn.ts';
+import { bugPatterns, patterns } from './patterns.ts';
+import { describePlan, planName, type TestPlan, type TestPlans } from './plan.ts';
 import type { PlanResult } from './play.ts';
 import type { RecordedRun } from './recorded-run.ts';
-import { describeDifference, type WriteDifference } from './write-difference.ts';
+import { describeDifference, formatNumbered, numberWrites, type WriteDifference } from './write-difference.ts';
 
 /** Fields that are named of those that differ by themselves. */
 const shownMasks = 8;
-
-const patternNames: Readonly<Record<BugPattern, readonly [one: string, many: string]>> = {
-  crash: ['crash', 'crashes'],
-  stale: ['stale restart', 'stale restarts'],
-  lag: ['lagging cache', 'lagging caches'],
-  hidden: ['hidden transition', 'hidden transitions'],
-  timeout: ['lost answer', 'lost answers'],
-  conflict: ['conflict', 'conflicts'],
-  error: ['refusal', 'refusals'],
-  lease: ['lost lease', 'lost leases'],
-  replicas: ['run with two replicas', 'runs with two replicas'],
-};
-
-/** What stands beside the write of a plan. */
-const marks = {
-  crash: 'killed here',
-  lag: 'its cache of this kind is behind from here on',
-  timeout: 'done, but answered with an error',
-  conflict: 'refused with a conflict',
-  error: 'refused with an error',
-  lease: 'paused here, while another replica takes over',
-} as const;
 
 /** Describes fields that differ by themselves, one a line. */
 export function describeMasks(masks: readonly string[]): string[] {
@@ -45,7 +26,7 @@ export function describeUnfinished(runs: readonly RecordedRun[]): string[] {
   const error = runs.find(({ connectionError }) => connectionError !== undefined)?.connectionError;
   if (error === undefined) return [];
   return [
-    '         it cannot reach a program, without a fault either, so the status of what users write is not compared:',
+    "         it cannot reach a server even without faults, so the status of the workload's objects is not compared:",
     `         ${error}`,
   ];
 }
@@ -74,28 +55,28 @@ export function describeWarnings(runs: readonly RecordedRun[]): string[] {
   const names = [...leftOut.slice(0, shownMasks), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   return [
     ...new Set(runs.flatMap(({ lostStatuses = [] }) => lostStatuses)),
-    ...(leftOut.length === 0 ? [] : [`neither disturbed nor compared: ${names}`]),
+    ...(leftOut.length === 0 ? [] : [`excluded from faults and comparison: ${names}`]),
   ];
 }
 
-/** Describes what the undisturbed runs had: `23 writes from 2 runs; 5 fields differ by themselves`. */
+/** Describes what the undisturbed runs had: `23 writes from 2 runs; 5 fields vary between runs`. */
 export function describeReference({ writes, masked }: Reference): string {
-  return `${count(writes.length, 'write', 'writes')} from 2 runs; ${count(masked.size, 'field differs by itself', 'fields differ by themselves')}`;
+  return `${plural(writes.length, 'write', 'writes')} from 2 runs; ${plural(masked.size, 'field varies', 'fields vary')} between runs`;
 }
 
 /** Describes the plans by their patterns: `23 crashes, 1 hidden transition`. */
 export function describePlans({ plans, omitted, irregularWrites }: TestPlans): string {
   const parts = bugPatterns.flatMap((pattern) => {
-    const [one, many] = patternNames[pattern];
+    const [one, many] = patterns[pattern].names;
     const number = plans.filter((plan) => plan.pattern === pattern).length;
-    return number === 0 ? [] : [count(number, one, many)];
+    return number === 0 ? [] : [plural(number, one, many)];
   });
   const has = (isOne: (plan: TestPlan) => boolean) => plans.some(isOne);
   const left = Object.values(omitted).reduce((sum, number) => sum + number, 0);
   const irregular = has((plan) => 'write' in plan) && irregularWrites.length > 0;
   return [
     parts.length === 0 ? 'none' : parts.join(', '),
-    ...(left > 0 ? [`${left} left out, as they cannot differ`] : []),
+    ...(left > 0 ? [`${left} skipped because they cannot change the result`] : []),
     ...(irregular ? [`none for ${irregularWrites.join(', ')}, which not every run has`] : []),
   ].join('; ');
 }
@@ -106,18 +87,18 @@ export function describeResult(
   { plan, errors, sameAs, run }: PlanResult,
   again: CommandForPlan,
 ): string[] {
-  if (sameAs !== undefined) return [describePlan(plan), `    the same as with ${sameAs}`];
+  if (sameAs !== undefined) return [describePlan(plan), `    same errors as ${sameAs}`];
   const missing = 'write' in plan ? missingWrite(reference, run, plan) : undefined;
   const difference = firstDifference(reference, plan, run);
   const differing = difference === undefined ? [] : describeDifference(difference);
   return [
     describePlan(plan),
     ...describeErrors(errors),
-    ...('write' in plan ? [`    between:  ${formatNumbered(plan)}   ← ${marks[plan.pattern]}`] : []),
-    ...(missing === undefined ? [] : [`              ${missing}   never came`]),
+    ...('write' in plan ? [`    between:  ${formatNumbered(plan)}   ← ${patterns[plan.pattern].mark}`] : []),
+    ...(missing === undefined ? [] : [`              ${missing}   never happened`]),
     // What never came is named already.
     ...differing.slice(missing !== undefined && difference?.write === missing ? 1 : 0),
-    ...run.lastLines.map((line, i) => `    ${i === 0 ? 'it ended: ' : '          '}${line}`),
+    ...run.lastLines.map((line, i) => `    ${i === 0 ? 'exited:   ' : '          '}${line}`),
     `    again:    ${again(planName(plan))}`,
   ];
 }
@@ -139,7 +120,7 @@ const shownUnplayed = 3;
 export function describeUnplayed(results: readonly PlanResult[]): string[] {
   const byReason = new Map<string, string[]>();
   for (const { verdict, reason = '', plan } of results)
-    if (verdict === 'not played') byReason.set(reason, [...(byReason.get(reason) ?? []), planName(plan)]);
+    if (verdict === 'not played') appendTo(byReason, reason, planName(plan));
   return [...byReason].flatMap(([reason, names]) => {
     const more = names.length - shownUnplayed;
     return [
@@ -185,10 +166,6 @@ export function selectPatterns(all: TestPlans, patterns: readonly string[]): Tes
   const omitted = Object.entries(all.omitted).filter(([pattern]) => patterns.includes(pattern));
   const plans = all.plans.filter(({ pattern }) => patterns.includes(pattern));
   return { ...all, plans, omitted: Object.fromEntries(omitted) };
-}
-
-function count(number: number, one: string, many: string): string {
-  return `${number} ${number === 1 ? one : many}`;
 }
 
 /** Returns the word for a whole test. It has not passed if no plan has, such as where none could be played. */

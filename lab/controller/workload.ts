@@ -8,6 +8,7 @@ import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
@@ -23,12 +24,12 @@ import { namesDeletedBy } from '../story/story-actions.ts';
 import { clusterSpecOf } from '../story/story-cluster.ts';
 import { mistakeOfProblem } from '../story/story-manifests.ts';
 import { findExcesses } from '../story/validation/limits.ts';
-import { parseMs } from '../story/value-formats.ts';
+import { type ObjectName, parseMs } from '../story/value-formats.ts';
 import { YamlSource } from '../story/yaml-source.ts';
-import { KindTable, type ObjectReference } from './kind-table.ts';
+import { KindTable } from './kind-table.ts';
 
 /** A write of a user. */
-export type UserWrite = ObjectReference &
+export type UserWrite = ObjectName &
   (
     | { readonly verb: 'apply'; readonly object: KubernetesObject }
     | { readonly verb: 'patch'; readonly patch: object }
@@ -75,7 +76,7 @@ export function writtenObjects({ steps }: Workload): WrittenObject[] {
       step,
       verb,
       resource: groupResource(kind),
-      name: namespace === '' ? name : `${namespace}/${name}`,
+      name: keyOf(namespace, name),
     })),
   );
 }
@@ -121,7 +122,7 @@ function readWorkloadText(file: string): string {
     return readTextFile(file);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new InputError([{ file, what: error.what, fix: 'name a file with steps, as in docs/guides/controllers.md' }]);
+    throw new InputError([{ file, what: error.what, fix: 'give a file with steps, as in docs/guides/controllers.md' }]);
   }
 }
 
@@ -176,7 +177,11 @@ class WorkloadReader {
     const { when, within = '10m', after = '0' } = step;
     for (const name of Object.keys(step))
       if (!fields.includes(name))
-        this.#refuse([...path, name], `a workload has no "${name}"`, `its steps have ${fields.join(', ')}`);
+        this.#refuse(
+          [...path, name],
+          `"${name}" is not supported in a workload`,
+          `steps can have ${fields.join(', ')}`,
+        );
     if (when !== undefined) this.#checkCondition(when, [...path, 'when']);
     const writes = this.#writesOf(step, path);
     return { afterMs: parseMs(after), withinMs: parseMs(within), writes, ...(when !== undefined && { when }) };
@@ -214,17 +219,20 @@ class WorkloadReader {
     return [];
   }
 
-  #referenced(text: string, path: YamlPath): ObjectReference[] {
+  #referenced(text: string, path: YamlPath): ObjectName[] {
     const reference = this.#kinds.parseReference(text);
-    if (reference === undefined)
-      this.#refuse(path, `there is no kind as in "${text}"`, this.#kinds.fixForReference(text));
+    if (reference === undefined) this.#refuse(path, `unknown kind in "${text}"`, this.#kinds.fixForReference(text));
     return reference === undefined ? [] : [reference];
   }
 
   #checkCondition({ cel, ...condition }: Condition, path: YamlPath): void {
     for (const name of Object.keys(condition)) {
       if (conditions.includes(name) || name === 'say') continue;
-      this.#refuse([...path, name], `a workload cannot look at "${name}"`, `write ${conditions.join(', ')}`);
+      this.#refuse(
+        [...path, name],
+        `the condition "${name}" is not supported in a workload`,
+        `use one of ${conditions.join(', ')}`,
+      );
     }
     if (cel === undefined) return;
     const result = compile(cel, this.#environment, 'truth');

@@ -1,5 +1,7 @@
 /** A cluster at one moment, as the page shows it: the sum of all changes until then. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
+import { addToSet } from '../../protocol/multimap.ts';
 import {
   type ClusterChange,
   type MessageCount,
@@ -60,12 +62,9 @@ export class ClusterSnapshot {
    * them changes.
    */
   podsOn(node: string): readonly ShownPod[] {
-    let pods = this.#podLists.get(node);
-    if (pods === undefined) {
-      pods = [...(this.#podsOnNodes.get(node) ?? [])].flatMap((id) => this.pods.get(id) ?? []);
-      this.#podLists.set(node, pods);
-    }
-    return pods;
+    return getOrCreate(this.#podLists, node, () =>
+      [...(this.#podsOnNodes.get(node) ?? [])].flatMap((id) => this.pods.get(id) ?? []),
+    );
   }
 
   apply(change: ClusterChange): void {
@@ -140,9 +139,7 @@ export class ClusterSnapshot {
     else if (before !== undefined) this.podCounts[before.health]--;
     this.podCounts[pod.health]++;
     this.pods.set(pod.id, pod);
-    const pods = this.#podsOnNodes.get(pod.node);
-    if (pods === undefined) this.#podsOnNodes.set(pod.node, new Set([pod.id]));
-    else pods.add(pod.id);
+    addToSet(this.#podsOnNodes, pod.node, pod.id);
     this.#podLists.delete(pod.node);
     this.changedNodes.add(pod.node);
   }

@@ -1,7 +1,9 @@
 /** The pods of a run: what the API says of each, and whether its containers really run. */
 
+import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
+import { startingStatus } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { summarizePod } from '../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
-import { conditionOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { PodHealth, ShownPod } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';
@@ -25,8 +27,6 @@ export interface PodPlace {
 
 /** The pods that are remembered after their end. */
 const goneMax = 10_000;
-/** The status of a pod that is starting normally. */
-const startingStatus = /^(Pending|ContainerCreating|PodInitializing|SchedulingGated|Init:\d+\/\d+)$/;
 
 /** Follows all pods, by their UIDs. */
 export class WatchedPods {
@@ -113,11 +113,7 @@ export class WatchedPods {
 
   /** A pod may run before the API server tells of it, and after it was deleted. */
   #podOf(uid: string): WatchedPod {
-    const existing = this.#pods.get(uid);
-    if (existing !== undefined) return existing;
-    const watched: WatchedPod = { shown: undefined, hasBeenReady: false, containers: new Set() };
-    this.#pods.set(uid, watched);
-    return watched;
+    return getOrCreate(this.#pods, uid, () => ({ shown: undefined, hasBeenReady: false, containers: new Set() }));
   }
 
   #forget(uid: string, { shown, containers }: WatchedPod): void {

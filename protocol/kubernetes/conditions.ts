@@ -8,10 +8,18 @@ interface Condition {
   readonly status: string;
 }
 
+/** Returns the condition of a type. */
+export function conditionOf<C extends { readonly type?: unknown }>(
+  conditions: readonly C[] | undefined,
+  type: string,
+): C | undefined {
+  return conditions?.find((condition) => condition.type === type);
+}
+
 /** Returns the status of a condition: `True`, `False` or `Unknown`; undefined if the object has no such condition. */
 export function conditionStatus(object: KubernetesObject, type: string): string | undefined {
   const { status } = object as KubernetesObject & { status?: { conditions?: readonly Condition[] } };
-  return status?.conditions?.find((one) => one.type === type)?.status;
+  return conditionOf(status?.conditions, type)?.status;
 }
 
 /** Returns whether an object has a condition with the status True: `DisruptionTarget`, `ReplicaFailure`. */

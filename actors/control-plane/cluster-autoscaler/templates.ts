@@ -1,5 +1,6 @@
 /** The node that each group would add, with the pods that run on every new node. */
 
+import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { CloudNodeGroupStatus as NodeGroup } from '../../../protocol/messages/cloud.ts';
 import type { DaemonSet, Node, Pod, Taint } from '../../../protocol/objects.ts';
@@ -13,15 +14,8 @@ import type { ResourceSlice } from '../scheduler/devices/slice-devices.ts';
 import { slicesFor, slicesOn } from './devices.ts';
 import type { ClusterAutoscalerConfig } from './flags.ts';
 import { readinessOf } from './readiness.ts';
-import { type Candidate, candidateOf, type NewNode, type Snapshot } from './snapshot.ts';
-import type { ClusterAutoscalerInput } from './state.ts';
-
-/** A node that does not exist yet, its first pods, and its devices. */
-export interface NodeTemplate {
-  readonly node: Node;
-  readonly pods: readonly Candidate[];
-  readonly slices?: readonly ResourceSlice[];
-}
+import { candidateOf, type NewNode, type Snapshot } from './snapshot.ts';
+import type { ClusterAutoscalerInput, NodeTemplate } from './state.ts';
 
 export const deletionTaint = 'ToBeDeletedByClusterAutoscaler';
 export const candidateTaint = 'DeletionCandidateOfClusterAutoscaler';
@@ -49,11 +43,6 @@ export function isDaemonPod(pod: Pod): boolean {
     controllerOf(pod)?.kind === 'DaemonSet' ||
     pod.metadata.annotations?.['cluster-autoscaler.kubernetes.io/daemonset-pod'] === 'true'
   );
-}
-
-/** Returns whether a pod stands for a static pod of its node. */
-export function isMirrorPod({ metadata }: Pod): boolean {
-  return metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
 }
 
 /** A node has to be ready for this long before it stands for others. */
@@ -152,7 +141,7 @@ function makeTemplate(
     const pod = newPod(set, name, '');
     return { ...pod, metadata: { ...pod.metadata, name: `${set.metadata.name}-pod` } };
   });
-  const first = [...staying.filter((pod) => isMirrorPod(pod) || isDaemonPod(pod)), ...daemons];
+  const first = [...staying.filter((pod) => isMirror(pod) || isDaemonPod(pod)), ...daemons];
   return { node, pods: first.map((pod) => candidateOf(pod)), ...(slices.length > 0 && { slices }) };
 }
 

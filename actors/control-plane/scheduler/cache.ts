@@ -1,6 +1,8 @@
 /** The scheduler's cache of nodes and their pods, including assumed ones. Each change updates it incrementally. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
+import { appendTo } from '../../../protocol/multimap.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import type { PodMatch } from './affinity.ts';
 import { dataDiffers, isWeightChanged } from './cluster-events.ts';
@@ -104,11 +106,7 @@ export function removeNode(cache: SchedulerCache, name: string): void {
 }
 
 function nodeInfoFor(cache: SchedulerCache, name: string): NodeInfo {
-  const known = cache.nodes.get(name);
-  if (known !== undefined) return known;
-  const entry = makeNodeInfo(name);
-  cache.nodes.set(name, entry);
-  return entry;
+  return getOrCreate(cache.nodes, name, () => makeNodeInfo(name));
 }
 
 /** Updates the amounts of a node in the table, unless all are written anew before the next search. */
@@ -263,9 +261,7 @@ function interleave(nodes: Iterable<NodeInfo>): NodeInfo[] {
   for (const entry of nodes) {
     if (entry.node === undefined) continue;
     const zone = zoneOf(entry.node);
-    const there = zones.get(zone);
-    if (there === undefined) zones.set(zone, [entry]);
-    else there.push(entry);
+    appendTo(zones, zone, entry);
     count += 1;
   }
   const order: NodeInfo[] = [];

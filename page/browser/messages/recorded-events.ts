@@ -1,19 +1,11 @@
 /** All messages, timers, log lines and transitions of a run, with their causes and effects. */
 
 import type { LoggedActivity } from '../../../engine/activity-log.ts';
+import { countBefore } from '../../../protocol/binary-search.ts';
 import { type EventIndex, eventRoles, lifeRole, logRole, timerRole } from '../../exported/record-tables.ts';
 import type { ActorEvent } from '../../snapshot/page-messages.ts';
 import type { FindRequest, FoundMoment } from '../../snapshot/recording-requests.ts';
-import type { ColumnOf, RecordTable } from './packed-table.ts';
-import { activitiesBefore } from './recorded-activities.ts';
-
-/** The tables of a file. */
-export interface RecordTables {
-  readonly events: RecordTable<ColumnOf<'events'>>;
-  readonly arrivals: RecordTable<ColumnOf<'arrivals'>>;
-  readonly transitions: RecordTable<ColumnOf<'transitions'>>;
-  readonly stages: RecordTable<ColumnOf<'stages'>>;
-}
+import { activitiesBefore, type RecordTables } from './recorded-activities.ts';
 
 /** Stand for a missing event: there is none, or it is not in the file. */
 export const [noEvent, unknownEvent] = [-1, -2];
@@ -181,13 +173,7 @@ export class RecordedEvents {
 
   /** Returns the number of events before a time in ms. */
   countBefore(ms: number): number {
-    let [low, high] = [0, this.count];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.atUs[middle]! <= ms * 1000) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBefore(this.count, (i) => this.atUs[i]! <= ms * 1000);
   }
 
   /** Returns the last transitions and messages of an actor before a time, as a server would. */

@@ -1,5 +1,6 @@
 /** The pod worker's steps with ResourceClaims: it reads them, and has their devices prepared and given back. */
 
+import { usesClaims } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type {
   ClaimsPrepare,
@@ -7,32 +8,20 @@ import type {
   ClaimUnprepare,
   ClaimUnprepared,
   PluginMissing,
-  PreparedDevice,
 } from '../../../../protocol/messages/device-plugin.ts';
 import type { PodDevices } from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import { getObject } from '../../../client-go/api-calls.ts';
-import { type PodWorkerSelf, recordPodEvent } from '../state.ts';
+import { type ClaimState, type PodWorkerSelf, recordPodEvent } from '../state.ts';
 import { refreshStatus } from '../status/status-writer.ts';
-import { claimRefusal, claimsOf, driversOf, hasClaims, type PodClaim, type ResourceClaim } from './claimed-devices.ts';
-
-/** What a pod's worker knows of its claims. */
-export interface ClaimState {
-  /** The ResourceClaims by name, and how many replies are still to come. */
-  readonly objects: Map<string, ResourceClaim>;
-  unanswered: number;
-  /** The devices by the name of their claim. */
-  readonly prepared: Map<string, readonly PreparedDevice[]>;
-  /** What drivers have to give back: the uid of a claim, and the driver. */
-  held: readonly { readonly claim: string; readonly driver: string }[];
-}
+import { claimRefusal, claimsOf, driversOf, type PodClaim, type ResourceClaim } from './claimed-devices.ts';
 
 /** A driver has so long to answer (`defaultClientCallTimeout`). */
 const callTimeoutMs = 45_000;
 
 /** Returns whether the pod claims devices. */
 export function needsClaims({ state }: PodWorkerSelf): boolean {
-  return hasClaims(state.pod);
+  return usesClaims(state.pod);
 }
 
 function claimState({ state }: PodWorkerSelf): ClaimState {

@@ -3,15 +3,17 @@
  * `objectmeta`).
  */
 
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import type { ObjectMeta } from '../../../objects.ts';
 import { decodeBySchema } from '../../decoding/decode.ts';
 import { type FieldError, invalid, required } from '../../field-errors.ts';
 import { dns1035Label } from '../../names.ts';
 import { schemaOfType } from '../../schema/schema.ts';
+import { pathSegmentProblems } from '../../validation/fields.ts';
 import { validateMeta } from '../../validation/metadata.ts';
 import { fieldSchema, hasAnywhere, propertyOf, type StructuralSchema } from '../structural-schema.ts';
-import { isJsonObject, mapFields, mapItems } from './fields.ts';
+import { mapFields, mapItems } from './fields.ts';
+import { isEmbedded } from './prune.ts';
 import { shownJson } from './shown-json.ts';
 
 /** The problems found while decoding: unknown fields in metadata, and the first field of a wrong type. */
@@ -20,7 +22,6 @@ export interface EmbeddedProblems {
   error: FieldError | undefined;
 }
 
-const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
 const hasEmbedded = hasAnywhere(isEmbedded);
 
 /** Decodes the metadata of all embedded objects and returns the whole value. */
@@ -115,10 +116,4 @@ function missingWordErrors(name: string, value: string, path: string): FieldErro
   const wrong = dns1035Label(value.toLowerCase());
   if (wrong.length === 0) return [];
   return [invalid(path, value, `may have mixed case, but should otherwise match: ${wrong.join(',')}`)];
-}
-
-/** Returns the problems of a string as a segment of a URL path. */
-function pathSegmentProblems(text: string): string[] {
-  if (text === '.' || text === '..') return [`may not be '${text}'`];
-  return ['/', '%'].filter((sign) => text.includes(sign)).map((sign) => `may not contain '${sign}'`);
 }

@@ -3,15 +3,15 @@
  * that it does not allow.
  */
 
-import type { JsonObject } from '../../../json-object.ts';
+import { isJsonObject, type JsonObject } from '../../../json-object.ts';
 import { fieldSchema, propertyOf, type StructuralSchema } from '../structural-schema.ts';
-import { isJsonObject, mapFields, mapItems } from './fields.ts';
+import { mapFields, mapItems } from './fields.ts';
 
 /** The fields that every object has, even if the schema does not specify them. */
 const metaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 const preserves = (schema: StructuralSchema) => schema['x-kubernetes-preserve-unknown-fields'] === true;
-const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
+export const isEmbedded = (schema: StructuralSchema) => schema['x-kubernetes-embedded-resource'] === true;
 
 /**
  * Returns a value without the fields that its schema does not specify. Returns the value itself if it has no such

@@ -4,14 +4,14 @@ import type * as batch from 'kubernetes-types/batch/v1.js';
 import { copyWith } from '../../../../copy-object.ts';
 import { deepEqual } from '../../../../deep-equal.ts';
 import type { Container, Job, PodSpec, PodTemplateSpec } from '../../../../objects.ts';
-import { hasCondition } from '../../../conditions.ts';
+import { conditionOf, hasCondition } from '../../../conditions.ts';
 import { type FieldError, invalid, required } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { dns1123Label, dns1123Subdomain } from '../../../names.ts';
 import { matchesLabels } from '../../../selectors/label-selectors.ts';
 import { humanDuration, timeOf } from '../../../tables/age.ts';
 import { ageColumn, kindTable, nameColumn, type ObjectParts, textColumn } from '../../../tables/column.ts';
-import { conditionOf, countOf, isBeingDeleted, isSet } from '../../../tables/fields.ts';
+import { countOf, isBeingDeleted, isSet, objectsOf } from '../../../tables/fields.ts';
 import { validateImmutableField } from '../../../validation/fields.ts';
 import { validateLabelSelector } from '../../../validation/label-selector.ts';
 import { containersColumn, selectorColumn } from '../../../workloads/columns.ts';
@@ -221,7 +221,7 @@ function withResourcesOf(old: PodSpec = { containers: [] }, next: PodSpec = { co
 }
 
 function statusCell({ metadata, status }: ObjectParts): string {
-  const hasCondition = (type: string) => conditionOf(status.conditions, type)?.status === 'True';
+  const hasCondition = (type: string) => conditionOf(objectsOf(status.conditions), type)?.status === 'True';
   if (hasCondition('Complete')) return 'Complete';
   if (hasCondition('Failed')) return 'Failed';
   if (isBeingDeleted(metadata)) return 'Terminating';

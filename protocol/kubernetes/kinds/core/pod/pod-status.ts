@@ -1,17 +1,9 @@
 /** The columns READY, STATUS and RESTARTS of a pod (`printPod` of Kubernetes v1.30). */
 
 import type { JsonObject } from '../../../../json-object.ts';
+import { conditionOf } from '../../../conditions.ts';
 import { ageSince } from '../../../tables/age.ts';
-import {
-  conditionOf,
-  countOf,
-  fieldsOf,
-  isBeingDeleted,
-  isSet,
-  objectsOf,
-  sizeOf,
-  textOf,
-} from '../../../tables/fields.ts';
+import { countOf, fieldsOf, isBeingDeleted, isSet, objectsOf, sizeOf, textOf } from '../../../tables/fields.ts';
 
 /** The summary of a pod. */
 export interface PodSummary {
@@ -113,7 +105,7 @@ function sumInitContainers(spec: JsonObject, status: JsonObject, sidecars: Reado
 }
 
 function firstReason(status: JsonObject): string {
-  const isGated = conditionOf(status.conditions, 'PodScheduled')?.reason === 'SchedulingGated';
+  const isGated = conditionOf(objectsOf(status.conditions), 'PodScheduled')?.reason === 'SchedulingGated';
   return isGated ? 'SchedulingGated' : textOf(status.reason) || textOf(status.phase);
 }
 
@@ -155,5 +147,5 @@ function sumContainers(status: JsonObject, firstReason: string, sidecars: Restar
 }
 
 function isTrue({ conditions }: JsonObject, type: string): boolean {
-  return conditionOf(conditions, type)?.status === 'True';
+  return conditionOf(objectsOf(conditions), type)?.status === 'True';
 }

@@ -2,7 +2,7 @@
 
 import { memoizeByObject } from '../../../../memoize.ts';
 import type { Pod, PodSpec } from '../../../../objects.ts';
-import { isReady } from '../../../conditions.ts';
+import { conditionOf, isReady } from '../../../conditions.ts';
 import { type FieldError, forbidden, invalid, required } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { dns1123Subdomain } from '../../../names.ts';
@@ -16,11 +16,12 @@ import {
   textColumn,
   wideColumn,
 } from '../../../tables/column.ts';
-import { conditionOf, fieldsOf, objectsOf, textOf } from '../../../tables/fields.ts';
+import { fieldsOf, objectsOf, textOf } from '../../../tables/fields.ts';
 import { defineKind } from '../../define-kind.ts';
 import { validateImagePadding } from './container-validation.ts';
 import { withSelectedLabels } from './label-keys.ts';
 import { defaultPod } from './pod-defaults.ts';
+import { mirrorKey } from './pod-facts.ts';
 import { qosClass } from './pod-resources.ts';
 import { validatePodSpec } from './pod-spec-validation.ts';
 import { type PodSummary, restartsCell, summarizePod } from './pod-status.ts';
@@ -36,8 +37,6 @@ const endings = new Map<string, readonly RowCondition[]>([
   ['Succeeded', [ending('Succeeded', 'The pod has completed successfully.')]],
   ['Failed', [ending('Failed', 'The pod failed.')]],
 ]);
-
-const mirrorKey = 'kubernetes.io/config.mirror';
 
 const costKey = 'controller.kubernetes.io/pod-deletion-cost';
 
@@ -125,7 +124,7 @@ function gatesCell({ spec, status }: ObjectParts): string {
   const gates = objectsOf(spec.readinessGates);
   if (gates.length === 0) return '<none>';
   const open = gates.filter(
-    ({ conditionType }) => conditionOf(status.conditions, textOf(conditionType))?.status === 'True',
+    ({ conditionType }) => conditionOf(objectsOf(status.conditions), textOf(conditionType))?.status === 'True',
   );
   return `${open.length}/${gates.length}`;
 }

@@ -1,6 +1,10 @@
 /** Which pods a drain takes from a node, and which stand in its way. */
 
-import type { Pod } from '../../../protocol/objects.ts';
+import { appendTo } from '../../multimap.ts';
+import type { Pod } from '../../objects.ts';
+import { fromRfc3339 } from '../../time.ts';
+import { isMirror } from '../kinds/core/pod/pod-facts.ts';
+import { controllerOf, objectKey } from '../meta.ts';
 
 /** The flags of `drain` that decide about pods. */
 export interface DrainRules {
@@ -25,10 +29,9 @@ const left: PodVerdict = { isTaken: false };
  * Decides about a pod. `missingDaemonSet` has the message of the API server if the DaemonSet that owns the pod is gone.
  */
 export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaemonSet?: string): PodVerdict {
-  const { metadata, spec, status } = pod;
   if (isSkipped(pod, rules, nowMs)) return left;
-  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-  const owner = ownerOf(pod);
+  const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
+  const owner = controllerOf(pod);
   if (owner?.kind === 'DaemonSet' && !hasEnded) {
     if (missingDaemonSet === undefined)
       return rules.ignoresDaemonSets
@@ -36,9 +39,9 @@ export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaem
         : { isTaken: false, error: 'DaemonSet-managed Pods (use --ignore-daemonsets to ignore)' };
     if (!rules.force) return { isTaken: false, error: missingDaemonSet };
   }
-  if (metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return left;
+  if (isMirror(pod)) return left;
   if (hasEnded) return taken;
-  if (!rules.deletesLocalData && spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined))
+  if (!rules.deletesLocalData && pod.spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined))
     return { isTaken: false, error: 'Pods with local storage (use --delete-emptydir-data to override)' };
   if (owner !== undefined) return taken;
   return rules.force
@@ -49,21 +52,23 @@ export function judgePod(pod: Pod, rules: DrainRules, nowMs: number, missingDaem
 /** Returns whether a pod is being deleted for so long that nobody waits for it. */
 export function isSkipped({ metadata }: Pod, { skipAfterMs }: DrainRules, nowMs: number): boolean {
   const { deletionTimestamp } = metadata;
-  return skipAfterMs > 0 && deletionTimestamp !== undefined && nowMs - Date.parse(deletionTimestamp) > skipAfterMs;
+  return skipAfterMs > 0 && deletionTimestamp !== undefined && nowMs - fromRfc3339(deletionTimestamp) > skipAfterMs;
 }
 
-/** Returns the controller of a pod. */
-export function ownerOf({ metadata }: Pod): { kind: string; name: string } | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller);
+/** A pod with the decision about it. */
+export type JudgedPod = PodVerdict & { readonly pod: Pod };
+
+/** Returns the errors that stop the drain of a node. */
+export function drainRefusals(pods: readonly JudgedPod[]): string[] {
+  return groupByMessage(pods, 'error').map((text) => `cannot delete ${text}`);
 }
 
-/** Joins the pods with equal messages: `MESSAGE: shop/a, shop/b`. */
-export function groupByMessage(pods: readonly { readonly pod: Pod; readonly message: string | undefined }[]): string[] {
+/** Joins the pods with the same warning or error: `MESSAGE: shop/a, shop/b`. */
+export function groupByMessage(pods: readonly JudgedPod[], kind: 'warning' | 'error'): string[] {
   const groups = new Map<string, string[]>();
-  for (const { pod, message } of pods) {
-    if (message === undefined) continue;
-    const { namespace, name } = pod.metadata;
-    groups.set(message, [...(groups.get(message) ?? []), `${namespace}/${name}`]);
+  for (const one of pods) {
+    const message = one[kind];
+    if (message !== undefined) appendTo(groups, message, objectKey(one.pod));
   }
   return [...groups].map(([message, names]) => `${message}: ${names.join(', ')}`);
 }

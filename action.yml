@@ -10,7 +10,7 @@ inputs:
     description: What the cluster of the tests has besides an API server, such as controllers or nodes=3.
     default: ""
   test-controller:
-    description: The arguments of `troupe test-controller`, such as ./manager --crds config/crd/bases --workload resize.yaml
+    description: The arguments of `troupe test controller`, such as ./manager --crds config/crd/bases --workload resize.yaml
     default: ""
   working-directory:
     description: The folder of the Go module.
@@ -40,7 +40,7 @@ runs:
         source "$GITHUB_ACTION_PATH/cli/testing/github/split-words.sh"
         split_words test-controller "$WORDS"
         mkdir -p "$RUNNER_TEMP/troupe"
-        node "$GITHUB_ACTION_PATH/dist/cli/main.js" test-controller \
+        node "$GITHUB_ACTION_PATH/dist/cli/main.js" test controller \
           --junit "$RUNNER_TEMP/troupe/controller.xml" --record "$RUNNER_TEMP/troupe/controller" "${words[@]}"
     - name: Keep the reports
       if: success() || failure()

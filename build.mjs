@@ -12,7 +12,11 @@ const entries = ['cli/main', 'cli/testing-api', 'bench/main'];
 
 async function build(folder) {
   // Loaded only when there is something to build.
-  const { buildInto } = await import('./build/bundle.mjs');
+  const { buildInto } = await import('./build/bundle.mjs').catch((error) => {
+    if (error.code !== 'ERR_MODULE_NOT_FOUND' || !error.message.startsWith('Cannot find package')) throw error;
+    process.stderr.write('Troupe cannot be built: its dependencies are not installed\n    fix: run npm ci first\n');
+    process.exit(1);
+  });
   await buildInto(folder, entries);
 }
 

@@ -1,4 +1,4 @@
-/** `troupe actors`: lists the actors on the hosts of a cluster, with their host and state. */
+/** `troupe cluster actors`: lists the actors on the hosts of a cluster, with their host and state. */
 
 import type { ListedActivity } from '../deploy/hosts/actor-list.ts';
 import { liveHosts, readCluster } from '../deploy/hosts/cluster-admin.ts';
@@ -7,7 +7,7 @@ import type { NatsClient } from '../engine/nats/nats-client.ts';
 import { describeState } from '../engine/statechart/state-name.ts';
 import { natsClusterArgs } from './nats/options.ts';
 import { withCluster } from './nats/visit.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, jsonLines, under } from './shared/cli-command.ts';
 import { formatColumns } from './shared/columns.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
 import { printJson, printLine, printWarning } from './shared/terminal.ts';
@@ -15,25 +15,23 @@ import { printJson, printLine, printWarning } from './shared/terminal.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Lists the actors of a cluster with their hosts and states. Exit code: 0 listed, 1 there are none, a host did not answer, or an error, 2 bad usage.',
+    'Lists the actors of a cluster on NATS with their hosts and states. Exit code: 0 listed, 1 there are none, a host did not answer, or an error, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe actors --nats nats://10.0.0.1:4222             all of them
-  troupe actors master.etcd                             the members of etcd
-  troupe actors node.node-7                             all that is on a node
-  troupe actors 'node.*.kubelet'                        the kubelets
-  troupe actors 'c.node.*.pod.>' --json                 pods and their containers, an object a line
+  troupe cluster actors --nats nats://10.0.0.1:4222  all actors
+  troupe cluster actors node.node-7                  everything on a node
+  troupe cluster actors 'node.*.kubelet'             all kubelets
 
-A subject is one of NATS: * stands for one token, > for all that follow. Without either, what is at that address and
-all that is under it. The cluster's name may be left away.
+In a subject, * matches one token and > matches the rest. Without either, it selects that address
+and everything under it. The cluster's name may be omitted.
 
-The state of a controller or an API server also names its oldest sync or request, the stage at which that waits, and how
-many more there are. The JSON has them as "activities".
+The state of a controller or an API server also names its oldest sync or request, the stage where
+that is waiting, and how many more there are. The JSON lists them as "activities".
 `,
   args: {
     subject: { type: 'positional', required: false, description: 'Only actors under this subject' },
     ...natsClusterArgs,
-    json: { type: 'boolean', description: 'Prints JSON, one object per line' },
+    ...under('output', { json: jsonLines }),
   },
   async run({ args }) {
     return await withCluster(args, 'troupe actors', (link, cluster) =>
@@ -57,8 +55,11 @@ async function listActors(
   const silent = [...new Set(calls.flatMap((call) => call.silent))];
   if (asJson) for (const actor of found) printJson(JSON.stringify(actor));
   else if (found.length > 0) for (const line of formatColumns(actorRows(found))) printLine(line);
-  else printLine(subject === undefined ? `no actor lives in cluster ${cluster}` : `no actor lives under ${subject}`);
-  for (const host of silent) printWarning(`host ${host} did not answer: who lives there is not listed`);
+  else
+    printLine(
+      subject === undefined ? `there are no actors in cluster ${cluster}` : `there are no actors under ${subject}`,
+    );
+  for (const host of silent) printWarning(`host ${host} did not answer: its actors are not listed`);
   return found.length > 0 && silent.length === 0 ? 0 : 1;
 }
 

@@ -1,13 +1,12 @@
-/** `troupe completion`: prints a script that completes the commands and options of `troupe` in a shell. */
+/** `troupe generate completion`: prints a script that completes the commands and options of `troupe` in a shell. */
 
 import { closestWord } from '../protocol/spelling.ts';
-import { commands } from './commands.ts';
 import { bashCompletion } from './completion/bash.ts';
 import { completedCommands } from './completion/completed-commands.ts';
 import { fishCompletion } from './completion/fish.ts';
 import { zshCompletion } from './completion/zsh.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { refuseExtra, UsageError } from './shared/arguments.ts';
+import { defineCommand, positional } from './shared/cli-command.ts';
 
 /** The scripts by shell. */
 const scripts = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion };
@@ -16,25 +15,24 @@ const shells = Object.keys(scripts);
 /** The command. */
 export const command = defineCommand({
   description:
-    'Prints a script for a shell, which then completes commands, options, files and the names of experiments. Exit code: 0 done, 2 bad usage.',
+    'Prints a shell script that completes commands, options, files and the names of experiments. Exit code: 0 done, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe completion bash > ~/.local/share/bash-completion/completions/troupe     needs the package bash-completion
-  troupe completion zsh > ~/.zfunc/_troupe              with fpath+=(~/.zfunc) before compinit in ~/.zshrc
-  troupe completion fish > ~/.config/fish/completions/troupe.fish
+  troupe generate completion bash > ~/.local/share/bash-completion/completions/troupe
+  troupe generate completion zsh > ~/.zfunc/_troupe
+  troupe generate completion fish > ~/.config/fish/completions/troupe.fish
 
-  Write the file again after an update of Troupe. A new shell reads it.
+bash needs the package bash-completion; zsh needs fpath+=(~/.zfunc) before compinit in ~/.zshrc.
+Generate the file again after you upgrade Troupe, and start a new shell.
 `,
   args: {
-    shell: { type: 'positional', description: 'bash, zsh or fish', valueHint: shells.join('|'), required: false },
+    shell: positional('bash, zsh or fish', { valueHint: shells.join('|') }),
   },
   async run({ args }) {
-    const [shell, extra] = args._;
-    if (shell === undefined)
-      throw new UsageError('troupe completion needs a shell', `write troupe completion ${shells.join('|')}`);
-    if (extra !== undefined) throw new UsageError('troupe completion takes one shell', `leave ${extra} out`);
+    const { shell } = args;
+    refuseExtra(args._, 1);
     if (!Object.hasOwn(scripts, shell)) throw unknownShell(shell);
-    process.stdout.write(scripts[shell as keyof typeof scripts](await completedCommands(commands)));
+    process.stdout.write(scripts[shell as keyof typeof scripts](await completedCommands()));
     return 0;
   },
 });

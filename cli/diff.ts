@@ -1,9 +1,9 @@
-/** `troupe diff`: compares two traces by cause, and prints where the runs diverge and what differs after that. */
+/** `troupe trace diff`: compares two traces by cause, and prints where the runs diverge and what differs after that. */
 
 import { TraceError } from '../deploy/trace/trace-error.ts';
 import { printComparison } from './diff/print-comparison.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { refuseExtra } from './shared/arguments.ts';
+import { defineCommand, flag, option, positional } from './shared/cli-command.ts';
 import { printNote } from './shared/terminal.ts';
 import { parseDurationOption } from './trace/units.ts';
 
@@ -12,31 +12,23 @@ const exitCodes = { SAME: 0, DIFFERENT: 1, INCOMPLETE: 2 } as const;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Compares two traces by cause: where the runs diverge, and what differs. Exit code, as of diff: 0 same, 1 different, 2 error, or the same only up to where records are missing.',
+    'Compares two traces by cause: where the runs diverge, and what differs. Exit code, as for diff: 0 same, 1 different, 2 error, or the same only up to where records are missing.',
   examples: `EXAMPLES
 
-  troupe run experiments/guestbook.yaml --record a.troupe
-  troupe run experiments/guestbook.yaml --record b.troupe --seed 2
-  troupe diff a.troupe b.troupe                 where they part, and what each did otherwise
-  troupe diff a.troupe b.troupe --to 2m         only the first two minutes
-  troupe diff a.troupe b.troupe --json          everything, as one object
+  troupe run guestbook --record a.troupe
+  troupe run guestbook --record b.troupe --seed 2
+  troupe trace diff a.troupe b.troupe --until 2m  compares the first two minutes
 `,
   args: {
-    a: { type: 'positional', description: 'A trace of level messages or full', required: false },
-    b: { type: 'positional', description: 'The other trace', required: false },
-    to: {
-      type: 'string',
-      description: 'Only up to this time since the beginning, such as 90s or 2m',
-      valueHint: 'TIME',
-    },
-    json: { type: 'boolean', description: 'Prints the whole comparison as one JSON object' },
+    a: positional('A trace of level messages or full'),
+    b: positional('The other trace'),
+    until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m', { formerly: 'to' }),
+    json: flag('Prints the whole comparison as one JSON object'),
   },
   run({ args }) {
-    const [a, b, extra] = args._;
-    if (a === undefined || b === undefined || extra !== undefined) {
-      throw new UsageError('troupe diff compares two traces', 'write troupe diff A B');
-    }
-    const toMs = args.to === undefined ? undefined : parseDurationOption('to', args.to);
+    const { a, b } = args;
+    refuseExtra(args._, 2);
+    const toMs = args.until === undefined ? undefined : parseDurationOption('until', args.until);
     try {
       return exitCodes[printComparison([a, b], { names: ['a', 'b'], toMs, isJson: args.json === true })];
     } catch (error) {

@@ -4,28 +4,27 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { InputError } from '../deploy/input-error.ts';
 import { isRunning } from '../deploy/live/run-file.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';
-import { parseWholeNumber } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
+import { parseDurationOption } from './trace/units.ts';
 
 const pollIntervalMs = 50;
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Stops a live cluster and waits until it has stopped. Exit code: 0 no cluster runs any more, 1 it does not stop.',
+    'Stops a live cluster and waits for it to exit. Exit code: 0 stopped or not running, 1 it did not stop, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe down                            ends the cluster that runs
-  troupe down --port 6443                of several the one with this port
-  troupe down --data-dir ~/my-cluster    the one with these data
+  troupe down              stops the running cluster
+  troupe down --port 6443  if several are running, the one on this port
 `,
   args: {
     ...runArgs,
-    timeout: { type: 'string', description: 'How many seconds to wait; by default 30', valueHint: 'SECONDS' },
+    timeout: option('TIME', 'How long to wait (default: 30s)'),
   },
   async run({ args }) {
-    const seconds = parseWholeNumber('timeout', args.timeout, 0) ?? 30;
+    const timeoutMs = parseDurationOption('timeout', args.timeout ?? '30s');
     const run = findRun(args, 'troupe down');
     if (run === undefined) {
       printLine(noRunMessage(args));
@@ -33,14 +32,16 @@ export const command = defineCommand({
     }
     process.kill(run.pid, 'SIGTERM');
     for (let waited = 0; isRunning(run); waited += pollIntervalMs) {
-      if (waited > seconds * 1000) {
-        const fix = `end it at once: kill -9 ${run.pid} (what was acknowledged stays)`;
-        throw new InputError([{ file: `process ${run.pid}`, what: `has not ended after ${seconds} s`, fix }]);
+      if (waited > timeoutMs) {
+        const fix = `force it: kill -9 ${run.pid} (acknowledged writes are kept)`;
+        throw new InputError([
+          { file: `process ${run.pid}`, what: `has not stopped after ${timeoutMs / 1000} s`, fix },
+        ]);
       }
       await pause(pollIntervalMs);
     }
     printLine(
-      `ended${run.server === '' ? '' : ` ${run.server}`}${run.dataDir === undefined ? '' : `; its data are in ${run.dataDir}`}`,
+      `stopped${run.server === '' ? '' : ` ${run.server}`}${run.dataDir === undefined ? '' : `; its data is in ${run.dataDir}`}`,
     );
     return 0;
   },

@@ -1,4 +1,4 @@
-/** `troupe export`: writes a trace in a format that other tools can read. */
+/** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InputError } from '../deploy/input-error.ts';
@@ -7,8 +7,9 @@ import { exportPage } from '../page/exported/trace-export.ts';
 import { formats as dataFormats, exportTrace } from '../replay/export/export.ts';
 import type { ExportSelection } from '../replay/export/export-selection.ts';
 import { ExportError, type ExportFormat } from '../replay/export/format.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { badValue, UsageError } from './shared/arguments.ts';
+import { defineCommand, option } from './shared/cli-command.ts';
+import { traceArg } from './shared/recording.ts';
 import { printFileText, printNote } from './shared/terminal.ts';
 import { missingLines } from './trace/damage.ts';
 import { originOf, type PlayedTrace, playOtherRun } from './trace/played-trace.ts';
@@ -17,7 +18,7 @@ import { parseCauseId, parseRecordQuery, type SelectionArgs, selectionArgs } fro
 /** All formats with what is said of each. */
 const formats: Readonly<Record<FormatName, Pick<ExportFormat, 'about' | 'endings'>>> = {
   html: {
-    about: 'the page of the run, as troupe walk --page shows it, in one file for any browser',
+    about: 'the page that troupe trace walk --page shows, as one file for any browser',
     endings: ['.html', '.htm'],
   },
   ...dataFormats,
@@ -32,39 +33,27 @@ const chunkLength = 1 << 20;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Converts a trace into a format of other tools. Exit code: 0 done, 1 parts of the trace are missing, or it is no trace, 2 bad usage.',
-  examples: `FORMATS
+    'Converts a trace for other tools, or into a web page. Exit code: 0 done, 1 the trace is incomplete or unreadable, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe trace export run.troupe -o run.html                    a self-contained web page
+  troupe trace export run.troupe --format perfetto -o run.json  open it at ui.perfetto.dev
+  troupe trace export run.troupe --format mermaid --start 120s --until 121s --type 'object.*'
+
+FORMATS
 
 ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('\n')}
-
-EXAMPLES
-
-  troupe run experiments/guestbook.yaml --record run.troupe --level full   records a run, with the states of its actors
-  troupe export run.troupe -o run.html                                     the run as a page, with nothing to install
-  troupe export run.troupe --as perfetto -o run.json                       open it on ui.perfetto.dev
-  troupe export run.troupe --as mermaid --from 120s --to 121s --type 'object.*'
 `,
   args: {
-    trace: { type: 'positional', description: 'The file written by --record or troupe record', required: false },
-    as: {
-      type: 'string',
-      description: `The format: ${names.join(', ')}; by default that of the file name`,
-      valueHint: 'FORMAT',
-    },
-    output: {
-      type: 'string',
-      alias: 'o',
-      description: 'The file to write; by default, or with -, standard output',
-      valueHint: 'FILE',
-    },
+    trace: traceArg,
+    format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`, { formerly: 'as' }),
+    output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
     ...selectionArgs,
   },
   run({ args, rawArgs }) {
-    const [path] = args._;
-    if (path === undefined)
-      throw new UsageError('troupe export needs a trace', 'name a file that --record has written');
+    const path = args.trace;
     const output = args.output === '-' ? undefined : args.output;
-    const format = resolveFormat(args.as, output);
+    const format = resolveFormat(args.format, output);
     if (output === path)
       throw new UsageError(`${path} cannot be read and written at once`, 'name another file with -o');
     const reader = new TraceReader(path);
@@ -105,12 +94,15 @@ function resolveFormat(name: string | undefined, output: string | undefined): Fo
   if (name !== undefined) {
     const format = names.find((one) => one === name);
     if (format !== undefined) return format;
-    throw new UsageError(`--as ${name} is no format`, `the formats are ${names.join(', ')}`);
+    throw badValue('format', 'an export format', name, `the formats are ${names.join(', ')}`);
   }
   const inferred = names.find((one) => formats[one].endings.some((ending) => output?.toLowerCase().endsWith(ending)));
   if (inferred !== undefined) return inferred;
-  const problem = output === undefined ? 'troupe export needs a format' : `the name ${output} does not tell the format`;
-  throw new UsageError(problem, `write --as ${names.join(', --as ')}`);
+  const problem =
+    output === undefined
+      ? 'troupe trace export needs a format'
+      : `the format of ${output} cannot be inferred from its name`;
+  throw new UsageError(problem, `add --format with one of ${names.join(', ')}`);
 }
 
 /** Writes a file. It is created only when there is something to write. */

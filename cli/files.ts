@@ -1,9 +1,9 @@
-/** `troupe files`: writes the files that operators start from, out of the installed package. */
+/** `troupe generate files`: writes the files that operators start from, out of the installed package. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFolder } from '../lab/story/shipped-experiments.ts';
-import { UsageError } from './shared/arguments.ts';
+import { refuseExtra } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 import { type PreparedFile, writeFiles } from './shared/write-files.ts';
@@ -14,28 +14,28 @@ const folders = {
   dashboard: 'a dashboard for Grafana, and alerts for Prometheus',
   kubernetes: 'a cluster on Kubernetes',
   nats: 'NATS servers with TLS, and the users of their hosts',
-  systemd: 'hosts as services; troupe systemd writes them for this machine',
+  systemd: 'hosts as services; troupe generate systemd writes them for this machine',
 } as const;
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes the files to run several hosts with, as examples to change: for systemd, Docker Compose, Kubernetes, NATS, Prometheus and Grafana. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
+    'Writes example files for running several hosts: for systemd, Docker Compose, Kubernetes, NATS, Prometheus and Grafana. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe files               writes deploy/compose, deploy/dashboard, deploy/kubernetes and others
-  troupe files new           writes them into the folder new, to compare after an update: diff -r deploy new
+  troupe generate files      writes deploy/compose, deploy/kubernetes and others
+  troupe generate files new  after an upgrade, to compare: diff -r deploy new
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder to write to; by default deploy', required: false },
+    folder: { type: 'positional', description: 'The folder to write to (default: deploy)', required: false },
   },
   run({ args }) {
-    const [folder = 'deploy', extra] = args._;
-    if (extra !== undefined) throw new UsageError('troupe files takes one folder', `leave ${extra} out`);
+    const { folder = 'deploy' } = args;
+    refuseExtra(args._, 1);
     const files = Object.keys(folders).flatMap((name) =>
       filesBelow(join(packageFolder, 'deploy', name), join(folder, name)),
     );
-    writeFiles(files, { fix: 'name another folder, and compare the two: troupe files new' });
+    writeFiles(files, { fix: 'name another folder, and compare the two: troupe generate files new' });
     const width = Math.max(...Object.keys(folders).map((name) => join(folder, name).length));
     for (const [name, about] of Object.entries(folders)) printLine(`${join(folder, name).padEnd(width)}  ${about}`);
     return 0;

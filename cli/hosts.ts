@@ -1,4 +1,4 @@
-/** `troupe hosts`: lists the hosts of a cluster with their roles and health, and cleans up after lost hosts. */
+/** `troupe cluster hosts`: lists the hosts of a cluster with their roles and health, and cleans up after lost hosts. */
 
 import { clockOffsetMaxMs, describeOffset } from '../deploy/hosts/clock-offset.ts';
 import {
@@ -16,49 +16,43 @@ import { humanDuration } from '../protocol/kubernetes/tables/age.ts';
 import { natsClusterArgs } from './nats/options.ts';
 import { withCluster } from './nats/visit.ts';
 import { parseWholeNumber, UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, flag, jsonLines, option, under } from './shared/cli-command.ts';
 import { formatColumns } from './shared/columns.ts';
 import { printJson, printLine, printWarning } from './shared/terminal.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Lists the hosts of a cluster, what each runs, and its health. Exit code: 0 all are healthy or have left, 1 a host does not answer, or an error, 2 bad usage.',
+    'Lists the hosts of a cluster on NATS, what each runs, and its health. Exit code: 0 all are healthy or have left, 1 a host does not answer, or an error, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe hosts --nats nats://10.0.0.1:4222                    all hosts of its only cluster
-  troupe hosts --cluster c --json                             an object a line, from the servers in NATS_URL
-  troupe hosts --release b                                    host b is gone for good: others can have what it had
-  troupe hosts --forget-etcd 1                                the data of etcd 1 are lost: it begins empty
-  troupe hosts --cluster c --remove                           the cluster is done with
+  troupe cluster hosts --nats nats://10.0.0.1:4222  all hosts
+  troupe cluster hosts --release b                  frees the nodes and roles of host b
+  troupe cluster hosts --cluster c --remove         deletes the cluster from NATS
 
 STATUS
 
-  joined   it has its lease, and answers
-  silent   it has its lease, and does not answer: look at its machine
-  gone     its lease has run out: start it again, and it has what it had
-  left     it ended as it was told to, and has what it had when it is started again
+  joined   holds its lease and answers
+  silent   holds its lease but does not answer: check its machine
+  gone     its lease has expired; when restarted, it gets its nodes and roles back
+  left     was stopped on request; when restarted, it gets its nodes and roles back
 `,
   args: {
+    ...under('repair', {
+      release: option('HOST', 'Releases the nodes and roles of a host that is gone for good'),
+      'forget-etcd': option(
+        'N',
+        'Lets an etcd member that lost its data start empty. Use it only while all other members are running with their data; otherwise acknowledged writes may be lost',
+      ),
+      remove: flag('Removes the cluster named by --cluster, once no host runs it'),
+    }),
     ...natsClusterArgs,
-    json: { type: 'boolean', description: 'Prints JSON, one object per line' },
-    release: {
-      type: 'string',
-      description: 'Releases the nodes and roles of a host that is gone for good',
-      valueHint: 'HOST',
-    },
-    'forget-etcd': {
-      type: 'string',
-      description:
-        'Lets an etcd member that lost its data start empty. Use it only while all other members run with their data; otherwise acknowledged writes may be lost',
-      valueHint: 'N',
-    },
-    remove: { type: 'boolean', description: 'Removes the cluster named by --cluster, when no host runs it any more' },
+    ...under('output', { json: jsonLines }),
   },
   async run({ args }) {
     const member = parseWholeNumber('forget-etcd', args['forget-etcd'], 0);
     if (args.remove === true && args.cluster === undefined) {
-      throw new UsageError('--remove needs to know which cluster', 'write --cluster NAME');
+      throw new UsageError('--remove needs --cluster', 'add --cluster NAME');
     }
     return await withCluster(args, 'troupe hosts', async (link, cluster) => {
       if (args.remove === true) return await removeCluster(link, cluster);
@@ -78,13 +72,13 @@ async function removeCluster({ nats }: NatsClient, cluster: string): Promise<num
 async function releaseHost({ nats }: NatsClient, cluster: string, host: string): Promise<number> {
   const { roles, nodes } = await releaseHostOf(nats, cluster, host);
   const freed = [describeRoles(roles), describeNodes(nodes)].filter((part) => part !== '').join(', ');
-  printLine(`host ${host} is released${freed === '' ? '' : `: others can have ${freed}`}`);
+  printLine(`host ${host} is released${freed === '' ? '' : `: other hosts can claim ${freed}`}`);
   return 0;
 }
 
 async function forgetMember({ nats }: NatsClient, cluster: string, member: number): Promise<number> {
   await forgetEtcdMember(nats, cluster, member);
-  printLine(`etcd ${member} begins empty when it is started`);
+  printLine(`etcd ${member} will start empty`);
   return 0;
 }
 
@@ -102,14 +96,12 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
   }
   for (const [name, clock] of clocks) {
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;
-    printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: set it by NTP`);
+    printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: synchronize it with NTP`);
   }
   const upgrade = upgradeProgress(document, living);
   if (upgrade !== undefined) {
     const { versions, next } = upgrade;
-    printWarning(
-      `the hosts run Troupe ${versions.join(' and ')}: start host ${next} again with ${versions.at(-1)} next`,
-    );
+    printWarning(`the hosts run Troupe ${versions.join(' and ')}: restart host ${next} with ${versions.at(-1)} next`);
   }
   return reports.every(({ status }) => status === 'joined' || status === 'left') ? 0 : 1;
 }

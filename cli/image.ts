@@ -1,4 +1,4 @@
-/** `troupe image`: builds a container image of this Troupe, without a registry where the machine has Linux. */
+/** `troupe generate image`: builds a container image of this Troupe, without a registry where the machine has Linux. */
 
 import { join } from 'node:path';
 import { buildImage, ImageError, type ImageSpec, imageSize, tagImage } from '../deploy/container/image.ts';
@@ -8,7 +8,7 @@ import { InputError } from '../deploy/input-error.ts';
 import { version } from '../deploy/version.ts';
 import { packageFolder } from '../lab/story/shipped-experiments.ts';
 import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The build that this program is from. */
@@ -17,24 +17,20 @@ const built = join(import.meta.dirname, '..');
 /** The command. */
 export const command = defineCommand({
   description:
-    'Builds a container image of this Troupe with docker. On Linux it copies the installed Node and needs no registry; an installed nats-server gets an image too, troupe-nats. Exit code: 0 done, 1 failed, 2 bad usage.',
+    'Builds a container image of this Troupe with docker. On Linux it copies the installed Node and needs no registry; if nats-server is installed, it builds troupe-nats too. Exit code: 0 done, 1 failed, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe image                                             troupe:${version()} and troupe:latest
-  troupe image --tag registry.example.com/troupe:1         under your own name, for docker push
-  troupe image --base node:22-slim                         with the Node of an image from a registry
-  docker save troupe | ssh 10.0.0.2 docker load            takes it to another machine
+  troupe generate image --tag registry.example.com/troupe:1  for docker push
+  troupe generate image --base node:22-slim                  with Node from a registry
+  docker save troupe | ssh 10.0.0.2 docker load              copies it to another machine
 `,
   args: {
-    tag: { type: 'string', description: `The name of the image; by default troupe:${version()}`, valueHint: 'NAME' },
-    base: {
-      type: 'string',
-      description: 'An image with Node to begin with; by default the installed Node is copied, on Linux',
-      valueHint: 'IMAGE',
-    },
+    tag: option('NAME', 'The name of the image (default: troupe:VERSION and troupe:latest)'),
+    base: option('IMAGE', 'A base image with Node (default on Linux: a copy of the installed Node)'),
   },
   run({ args }) {
-    if (args._[0] !== undefined) throw new UsageError('troupe image takes options only', `write --tag ${args._[0]}`);
+    if (args._[0] !== undefined)
+      throw new UsageError('troupe generate image takes only options', `write --tag ${args._[0]}`);
     // A container cannot run the Node of another system.
     const foreignBase = process.platform === 'linux' ? undefined : `node:${process.versions.node.split('.')[0]}-slim`;
     const base = args.base ?? foreignBase;
@@ -44,8 +40,8 @@ export const command = defineCommand({
       if (base === undefined && hasNats()) build(natsImageSpec(), ['troupe-nats:latest']);
     } catch (error) {
       if (!(error instanceof ImageError)) throw error;
-      const fix = 'see whether `docker info` reaches a daemon';
-      throw new InputError([{ file: 'troupe image', what: error.message, fix }]);
+      const fix = 'check that `docker info` reaches a daemon';
+      throw new InputError([{ file: 'troupe generate image', what: error.message, fix }]);
     }
     return 0;
   },

@@ -118,7 +118,7 @@ test('a wrong answer is asked for again, with what is right', async () => {
   const answers = ['power', 'node', '', 'many', '12', '2026-02-30 10:00', '2026-02-28 10:00', '10:00', '10:30'];
   const facts = await askForFacts({}, async () => answers.shift());
   expect(facts).toMatchObject({ trigger: 'node', manifests: undefined, nodes: 12 });
-  expect(facts.mendedAt - facts.beganAt).toBe(30 * 60_000);
+  expect(facts.resolvedAt - facts.beganAt).toBe(30 * 60_000);
   expect(output.err.match(/^Please write/gm)).toHaveLength(4);
 });
 

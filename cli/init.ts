@@ -12,51 +12,44 @@ import { triggerNames } from './init/outage-triggers.ts';
 import { storyForManifests } from './init/story-for-manifests.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { refuseExtra, UsageError } from './shared/arguments.ts';
+import { defineCommand, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The answers to the questions about an outage. */
 const outageArgs = {
-  trigger: { type: 'string', valueHint: 'NAME', description: `What started the outage: ${triggerNames.join(', ')}` },
-  change: { type: 'string', valueHint: 'PATH', description: 'For the trigger change: the manifest that was applied' },
-  nodes: { type: 'string', valueHint: 'N', description: 'The nodes of the cluster in the outage; by default 3' },
-  began: { type: 'string', valueHint: 'TIME', description: 'When the outage began, such as "2026-03-14 14:05"' },
-  mended: { type: 'string', valueHint: 'TIME', description: 'When its cause was gone, such as 14:40' },
-} as const;
+  trigger: option('NAME', `What triggered the outage: ${triggerNames.join(', ')}`),
+  change: option('PATH', 'With --trigger change: the manifest that was applied'),
+  nodes: option('N', 'The number of nodes during the outage (default: 3)'),
+  began: option('TIME', 'When the outage began, such as "2026-03-14 14:05"'),
+  resolved: option('TIME', 'When its cause was resolved, such as 14:40', { formerly: 'mended' }),
+};
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a first story with its manifests. Comments in it explain the format. Existing files are never overwritten. Exit code: 0 done, 1 the files cannot be written, 2 bad usage, or a file exists.',
+    'Writes a first story with its manifests; comments in it explain the format. With outage as its first argument, it asks about an outage of your own and writes its story. It never overwrites a file. Exit code: 0 done, 1 the files cannot be written, 2 bad usage, or a file exists.',
   examples: `EXAMPLES
 
-  troupe init             writes story.yaml and manifests/web.yaml into the current folder
-  troupe init shop        writes them into the folder shop, which it creates
-  troupe init shop --manifests shop/rendered
-                          writes shop/story.yaml about the manifests that you have
-  troupe init outage      asks about an outage of your own, and writes outage/story.yaml
-  troupe init outage march --trigger node --began "2026-03-14 14:05" --mended 14:40
-                          writes march/story.yaml; without a terminal, options have to answer the questions
-  troupe run story.yaml   plays the story
+  troupe init shop                            writes shop/story.yaml and shop/manifests/web.yaml
+  troupe init shop --manifests shop/rendered  writes a story for your own manifests
+  troupe init outage                          asks questions, and writes outage/story.yaml
+  troupe init outage march --trigger node --began "2026-03-14 14:05" --resolved 14:40
+                                              without a terminal, options answer the questions
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder to write to; by default the current one', required: false },
-    manifests: {
-      type: 'string',
-      valueHint: 'PATH',
-      description: 'Writes a story about these manifests: a file, a folder, a chart or a kustomization',
-    },
+    folder: { type: 'positional', description: 'The folder to write to (default: the current one)', required: false },
+    manifests: option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
     ...outageArgs,
   },
   async run({ args }) {
-    const option = Object.keys(outageArgs).find((name) => args[name] !== undefined);
+    const answered = Object.keys(outageArgs).find((name) => args[name] !== undefined);
     // Without a terminal and without answers, "outage" is the name of a folder, as in programs that were written earlier.
-    const isOutage = args._[0] === 'outage' && (process.stdin.isTTY || option !== undefined || args._.length > 1);
-    const [folder = isOutage ? 'outage' : '.', extra] = args._.slice(isOutage ? 1 : 0);
-    if (extra !== undefined) throw new UsageError('troupe init takes one folder', `leave ${extra} out`);
-    if (option !== undefined && !isOutage)
-      throw new UsageError(`--${option} is about an outage`, `write troupe init outage --${option} …`);
+    const isOutage = args._[0] === 'outage' && (process.stdin.isTTY || answered !== undefined || args._.length > 1);
+    const [folder = isOutage ? 'outage' : '.'] = args._.slice(isOutage ? 1 : 0);
+    refuseExtra(args._, isOutage ? 2 : 1);
+    if (answered !== undefined && !isOutage)
+      throw new UsageError(`--${answered} is only for an outage`, `write troupe init outage --${answered} …`);
     checkIsNew(join(folder, storyFile));
     const written = await (isOutage ? outageFiles(args, folder) : storyFiles(args.manifests, folder));
     const files = Object.entries(written).map(([name, text]) => ({ path: join(folder, name), text }));
@@ -64,8 +57,7 @@ export const command = defineCommand({
     for (const { path, text } of files) writeNewFile(path, text);
     printLine(`wrote ${files.map(({ path }) => path).join(' and ')}`);
     printLine(`run it: troupe run ${shellQuote(join(folder, storyFile))}`);
-    if (isOutage)
-      printLine('then complete what is marked with "To do" in it; troupe outages shows the file in a browser');
+    if (isOutage) printLine('then fill in the parts marked "To do"; troupe lab outages FILE shows it in a browser');
     return 0;
   },
 });
@@ -98,13 +90,13 @@ async function outageFiles(answers: OutageAnswers, folder: string): Promise<Writ
 }
 
 function noServiceIn(manifests: string): InputError {
-  const what = 'has no Service that leads to a Deployment, StatefulSet or DaemonSet';
+  const what = 'has no Service that selects a Deployment, StatefulSet or DaemonSet';
   return new InputError([{ file: manifests, what, fix: `see whether it starts: troupe run ${shellQuote(manifests)}` }]);
 }
 
 /** @throws UsageError for a file that exists */
 function checkIsNew(path: string): void {
-  if (existsSync(path)) throw new UsageError(`${path} exists already`, 'name an empty folder: troupe init my-story');
+  if (existsSync(path)) throw new UsageError(`${path} already exists`, 'name an empty folder: troupe init my-story');
 }
 
 /** Writes a file that does not exist yet, and its folders. @throws InputError */
@@ -114,6 +106,6 @@ function writeNewFile(path: string, text: string): void {
     writeFileSync(path, text, { flag: 'wx' });
   } catch (error) {
     const what = `cannot be written: ${(error as Error).message}`;
-    throw new InputError([{ file: path, what, fix: 'name a folder where you may write: troupe init FOLDER' }]);
+    throw new InputError([{ file: path, what, fix: 'name a writable folder: troupe init FOLDER' }]);
   }
 }

@@ -1,4 +1,4 @@
-/** `troupe nats-users`: writes the users of a cluster for its NATS servers, with a key for each of them. */
+/** `troupe generate nats-users`: writes the users of a cluster for its NATS servers, with a key for each of them. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,32 +10,29 @@ import { readTextFile } from '../deploy/manifests/text-file.ts';
 import { explainParserError } from '../deploy/manifests/yaml-text.ts';
 import { type NatsUser, parseUsers, UsersError, writeUsers } from '../deploy/nats/users.ts';
 import { plural } from '../deploy/text/counts.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { refuseExtra } from './shared/arguments.ts';
+import { defineCommand, flag, positional } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 import { writeFiles } from './shared/write-files.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes the users of a cluster for its NATS servers, and a key for each. Only the user of a key may then send and receive the messages of its host (docs/reference/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.',
+    "Writes the users of a cluster for its NATS servers, and a key for each. A host's messages can then be sent and received only with its key (docs/reference/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.",
   examples: `EXAMPLES
 
-  troupe files                                        writes deploy/nats/users.yaml, among others: list your hosts there
-  troupe nats-users deploy/nats/users.yaml users      users/users.conf for the servers, users/NAME.nk for each user
-  troupe nats-users deploy/nats/users.yaml users --overwrite
-                                                      after a change: new users get keys, and all others keep theirs
+  troupe generate files  writes deploy/nats/users.yaml: list your hosts there
+  troupe generate nats-users deploy/nats/users.yaml users
+                         writes users/users.conf, and users/NAME.nk for each user
 `,
   args: {
-    users: { type: 'positional', description: 'The file that lists the users', required: false },
-    folder: { type: 'positional', description: 'The folder to write to', required: false },
-    overwrite: { type: 'boolean', description: 'Replaces the users.conf that is there. Keys are never replaced' },
+    file: positional('The file that lists the users'),
+    folder: positional('The folder to write to'),
+    overwrite: flag('Replaces an existing users.conf; keys are never replaced'),
   },
   run({ args }) {
-    const [file, folder, extra] = args._;
-    if (file === undefined || folder === undefined)
-      throw new UsageError('troupe nats-users needs a file and a folder', 'write troupe nats-users users.yaml FOLDER');
-    if (extra !== undefined) throw new UsageError('troupe nats-users takes a file and a folder', `leave ${extra} out`);
+    const { file, folder } = args;
+    refuseExtra(args._, 2);
     const users = readUsers(file);
     const keys = users.map((user) => keyOf(user, folder));
     const text = writeUsers(users, (name) => keys[users.findIndex((user) => user.name === name)]?.publicKey ?? '');
@@ -46,7 +43,7 @@ export const command = defineCommand({
         { path: config, content: Buffer.from(text), mode: 0o644 },
         ...newKeys.map(({ path, seed }) => ({ path, content: seed, mode: 0o600 })),
       ],
-      { overwrites: args.overwrite === true, fix: 'replace it with --overwrite; all keys stay' },
+      { overwrites: args.overwrite === true, fix: 'replace it with --overwrite; all keys are kept' },
     );
     for (const { user, path } of newKeys) printLine(`${path}  the key of ${user}: --nats-nkey ${path}`);
     printLine(`${config}  for the NATS servers: ${plural(users.length, 'user', 'users')}`);
@@ -60,7 +57,7 @@ function readUsers(file: string): NatsUser[] {
   } catch (error) {
     if (error instanceof YAMLParseError) {
       const { fix } = explainParserError(error);
-      throw new InputError([{ file, what: `is no valid YAML: ${error.message}`, fix }]);
+      throw new InputError([{ file, what: `is not valid YAML: ${error.message}`, fix }]);
     }
     if (!(error instanceof UsersError)) throw error;
     const { field, what, fix } = error;
@@ -86,6 +83,6 @@ function keyOf({ name }: NatsUser, folder: string): UserKey {
     return { user: name, path, publicKey: key.getPublicKey(), seed: key.getSeed(), isNew };
   } catch (error) {
     if (error instanceof FileError) throw error;
-    throw new FileError(path, 'is no key of a user', 'remove it, and the user gets a new one');
+    throw new FileError(path, 'is not a user key', 'remove it, and the user gets a new one');
   }
 }

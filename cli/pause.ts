@@ -1,4 +1,4 @@
-/** `troupe pause`: stops the time of a live cluster. */
+/** `troupe cluster pause`: stops the time of a live cluster. */
 
 import { runArgs } from './live/find-runs.ts';
 import { requestTime } from './live/time-request.ts';
@@ -6,12 +6,12 @@ import { defineCommand } from './shared/cli-command.ts';
 
 /** The command. */
 export const command = defineCommand({
-  description: 'Stops the time of a live cluster. Exit code: 0 it stands still, 1 no cluster runs, or it refuses.',
+  description: 'Stops the clock of a live cluster. Exit code: 0 paused, 1 no cluster is running, or it refused.',
   examples: `EXAMPLES
 
-  troupe pause    the cluster stands still; kubectl waits for its answers
-  troupe step     the next message
-  troupe resume   it goes on
+  troupe cluster pause  requests from kubectl wait
+  troupe cluster step   delivers the next message
+  troupe cluster resume
 `,
   args: { ...runArgs },
   run: ({ args }) => requestTime('pause', args, { do: 'pause' }),

@@ -1,4 +1,4 @@
-/** `troupe record`: records a running cluster of several hosts in one trace. */
+/** `troupe trace record`: records a running cluster of several hosts in one trace. */
 
 import { currentCode } from '../deploy/code-version.ts';
 import { liveHosts, readCluster } from '../deploy/hosts/cluster-admin.ts';
@@ -15,7 +15,7 @@ import { chooseCluster } from './hosts/find-cluster.ts';
 import { untilSignal } from './live/until-signal.ts';
 import { natsClusterArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
 import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, option, under } from './shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from './shared/command-log.ts';
 import { parseTraceLevel } from './shared/recording.ts';
 import { parseDurationOption, parseSizeOption } from './trace/units.ts';
@@ -25,54 +25,35 @@ const natsTimeoutMs = 5_000;
 /** The command. */
 export const command = defineCommand({
   description:
-    'Records all hosts of a running cluster into one trace in causal order, until Ctrl-C or for a time. Exit code: 0 complete, 1 records are missing, or an error, 2 bad usage.',
+    'Records all hosts of a running cluster on NATS into one trace, in causal order. Exit code: 0 complete, 1 records are missing, or an error, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe record --nats nats://10.0.0.1:4222 -o run.troupe       until Ctrl-C
-  troupe record -o run.troupe --for 60s --level full            a minute of everything, from the servers in NATS_URL
-  troupe record -o run.troupe --max-bytes 4GB --max-age 1h      NATS keeps more, and not for long
-  troupe record -o run.troupe --since 10m                       what NATS still holds of recordings of the last ten minutes
-  troupe trace info run.troupe                                  what is in it
-
-LEVELS
-
-  messages   all that actors said and heard, their timers, lives and log lines
-  full       the state of every actor after every step, and what was written to disks, too
+  troupe trace record -o run.troupe --nats nats://10.0.0.1:4222  until Ctrl-C
+  troupe trace record -o run.troupe --for 60s --level full       one minute, with states
+  troupe trace record -o run.troupe --since 10m                  what NATS has buffered
 `,
   args: {
+    ...under('recording', {
+      output: option('FILE', 'The file to write', { alias: 'o' }),
+      level: option('LEVEL', 'What to record: messages (default), or full (states and disk writes too)'),
+      for: option('TIME', 'How long to record, such as 60s or 1h (default: until Ctrl-C)'),
+      since: option(
+        'TIME',
+        'Records nothing new, and fetches what NATS still holds of earlier recordings: since 10m ago, or since 2026-03-01T12:00:00Z',
+      ),
+      'max-bytes': option(
+        'SIZE',
+        'The size of the buffer in NATS; the oldest records are dropped first (default: 1GB)',
+      ),
+      'max-age': option('TIME', 'How long records stay in that buffer (default: 24h)'),
+    }),
     ...natsClusterArgs,
     ...logArgs,
-    output: { type: 'string', alias: 'o', description: 'The file to write', valueHint: 'FILE' },
-    level: {
-      type: 'string',
-      description: 'What the trace has: messages (the default), or full (states too)',
-      valueHint: 'LEVEL',
-    },
-    for: {
-      type: 'string',
-      description: 'The duration, such as 60s, 5m or 1h; by default until Ctrl-C',
-      valueHint: 'TIME',
-    },
-    since: {
-      type: 'string',
-      description:
-        'Records nothing new, and fetches what NATS holds of earlier recordings: since 10m ago, or since 2026-03-01T12:00:00Z',
-      valueHint: 'TIME',
-    },
-    'max-bytes': {
-      type: 'string',
-      description: 'The size of the buffer in NATS; by default 1GB; the oldest records are dropped first',
-      valueHint: 'SIZE',
-    },
-    'max-age': {
-      type: 'string',
-      description: 'How long records stay in that buffer; by default 24h',
-      valueHint: 'TIME',
-    },
   },
   async run({ args }) {
     const path = args.output;
-    if (path === undefined || path === '') throw new UsageError('troupe record needs a file', 'write -o run.troupe');
+    if (path === undefined || path === '')
+      throw new UsageError('troupe trace record needs a file', 'write -o run.troupe');
     const level = parseTraceLevel(args.level ?? 'messages', ['messages', 'full']);
     const lastMs = args.for === undefined ? undefined : parseDurationOption('for', args.for);
     // A timer of Node fires at once if it is set for more than 24.8 days.
@@ -88,7 +69,7 @@ LEVELS
     };
     const sinceMs = args.since === undefined ? undefined : parseSince(args.since);
     if (sinceMs !== undefined && (args['max-bytes'] ?? args['max-age']) !== undefined)
-      throw new UsageError('--since only reads the buffer in NATS', 'leave out --max-bytes and --max-age');
+      throw new UsageError('--since only reads the buffer in NATS', 'omit --max-bytes and --max-age');
     const nats = parseNatsOptions(args, 'troupe record');
     let isAllThere = true;
     const record = async (signal: AbortSignal, output: CommandOutput) => {
@@ -104,9 +85,7 @@ LEVELS
       } catch (error) {
         const { syscall, message } = error as NodeJS.ErrnoException;
         if (syscall === undefined) throw error;
-        throw new InputError([
-          { file: path, what: `cannot be written: ${message}`, fix: 'name another file by -o FILE' },
-        ]);
+        throw new InputError([{ file: path, what: `cannot be written: ${message}`, fix: 'name another file with -o' }]);
       } finally {
         await link.close();
       }
@@ -170,7 +149,7 @@ async function recordCluster(
     warn,
   });
   const until = lastMs === undefined ? 'until Ctrl-C' : `for ${lastMs / 1000} s`;
-  print(`troupe record  cluster ${cluster}  level ${level}  ${until}`);
+  print(`troupe trace record  cluster ${cluster}  level ${level}  ${until}`);
   // Not `AbortSignal.any` with a timeout: Node 20 may collect the timeout, which then never fires.
   const over = new AbortController();
   const end = () => over.abort();
@@ -181,7 +160,9 @@ async function recordCluster(
   const counts = await session.run(over.signal).finally(() => clearTimeout(timer));
   for (const line of summaryLines(counts, path, performance.now() - began)) print(line);
   if (!session.isAllRead)
-    print(`NATS may hold more. To fetch it: troupe record -o FILE --since ${new Date(header.epochMs).toISOString()}`);
+    print(
+      `NATS may hold more. To fetch it: troupe trace record -o FILE --since ${new Date(header.epochMs).toISOString()}`,
+    );
   return counts;
 }
 
@@ -196,7 +177,7 @@ async function fetchCluster(
   const { cluster, path, level, lastMs = Number.POSITIVE_INFINITY } = request;
   const header = await headerOf(client, request);
   const untilMs = Math.min(sinceMs + lastMs, Date.now());
-  print(`troupe record  cluster ${cluster}  level ${level}  since ${new Date(sinceMs).toISOString()}`);
+  print(`troupe trace record  cluster ${cluster}  level ${level}  since ${new Date(sinceMs).toISOString()}`);
   const options = { connection: client.nats, cluster, path, header, sinceMs, untilMs, warn };
   const { counts, fromMs, toMs } = await fetchRecording(options, signal);
   for (const line of summaryLines(counts, path, toMs - fromMs)) print(line);
@@ -211,11 +192,11 @@ function summaryLines(
   const lines = [
     `${path}: ${messages} messages of ${hosts} host${hosts === 1 ? '' : 's'} in ${(ms / 1000).toFixed(1)} s, ${records} records, ${bytes} bytes`,
   ];
-  if (lost > 0) lines.push(`${lost} records are lost; where they were is told in the file`);
+  if (lost > 0) lines.push(`${lost} records were lost; the file marks where`);
   if (uncountedGaps > 0) {
     const places = uncountedGaps === 1 ? 'one place' : `${uncountedGaps} places`;
     lines.push(`an unknown number of records is missing in ${places}, which the file marks`);
   }
-  if (unordered > 0) lines.push(`${unordered} messages were received whose sending is not in the file`);
+  if (unordered > 0) lines.push(`${unordered} messages are recorded as received, but not as sent`);
   return lines;
 }

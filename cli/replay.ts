@@ -1,4 +1,4 @@
-/** `troupe replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
+/** `troupe trace replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
 import { InputError } from '../deploy/input-error.ts';
 import { shellQuote } from '../deploy/text/shell-quote.ts';
@@ -12,8 +12,7 @@ import { TraceReplay } from '../replay/actor/replay.ts';
 import { describeRerun, describeVersions } from '../replay/rerun/other-troupe.ts';
 import { headerOf } from '../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords } from '../replay/walk/addresses.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, flag, option, positional } from './shared/cli-command.ts';
 import { formatColumns } from './shared/columns.ts';
 import { subjectPatterns } from './shared/subject-patterns.ts';
 import { printLine } from './shared/terminal.ts';
@@ -25,32 +24,21 @@ import { parseDurationOption } from './trace/units.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Gives actors exactly the inputs of a recorded run (messages, timers, random numbers, disks), and compares what they do. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
+    'Feeds each actor exactly its recorded inputs (messages, timers, random numbers, disks), and compares its outputs. This works for traces of several hosts, too. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe replay run.troupe                                   every actor of the trace, each by itself
-  troupe replay run.troupe --actor scheduler                 one of them, with its helpers
-  troupe replay run.troupe --actor 'node.*.kubelet'          all kubelets
-  troupe replay run.troupe --actor scheduler --continue
-                                                             after a change of its code: all that it does otherwise
-
-Traces of several hosts, made by troupe record, are replayed as well.
+  troupe trace replay run.troupe                               every actor, each in isolation
+  troupe trace replay run.troupe --actor 'node.*.kubelet'      all kubelets
+  troupe trace replay run.troupe --actor scheduler --continue  all that a code change alters
 `,
   args: {
-    trace: { type: 'positional', description: 'A trace of level messages or full', required: false },
-    actor: {
-      type: 'string',
-      description: 'Only actors with these words in their address, or that match this subject',
-      valueHint: 'ACTOR',
-    },
-    continue: { type: 'boolean', description: 'Continues after a difference, and lists all differences' },
-    until: { type: 'string', description: 'Only up to this time since the beginning, such as 90s', valueHint: 'TIME' },
+    trace: positional('A trace of level messages or full'),
+    actor: option('ACTOR', 'Only actors with these words in their address, or that match this subject'),
+    continue: flag('Continues after a difference, and lists all differences'),
+    until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m'),
   },
   run({ args }) {
-    const [path] = args._;
-    if (path === undefined)
-      throw new UsageError('troupe replay needs a trace', 'name a file that --record has written');
-    const reader = new TraceReader(path);
+    const reader = new TraceReader(args.trace);
     try {
       return replayActors(reader, checkedHeader(reader), args);
     } finally {
@@ -84,7 +72,7 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
       if (args.continue !== true) throw new DifferenceFound(difference.address);
     },
   });
-  printLine(`troupe replay  ${reader.path}  ${describeVersions(header)}`);
+  printLine(`troupe trace replay  ${reader.path}  ${describeVersions(header)}`);
   try {
     for (const record of reader.records({ toMs: beginMs + untilMs })) traceReplay.handleRecord(record);
     // A trace that was cut off may end in the middle of a step.
@@ -94,7 +82,7 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
   }
   const players = [...traceReplay.replayers.values()];
   for (const difference of differences) for (const line of printDifference(difference, beginMs)) printLine(line);
-  for (const line of formatColumns([['KIND', 'ACTORS', 'TOOK', 'DID AS RECORDED'], ...replayRows(players)]))
+  for (const line of formatColumns([['KIND', 'ACTORS', 'INPUTS', 'AS RECORDED'], ...replayRows(players)]))
     printLine(line);
   for (const line of missing) printLine(line);
   const { skippedInputs } = traceReplay;
@@ -107,9 +95,11 @@ function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs
 
 function verdictOf(differences: number, players: readonly ActorReplayer[], isWhole: boolean, args: ReplayArgs): string {
   if (differences > 0)
-    return args.continue === true ? `DIFFERENT in ${differences} things` : 'DIFFERENT   --continue tells all of it';
+    return args.continue === true
+      ? `DIFFERENT in ${differences} places`
+      : 'DIFFERENT   --continue lists all differences';
   if (players.every(({ inputs }) => inputs === 0)) return 'INCOMPLETE   nothing could be replayed';
-  return isWhole ? 'SAME' : 'INCOMPLETE   no difference in the records that are there';
+  return isWhole ? 'SAME' : 'INCOMPLETE   no difference in the available records';
 }
 
 /** Returns a filter for addresses: a subject with `*` or `>`, or words of an address such as `node-1.kubelet`. */
@@ -134,13 +124,13 @@ function checkedHeader(reader: TraceReader): TraceHeader {
   const header = headerOf(reader);
   if (header.level !== 'inputs') return header;
   const { path } = reader;
-  throw inputError(path, 'has no messages, only what came from outside', describeRerun(path, header, 'messages'));
+  throw inputError(path, 'has no messages, only outside inputs', describeRerun(path, header, 'messages'));
 }
 
 function noActorError({ path, index }: TraceReader, actor: string): InputError {
   const close = closestAddress([...index.actors.keys()], actor);
-  const list = `troupe walk ${shellQuote(path)} 'until 10s' actors lists those of a moment`;
-  return inputError(path, `has nobody at "${actor}"`, close === undefined ? list : `did you mean "${close}"?`);
+  const list = `troupe trace walk ${shellQuote(path)} 'until 10s' actors lists the actors at that time`;
+  return inputError(path, `has no actor at "${actor}"`, close === undefined ? list : `did you mean "${close}"?`);
 }
 
 function inputError(file: string, what: string, fix: string): InputError {
@@ -150,7 +140,7 @@ function inputError(file: string, what: string, fix: string): InputError {
 /** Returns lines that describe one difference. Times count from `fromMs`. */
 function printDifference({ address, during, recorded, replayed, why }: OutputDifference, fromMs: number): string[] {
   const line = (record: TraceRecord) => formatRecordLine(record, fromMs, false).trimStart();
-  const lines = [`${address} does something else:`, `  it takes  ${line(during)}`];
+  const lines = [`${address} behaves differently:`, `  input     ${line(during)}`];
   if (why !== undefined) return [...lines, `  but       ${why}`];
   const now = replayed && toRecord(replayed, address, during);
   lines.push(`  recorded  ${recorded === undefined ? 'nothing more' : line(recorded)}`);

@@ -1,4 +1,4 @@
-/** `troupe rerun`: plays a recorded run again, and checks that it is the same. */
+/** `troupe trace rerun`: plays a recorded run again, and checks that it is the same. */
 
 import { FileError } from '../deploy/file-error.ts';
 import { type CauseId, causeChainOf } from '../deploy/trace/causality.ts';
@@ -17,9 +17,9 @@ import { type RecordedRun, readRecordedRun } from '../replay/rerun/recorded-run.
 import type { Rerun } from '../replay/rerun/rerun.ts';
 import { type RecordDifference, RerunDivergedError } from '../replay/rerun/rerun-comparison.ts';
 import { recordOtherRun } from '../replay/whatif/other-run.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
-import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
+import { conflictOf, UsageError } from './shared/arguments.ts';
+import { defineCommand, flag } from './shared/cli-command.ts';
+import { parseRecordingOptions, recordingArgs, traceArg } from './shared/recording.ts';
 import { printLine } from './shared/terminal.ts';
 import { missingLinesUntil } from './trace/damage.ts';
 import { printField } from './trace/field-lines.ts';
@@ -28,36 +28,29 @@ import { formatRecordLine } from './trace/record-line.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a recorded run again in virtual time, and compares its fingerprint and every message. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
+    'Repeats a recorded run in virtual time, and compares its fingerprint and every message. Exit code: 0 same, 1 different, incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe run experiments/guestbook.yaml --record run.troupe     records a run
-  troupe rerun run.troupe                                       plays it again, and compares every message
-  troupe rerun run.troupe --check                               plays it twice: is every actor repeatable?
-  troupe rerun run.troupe --record more.troupe --level full     the same run, with more of it written down
+  troupe trace rerun run.troupe                                    is the run still the same?
+  troupe trace rerun run.troupe --twice                            is every actor deterministic?
+  troupe trace rerun run.troupe --record more.troupe --level full  records it in more detail
 `,
   args: {
-    trace: { type: 'positional', description: 'The file written by --record', required: false },
-    check: {
-      type: 'boolean',
-      description: 'Runs it twice, and compares every random number, message and timer',
-    },
+    trace: traceArg,
+    twice: flag('Runs it twice, and compares every random number, message and timer', { formerly: 'check' }),
     ...recordingArgs,
   },
   run({ args }) {
-    const [path] = args._;
-    if (path === undefined) throw new UsageError('troupe rerun needs a trace', 'name a file that --record has written');
+    const path = args.trace;
     const recording = parseRecordingOptions(args);
-    if (recording !== undefined && args.check === true) {
-      throw new UsageError('--check keeps no record', 'leave one of --check and --record out');
-    }
+    if (recording !== undefined && args.twice === true) throw conflictOf('twice', 'record');
     if (recording?.path === path) {
-      throw new UsageError(`${path} cannot be read and written at once`, 'write --record to another file');
+      throw new UsageError(`${path} cannot be read and written at once`, 'record to another file');
     }
     const run = readRecordedRun(path);
     printIntroduction(run);
     try {
-      return args.check === true ? rerunTwice(run) : rerunOnce(run, recording);
+      return args.twice === true ? rerunTwice(run) : rerunOnce(run, recording);
     } catch (error) {
       const lines = describeDivergence(error, run);
       if (lines === undefined) throw error;
@@ -73,10 +66,10 @@ export const command = defineCommand({
 function printIntroduction({ path, header, isComplete }: RecordedRun): void {
   const { seed, epochMs, cluster, level } = header;
   const began = new Date(epochMs).toISOString();
-  printLine(`troupe rerun  ${path}  level ${level}  seed ${seed}  ${cluster.nodes.length} nodes  began ${began}`);
+  printLine(`troupe trace rerun  ${path}  level ${level}  seed ${seed}  ${cluster.nodes.length} nodes  began ${began}`);
   const changes = describeChanges(header);
   if (changes !== undefined) printLine(`what if  ${changes}`);
-  if (!isOwnTrace(header)) printLine(`${describeVersions(header)}, which may play another run`);
+  if (!isOwnTrace(header)) printLine(`${describeVersions(header)}, which may run it differently`);
   if (isComplete) return;
   const reader = new TraceReader(path);
   for (const line of missingLinesUntil(reader)) printLine(line);
@@ -89,7 +82,7 @@ function rerunOnce(run: RecordedRun, recording: RecordingOptions | undefined): n
     const watching = record && { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record) };
     const { rerun, records, failure } = rerunAndCompare(run, watching);
     printExtent(rerun);
-    if (records > 0) printLine(`${records.toLocaleString('en-US')} records came again as they are in the file`);
+    if (records > 0) printLine(`${records.toLocaleString('en-US')} records match the file`);
     if (failure !== undefined) printLine(`it ends as the recorded run did: ${failure.message.split('\n')[0]}`);
     if (records > 0 || rerun.checkpoints > 0) return printVerdict(run, rerun);
     printLine('INCOMPLETE   the file has nothing to compare with');
@@ -102,7 +95,7 @@ function rerunOnce(run: RecordedRun, recording: RecordingOptions | undefined): n
 function rerunTwice(run: RecordedRun): number {
   const { rerun, happenings } = checkDeterminism(run);
   printExtent(rerun);
-  printLine(`two runs did the same: ${happenings.toLocaleString('en-US')} draws, messages, timers and writes`);
+  printLine(`both runs match: ${happenings.toLocaleString('en-US')} draws, messages, timers and writes`);
   return printVerdict(run, rerun);
 }
 
@@ -115,7 +108,9 @@ function printVerdict({ isComplete }: RecordedRun, { fingerprint }: Rerun): numb
 }
 
 function printExtent({ inputs, checkpoints, elapsedMs }: Rerun): void {
-  printLine(`${inputs} inputs in ${(elapsedMs / 1000).toFixed(1)} s of its time, compared at ${checkpoints} places`);
+  printLine(
+    `${inputs} inputs in ${(elapsedMs / 1000).toFixed(1)} s of virtual time, compared at ${checkpoints} checkpoints`,
+  );
 }
 
 /** Returns lines that describe how a rerun diverged; undefined for any other error. */
@@ -127,10 +122,10 @@ function describeDivergence(error: unknown, { path, header }: RecordedRun): stri
   if (error instanceof NondeterminismError) return printNondeterminism(error, epochMs);
   // Another version may have recorded a set-up that this one cannot even start.
   if (!isOwnTrace(header) && error instanceof Error && !(error instanceof FileError) && !('syscall' in error))
-    return [error.message, `Troupe ${recorderOf(header)} plays it as it was`];
+    return [error.message, `Troupe ${recorderOf(header)} runs it as recorded`];
   if (!(error instanceof ReplayDivergedError)) return undefined;
   if (level !== 'inputs') return [error.message];
-  return [error.message, 'a record of level messages tells the first message that is another one: --level messages'];
+  return [error.message, 'to see the first message that differs, record with --level messages'];
 }
 
 /**
@@ -145,7 +140,7 @@ function printCauses(path: string, { recorded, rerun }: RecordDifference, fromMs
   try {
     const { records } = causeChainOf(reader, cause);
     if (records.length === 0) return [];
-    return ['what led there:', ...records.map((record) => `  ${formatRecordLine(record, fromMs, false).trimStart()}`)];
+    return ['what led to it:', ...records.map((record) => `  ${formatRecordLine(record, fromMs, false).trimStart()}`)];
   } finally {
     reader.close();
   }
@@ -171,13 +166,13 @@ function printRecordDifference({ place, recorded, rerun }: RecordDifference, fro
 /** Describes how two runs with the same code, seed and inputs differ, and which actor caused it. */
 function printNondeterminism({ first, second, during }: NondeterminismError, fromMs: number): string[] {
   const lines = [
-    `${(first ?? second)?.who ?? 'nobody'} is not repeatable:`,
+    `${(first ?? second)?.who ?? 'the run'} is not deterministic:`,
     `  the first run   ${formatRunEvent(first, fromMs)}`,
     `  the second run  ${formatRunEvent(second, fromMs)}`,
   ];
   if (first !== undefined && second !== undefined) lines.push(...printField(first, second, 'first', 'second'));
-  if (during !== undefined) lines.push(`while it took    ${formatRunEvent(during, fromMs)}`);
-  return [...lines, 'look there for a clock, randomness, or an order that comes from outside'];
+  if (during !== undefined) lines.push(`while handling   ${formatRunEvent(during, fromMs)}`);
+  return [...lines, 'check it for use of a real clock, unseeded randomness, or an order that depends on the host'];
 }
 
 function formatRecord(record: TraceRecord | undefined, fromMs: number): string {

@@ -1,4 +1,4 @@
-/** `troupe resume`: lets a paused cluster go on. */
+/** `troupe cluster resume`: resumes a paused cluster. */
 
 import { runArgs } from './live/find-runs.ts';
 import { requestTime } from './live/time-request.ts';
@@ -6,11 +6,10 @@ import { defineCommand } from './shared/cli-command.ts';
 
 /** The command. */
 export const command = defineCommand({
-  description: 'Lets a paused cluster go on. Exit code: 0 it runs, 1 no cluster runs, or it refuses.',
+  description: 'Resumes a paused cluster. Exit code: 0 resumed, 1 no cluster is running, or it refused.',
   examples: `EXAMPLES
 
-  troupe resume               it goes on where it stands
-  troupe resume --port 6443   of several clusters the one with this port
+  troupe cluster resume --port 6443  if several are running, the one on this port
 `,
   args: { ...runArgs },
   run: ({ args }) => requestTime('resume', args, { do: 'resume' }),

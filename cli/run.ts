@@ -1,4 +1,4 @@
-/** `troupe run`: plays a story, or applies manifests to a cluster. */
+/** `troupe run`: runs a story, or applies manifests to a cluster. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,64 +20,49 @@ import { reasonsOf } from '../lab/trial/reasons.ts';
 import { type RunResult, runOnce } from '../lab/trial/run-once.ts';
 import type { PageRecording } from '../page/snapshot/recording-requests.ts';
 import { type PageAccess, pageArgs, parsePageAccess } from './live/page-access.ts';
-import { isTurnedOff, UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { isTurnedOff } from './shared/arguments.ts';
+import { defineCommand, flag, option, positional, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { describeError } from './shared/describe-error.ts';
 import { prepareHeapFor } from './shared/larger-heap.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
-import { changesOf, strictArgs } from './shared/story-changes.ts';
+import { changesOf, storyArgs } from './shared/story-changes.ts';
 import { StoryLog } from './shared/story-log.ts';
 import { printStoryWarnings } from './shared/story-warnings.ts';
 import { printJson, printLine, printNote, terminalOutput } from './shared/terminal.ts';
 
 /** The command. */
 export const command = defineCommand({
-  description: 'Runs a story and checks its expectations. Exit code: 0 passed, 1 failed or bad input, 2 bad usage.',
+  description:
+    'Runs a story and checks its expectations. Manifests are applied to five nodes, and must become ready and answer requests. Exit code: 0 passed, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe run experiments/guestbook.yaml                          plays a story
-  troupe run guestbook                                           plays a shipped experiment, from any folder
-  troupe run experiments/guestbook.yaml --seed 7                 another run of it
-  troupe run experiments/guestbook.yaml --set cluster.nodes=20   with more nodes
-  troupe run experiments/guestbook.yaml --check                  only looks for mistakes
-  troupe run experiments/guestbook.yaml --record run.troupe      leaves a trace: troupe trace, troupe rerun
-  troupe run experiments/guestbook.yaml --page                   shows it in a browser, with time under your hand
-  troupe run manifests/ extra.yaml --quiet                       do these become ready, answer, and keep running?
+  troupe run guestbook                            a shipped experiment
+  troupe run experiments/guestbook.yaml --seed 7  a story file, with another seed
+  troupe run guestbook --set cluster.nodes=20     with more nodes
+  troupe run guestbook --record run.troupe        records it for troupe trace
+  troupe run guestbook --page                     shows it in a browser
+  troupe run manifests/ extra.yaml --quiet        do these become ready and keep running?
 `,
   args: {
-    story: {
-      type: 'positional',
-      description:
-        'A story file, the name of a shipped experiment, or manifests (files, folders), which are applied to five nodes',
-      required: false,
-    },
-    seed: { type: 'string', description: 'The seed of the run; the same seed gives the same run', valueHint: 'N' },
-    set: {
-      type: 'string',
-      description: 'Sets a field of the story, as in --set cluster.nodes=20; may be repeated',
-      valueHint: 'PATH=VALUE',
-    },
-    variant: { type: 'string', description: 'Plays a variant of the story, such as fixed', valueHint: 'NAME' },
-    ...strictArgs,
-    ...recordingArgs,
-    json: { type: 'boolean', description: 'Prints JSON, one object per line; the last one is the outcome' },
-    quiet: { type: 'boolean', description: 'Prints only the result' },
-    'no-invariants': {
-      type: 'boolean',
-      description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
-    },
+    story: positional('A story file, the name of a shipped experiment, or files and folders with manifests', {
+      isList: true,
+    }),
+    ...under('story', {
+      seed: option('N', 'The random seed; the same seed gives the same run'),
+      ...storyArgs,
+      check: flag('Validates the story and its manifests without running it'),
+    }),
     ...pageArgs,
+    ...under('output', {
+      json: flag('Prints JSON, one object per line; the last one is the outcome'),
+      quiet: flag('Prints only the result'),
+    }),
+    ...recordingArgs,
     ...logArgs,
-    check: { type: 'boolean', description: 'Only checks the story and its manifests, and does not run it' },
   },
   async run({ args, rawArgs }) {
-    const paths = args._;
-    if (paths.length === 0) {
-      throw new UsageError('troupe run needs a story', 'name one, such as troupe run experiments/guestbook.yaml');
-    }
-    const script = loadStory(paths, {
+    const script = loadStory(args._, {
       set: changesOf(args, rawArgs),
       ...(args.seed !== undefined && { seed: args.seed }),
     });
@@ -87,7 +72,7 @@ export const command = defineCommand({
     if (args.check) {
       printStoryWarnings(script, { asJson });
       if (asJson) printJson(JSON.stringify({ type: 'check', file: script.file, passed: true }));
-      else printLine(`${script.file}: right`);
+      else printLine(`${script.file} is valid`);
       return 0;
     }
     if (!asJson) printStoryWarnings(script);
@@ -150,7 +135,7 @@ function reportResult(script: PreparedStory, reporter: RunReporter, result: RunR
   else log.write('error', `failed: ${reasons.join('; ')}`, { fingerprint });
   if (outcome === undefined) {
     // An actor threw an error, which is a bug of Troupe. The error names the actor; the command repeats the run.
-    printNote(`${describeError(error)}\nfingerprint ${fingerprint}\nreplay: ${replayCommand(script)}`);
+    printNote(`${describeError(error)}\nfingerprint ${fingerprint}\nrepeat: ${replayCommand(script)}`);
     return 1;
   }
   reporter.end({ ...outcome, ...playFix(script, outcome) });

@@ -1,4 +1,4 @@
-/** `troupe site`: writes the static folder in which a cluster runs in the browser. */
+/** `troupe generate site`: writes the static folder in which a cluster runs in the browser. */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,27 +6,26 @@ import { gzipSync } from 'node:zlib';
 import { FileError } from '../deploy/file-error.ts';
 import { hashOf, type SiteFile, siteFiles } from '../page/site/site-files.ts';
 import { parseRelease, releaseFile } from '../page/site/site-release.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { refuseExtra } from './shared/arguments.ts';
+import { defineCommand, positional } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 import { writeFiles } from './shared/write-files.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Writes a folder with a cluster that runs in the browser, and all experiments. Any web server can serve it, below any path; so can GitHub Pages (docs/guides/site.md). A folder that an earlier version has written is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
+    'Writes a static site that runs a cluster in the browser, with all experiments. Any web server can serve it under any path, including GitHub Pages (docs/guides/site.md). A site from an earlier version is updated. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe site site                        writes the folder site
-  python3 -m http.server --directory site serves it: open http://localhost:8000/
+  troupe generate site site
+  python3 -m http.server --directory site  then open http://localhost:8000/
 `,
   args: {
-    folder: { type: 'positional', description: 'The folder to write to', required: false },
+    folder: positional('The folder to write to'),
   },
   run({ args }) {
-    const [folder, extra] = args._;
-    if (folder === undefined) throw new UsageError('troupe site needs a folder', 'write troupe site FOLDER');
-    if (extra !== undefined) throw new UsageError('troupe site takes one folder', `leave ${extra} out`);
+    const { folder } = args;
+    refuseExtra(args._, 1);
     const files = siteFiles();
     const obsolete = earlierFiles(folder, files);
     const prepared = files.map(({ path, content }) => ({ path: join(folder, path), content, mode: 0o644 }));
@@ -34,7 +33,7 @@ export const command = defineCommand({
     for (const path of obsolete) rmSync(path);
     const bytes = files.reduce((sum, { content }) => sum + gzipSync(content).length, 0);
     printLine(`${folder}  ${files.length} files, ${(bytes / 1e6).toFixed(2)} MB compressed`);
-    printLine(`Look at it: python3 -m http.server --directory ${folder}, then open http://localhost:8000/`);
+    printLine(`To view it: python3 -m http.server --directory ${folder}, then open http://localhost:8000/`);
     return 0;
   },
 });
@@ -42,7 +41,7 @@ export const command = defineCommand({
 /**
  * Returns the files of an earlier release that this one lacks.
  *
- * @throws FileError for a file that is in the way and is not as `troupe site` has written it
+ * @throws FileError for a file that is in the way and is not as `troupe generate site` has written it
  */
 function earlierFiles(folder: string, files: readonly SiteFile[]): string[] {
   const worker = join(folder, releaseFile);
@@ -57,7 +56,7 @@ function earlierFiles(folder: string, files: readonly SiteFile[]): string[] {
   });
   if (changed !== undefined) {
     const fix = 'name another folder, or delete this file';
-    throw new FileError(join(folder, changed.path), 'exists already, and is not of troupe site', fix);
+    throw new FileError(join(folder, changed.path), 'already exists, and was not written by troupe generate site', fix);
   }
   const written = new Set(files.map(({ path }) => path));
   return Object.keys(earlier?.files ?? {})

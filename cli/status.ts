@@ -5,20 +5,21 @@ import type { FaultAnswer } from '../deploy/faults/fault-requests.ts';
 import { type LiveStatus, requestControl, requestStatus } from '../deploy/live/control.ts';
 import { type ClusterRun, findRuns, noRunMessage, runArgs } from './live/find-runs.ts';
 import { contextFor, type KubeconfigContext } from './live/kubeconfig-contexts.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, jsonLines } from './shared/cli-command.ts';
 import { printJson, printLine } from './shared/terminal.ts';
 
 /** The command. */
 export const command = defineCommand({
-  description: 'Lists the running clusters and their state. Exit code: 0 a cluster runs, 1 none runs.',
+  description: 'Lists the running clusters and their state. Exit code: 0 a cluster is running, 1 none is.',
   examples: `EXAMPLES
 
-  troupe status                            all clusters that run
-  troupe status --port 6443                the one with this port
-  troupe status --data-dir ~/my-cluster    the one with these data
-  troupe status --json                     an object a line
+  troupe status              all running clusters
+  troupe status --port 6443  the one on this port
 `,
-  args: { ...runArgs, json: { type: 'boolean', description: 'Prints JSON, one object per line' } },
+  args: {
+    ...runArgs,
+    json: jsonLines,
+  },
   async run({ args }) {
     const runs = findRuns(args);
     for (const [i, run] of runs.entries()) {
@@ -77,7 +78,7 @@ function statusRows(run: ClusterRun, { liveStatus, health, faults }: RunInspecti
     ['server', run.server || (liveStatus?.isReady === true ? 'none on this host' : 'not yet')],
   ];
   if (run.kubeconfig !== undefined) rows.push(['kubeconfig', run.kubeconfig]);
-  rows.push(['data', run.dataDir ?? 'none: it is gone when it ends']);
+  rows.push(['data', run.dataDir ?? 'none: the cluster is lost when it stops']);
   if (liveStatus === undefined) return [...rows, ['state', 'does not answer']];
   rows.push(['state', describeState(liveStatus, health)]);
   if (faults.length > 0) rows.push(['faults', faults.join('; ')]);
@@ -95,7 +96,7 @@ export function describeState(
   { isReady, isPaused, unwritable = [] }: LiveStatus,
   health: ServerHealth | undefined,
 ): string {
-  if (isPaused) return 'paused: troupe resume lets it go on';
+  if (isPaused) return 'paused: resume it with troupe cluster resume';
   if (!isReady) return 'starting';
   if (health === undefined) return 'started';
   if (health === 'silent') return 'not ready: the API server does not answer';

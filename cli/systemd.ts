@@ -1,11 +1,13 @@
-/** `troupe systemd`: writes the files with which systemd runs `troupe up` or `troupe host` on this machine. */
+/** `troupe generate systemd`: writes the files with which systemd runs `troupe up` or `troupe cluster join` on this machine. */
 
 import { hostname } from 'node:os';
 import { readCredentials } from '../engine/nats/credentials.ts';
+import { movedCommands } from './dispatch/command-tree.ts';
 import { command as host } from './host.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from './nats/options.ts';
 import { UsageError } from './shared/arguments.ts';
 import type { CliCommand, CommandGroup } from './shared/cli-command.ts';
+import { flag, option, under } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 import { writeFiles } from './shared/write-files.ts';
 import { checkValues } from './systemd/check-values.ts';
@@ -15,29 +17,22 @@ import { command as up } from './up.ts';
 
 const examples = `EXAMPLES
 
-  troupe systemd up --nats nats://10.0.0.1:4222 --control-plane 3 --nodes 0 --listen 0.0.0.0
-                                             this machine has a replica of the control plane
-  troupe systemd host --nats nats://10.0.0.1:4222 --nodes 500
-                                             this machine has nodes
-  systemctl enable --now troupe-host@NAME    starts it, now and after each boot
+  troupe generate systemd up --nats nats://10.0.0.1:4222 --control-plane 3 --listen 0.0.0.0
+  troupe generate systemd host --nats nats://10.0.0.1:4222 --nodes 500
+  systemctl enable --now troupe-host@NAME
 
-  The service runs in the folder /var/lib/troupe/NAME. Write other paths from / on. Files with keys for NATS are copied.
+The service runs in /var/lib/troupe/NAME, so use absolute paths. NATS key files are copied.
 `;
 
 /** The options besides those of the command that becomes a service. */
-const ownArgs = {
-  root: {
-    type: 'string',
-    description: 'Writes below this folder instead of /, for an image or another machine',
-    valueHint: 'DIR',
-  },
-  overwrite: { type: 'boolean', description: 'Replaces files that are there and differ' },
-} as const;
+const ownArgs = under('service', {
+  root: option('DIR', 'Writes under this folder instead of /, for an image or another machine'),
+  overwrite: flag('Replaces existing files that differ'),
+});
 
 /** The command. */
 export const command: CommandGroup = {
-  description:
-    'Writes the unit, the options and the keys with which systemd runs a host on this machine. The options are those of troupe up and troupe host.',
+  description: 'Writes the systemd unit, options and keys that run a host as a service on this machine.',
   examples,
   parts: { up: serviceCommand('up', up), host: serviceCommand('host', host) },
 };
@@ -46,13 +41,13 @@ export const command: CommandGroup = {
 function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
   const definitions = { ...ownArgs, ...command.args };
   return {
-    description: `Writes the files with which systemd runs troupe ${name} on this machine. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
+    description: `Writes a systemd service that runs troupe ${movedCommands.get(name) ?? name}, with the same options. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
     examples,
     args: definitions,
     run({ args, rawArgs }) {
       const given = args as NatsArgs & { name?: string; root?: string; overwrite?: boolean; role?: string };
       if (args['end-with-stdin'] === true)
-        throw new UsageError('--end-with-stdin would end the service at once', 'leave it away');
+        throw new UsageError('--end-with-stdin would stop the service immediately', 'omit it');
       // What is wrong with an option, an address or a key is said now, and not in the journal.
       checkValues(name, args as Record<string, string | undefined>, rawArgs);
       if (name === 'host' || isOnNats(given)) readCredentials(parseNatsOptions(given, name));
@@ -60,6 +55,7 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
       const options = typedOptions(definitions, rawArgs);
       const isOwn = (option: string) => option in natsArgs || option in ownArgs || option === 'name';
       const words = options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words);
+      // `host`, and the options as they were typed: the service must still start after a rollback to an earlier release.
       const files = serviceFiles(
         { name: service, words: [name, ...words, ...missingPaths(name, given, options)], ...natsVariables(given) },
         given.root,

@@ -2,21 +2,20 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
-import { parseArgs, renderUsage } from 'citty';
 import { currentCode, describeCode } from '../deploy/code-version.ts';
 import { FileError } from '../deploy/file-error.ts';
 import { InputError } from '../deploy/input-error.ts';
 import { shellQuote } from '../deploy/text/shell-quote.ts';
 import { version } from '../deploy/version.ts';
 import { packageFolder, pathFromHere } from '../lab/story/shipped-experiments.ts';
-import { closestWord } from '../protocol/spelling.ts';
-import { commands, usagesOf } from './commands.ts';
-import { checkArguments, UsageError } from './shared/arguments.ts';
-import type { CliCommand, CommandGroup } from './shared/cli-command.ts';
+import { parseCommandLine } from './dispatch/command-line.ts';
+import { findCommand } from './dispatch/command-tree.ts';
+import { helpOf } from './dispatch/help.ts';
+import { unknownCommand } from './dispatch/suggestions.ts';
+import { UsageError } from './shared/arguments.ts';
 import { describeError, exitCodeOf } from './shared/describe-error.ts';
 import { LargerHeapNeeded, startAgain } from './shared/larger-heap.ts';
-import { hasColours, printNote } from './shared/terminal.ts';
+import { printNote, terminalOutput } from './shared/terminal.ts';
 
 /** Runs a command line, without the words `node` and `troupe`. Returns the exit code. */
 export async function runTroupe(args: readonly string[]): Promise<number> {
@@ -34,70 +33,22 @@ export async function runTroupe(args: readonly string[]): Promise<number> {
   }
 }
 
-async function dispatch([name = '--help', ...rest]: readonly string[]): Promise<number> {
-  if (name === '--version' || name === '-v') return printHelp(describeCode(currentCode(version())));
-  if (name === '--help' || name === '-h' || name === 'help') return printHelp(overview());
-  const listed = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (listed === undefined) throw unknownCommand(name);
-  const { command } = await listed.load();
-  if (!('parts' in command)) return runCommand(name, command, rest);
-  const [partName = '--help', ...partRest] = rest;
-  if (partName === '--help' || partName === '-h') return printHelp(await helpOf(name, command));
-  const part = Object.hasOwn(command.parts, partName) ? command.parts[partName] : undefined;
-  if (part !== undefined) return runCommand(`${name} ${partName}`, part, partRest);
-  const names = Object.keys(command.parts).map((one) => `${name} ${one}`);
-  throw unknownCommand(`${name} ${partName}`, names);
+async function dispatch(words: readonly string[]): Promise<number> {
+  if (words[0] === '--version' || words[0] === '-v') return printHelp(describeCode(currentCode(version())));
+  const { path, command, rest } = await findCommand(words);
+  const isHelp = (word: string) => word === '--help' || word === '-h';
+  if ('table' in command) {
+    const [word = '--help', ...below] = rest;
+    if (word === 'help') return dispatch([...(path === '' ? [] : path.split(' ')), ...below, '--help']);
+    if (!isHelp(word)) throw await unknownCommand(path, word);
+  } else if (!rest.some(isHelp)) return command.run(await parseCommandLine(path, command, rest));
+  return printHelp(helpOf({ path, command }));
 }
 
-/** Runs one command, or prints its help. */
-async function runCommand(name: string, command: CliCommand, words: string[]): Promise<number> {
-  if (words.includes('--help') || words.includes('-h')) return printHelp(await helpOf(name, command));
-  const { args } = command;
-  const parsed = parseArgs(checkArguments(name, args, words), args);
-  return command.run({ rawArgs: [...words], args: parsed });
-}
-
-/** Returns the help for a command. */
-async function helpOf(path: string, command: CliCommand | CommandGroup): Promise<string> {
-  const [name = '', ...above] = path.split(' ').reverse();
-  const { description, examples } = command;
-  const parts = Object.entries('parts' in command ? command.parts : {}).map(([part, one]) => [
-    part,
-    { meta: { name: part, description: one.description } },
-  ]);
-  const definition = {
-    meta: { name, description },
-    ...('parts' in command ? { subCommands: Object.fromEntries(parts) } : { args: command.args }),
-  };
-  const usage = await renderUsage(definition, { meta: { name: ['troupe', ...above].join(' ') } });
-  return `${usage}\n${examples}`;
-}
-
-function unknownCommand(name: string, names: readonly string[] = Object.keys(commands)): UsageError {
-  const close = closestWord(name, names);
-  const fix = close === undefined ? `the commands are ${names.join(', ')}` : `did you mean "troupe ${close}"?`;
-  return new UsageError(`there is no command "${name}"`, fix);
-}
-
-/** Returns the help for all commands, made from their own lines. */
-function overview(): string {
-  const lines = [
-    ...usagesOf(commands),
-    ['COMMAND --help', 'explains a command'],
-    ['--version', 'prints the version'],
-  ] as const;
-  const width = Math.max(...lines.map(([typed]) => typed.length)) + 2;
-  return `Troupe plays Kubernetes clusters with statechart actors: live for kubectl, or in virtual time.
-
-${lines.map(([typed, does]) => `  troupe ${typed.padEnd(width)}${does}`).join('\n')}
-
-Try: troupe run experiments/guestbook.yaml`;
-}
-
-/** Prints a text of our own, which citty has coloured whatever it is printed to. */
+/** Prints a text of our own, with its headings in bold. */
 function printHelp(text: string): number {
-  const shown = withPackagePaths(text);
-  process.stdout.write(`${hasColours(process.stdout) ? shown : stripVTControlCharacters(shown)}\n`);
+  const { bold } = terminalOutput().colours;
+  process.stdout.write(`${withPackagePaths(text).replace(/^[A-Z][A-Z ]+$/gm, (heading) => bold(heading))}\n`);
   return 0;
 }
 

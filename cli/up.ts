@@ -8,8 +8,9 @@ import { loadManifests, ManifestError } from '../deploy/manifests/manifests.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import type { ControlPlaneComponent } from '../protocol/subjects.ts';
+import { accessArgs, nodeArgs, noWaitArg, quietArg, storageArgs } from './hosts/host-options.ts';
 import type { HostOptions } from './hosts/host-session.ts';
-import { type ClusterOptions, parseClusterOptions } from './live/cluster-options.ts';
+import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './live/cluster-options.ts';
 import { explainError } from './live/expected-errors.ts';
 import { parseAdvertisedHost } from './live/listen-address.ts';
 import { metricsArgs, parseMetricsAddress } from './live/metrics-address.ts';
@@ -18,8 +19,8 @@ import type { ReadyCluster, StartUpOutput } from './live/start-up.ts';
 import { untilSignal } from './live/until-signal.ts';
 import { type UpOptions, UpSession } from './live/up-session.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
-import { isTurnedOff, UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { badValue, isTurnedOff, UsageError } from './shared/arguments.ts';
+import { defineCommand, flag, option, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
@@ -32,158 +33,72 @@ const defaultPort = '6443';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Starts a live cluster and writes a kubeconfig; Ctrl-C or `troupe down` stops it. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
+    'Starts a live cluster and writes a kubeconfig. Ctrl-C or troupe down stops it. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe up                                     three nodes, until Ctrl-C
-  troupe up --nodes 1000 --zones 3              a thousand, dealt out to three zones
-  troupe up --data-dir ~/my-cluster             there again tomorrow
-  troupe up --control-plane 3 --speed 10        three masters, ten times as fast as the clock
-  troupe up --apply manifests/ --port 0         with something on it, on any port that is free
-  troupe up --set kubelet.register-node=false   flags of components by their own names
-  troupe up --missing-image nginx:nope          a tag that does not exist: ImagePullBackOff
-  troupe up --nats nats://127.0.0.1:4222        more hosts may join: troupe host --nats nats://127.0.0.1:4222 --nodes 500
-  troupe up --json --port 0                     for a program that starts it: one line when the cluster is ready
-  troupe up --page-read-only                    a page for a class, which may only watch
-  troupe up --record run.troupe                 everything that comes from outside is recorded: troupe rerun run.troupe
+  troupe up                               three nodes, until Ctrl-C
+  troupe up --nodes 1000 --zones 3        a thousand nodes in three zones
+  troupe up --data-dir ~/my-cluster       keeps the cluster across restarts
+  troupe up --control-plane 3 --speed 10  highly available, at ten times real time
+  troupe up --apply manifests/ --port 0   with your manifests, on any free port
+  troupe up --nats nats://127.0.0.1:4222  other machines can join: troupe cluster join
 `,
   args: {
-    nodes: { type: 'string', description: 'The number of nodes; by default 3', valueHint: 'N' },
-    zones: {
-      type: 'string',
-      description: 'The number of zones that the nodes are spread over, or their names',
-      valueHint: 'Z',
-    },
-    'control-plane': {
-      type: 'string',
-      description: 'The number of control-plane machines; by default one, and one with standby controllers',
-      valueHint: 'N',
-    },
-    etcd: {
-      type: 'string',
-      description: 'The number of etcd members; by default one on each control-plane machine',
-      valueHint: 'N',
-    },
-    dns: {
-      type: 'string',
-      description: 'What resolves names: built-in, which is the default, or pods of CoreDNS in kube-system',
-      valueHint: 'pods',
-    },
-    cpu: { type: 'string', description: 'The CPUs of each node; by default 4', valueHint: 'QUANTITY' },
-    memory: { type: 'string', description: 'The memory of each node; by default 8Gi', valueHint: 'QUANTITY' },
-    gpus: { type: 'string', description: 'The GPUs of each node, such as 8xh100; none by default', valueHint: 'GPUS' },
-    pods: { type: 'string', description: 'The number of pods that fit on each node; by default 110', valueHint: 'N' },
-    'node-group': {
-      type: 'string',
-      description:
-        'Machines that come and go as pods need them, such as name=small,max=10,cpu=2,memory=8Gi,price=0.1; may be repeated',
-      valueHint: 'GROUP',
-    },
-    set: {
-      type: 'string',
-      description: 'Sets a flag of a component, such as kubelet.register-node=false; may be repeated',
-      valueHint: 'COMPONENT.FLAG=VALUE',
-    },
-    cluster: {
-      type: 'string',
-      description: 'A file with a `cluster:` section, as in a story',
-      valueHint: 'FILE',
-    },
-    images: {
-      type: 'string',
-      description: 'A file or folder that says what images do; may be repeated (docs/reference/images.md)',
-      valueHint: 'PATH',
-    },
-    'missing-image': {
-      type: 'string',
-      description: 'An image that cannot be pulled, such as nginx:nope; may be repeated',
-      valueHint: 'IMAGE',
-    },
-    speed: { type: 'string', description: 'The speed: 1 (real time) to 1000, or max', valueHint: 'N' },
-    seed: { type: 'string', description: 'The seed of all random choices; by default a random one', valueHint: 'N' },
-    port: {
-      type: 'string',
-      description: `The port of the API server; by default ${defaultPort}, 0 for any free port`,
-      valueHint: 'P',
-    },
-    'data-dir': { type: 'string', description: 'Keeps the cluster in this folder', valueHint: 'DIR' },
-    'accept-data-loss': {
-      type: 'boolean',
-      description: 'With --data-dir: starts even if data are missing, with the rest',
-    },
-    kubeconfig: {
-      type: 'string',
-      description: 'The kubeconfig file to write; by default a separate file',
-      valueHint: 'FILE',
-    },
-    ...recordingArgs,
-    'token-file': {
-      type: 'string',
-      description: 'Accepted bearer tokens: lines of token,user,uid,"groups"',
-      valueHint: 'FILE',
-    },
-    'audit-log': { type: 'string', description: 'Writes an audit log, one JSON line per event', valueHint: 'FILE' },
-    'audit-policy': {
-      type: 'string',
-      description: 'An audit.k8s.io/v1 Policy that selects what is logged',
-      valueHint: 'FILE',
-    },
-    apply: {
-      type: 'string',
-      description: 'Manifests (a file or folder) to apply at the start; may be repeated',
-      valueHint: 'PATH',
-    },
-    reach: {
-      type: 'string',
-      description: 'Another machine that webhooks and forwarded traffic may reach; may be repeated',
-      valueHint: 'HOST',
-    },
-    ...natsArgs,
-    name: {
-      type: 'string',
-      description: "With --nats: the name of this host; by default the machine's name",
-      valueHint: 'NAME',
-    },
-    listen: {
-      type: 'string',
-      description: 'The address that the API server listens on; by default loopback',
-      valueHint: 'ADDRESS',
-    },
-    advertise: {
-      type: 'string',
-      description: 'The name or address of the API server in the kubeconfig; by default the one it listens on',
-      valueHint: 'HOST',
-    },
-    ...pageArgs,
-    'no-page': {
-      type: 'boolean',
-      description: 'Serves no page. At a terminal there is one by default; it costs nothing until it is opened',
-    },
-    'server-port': {
-      type: 'string',
-      description: 'Gives each API server a port of its own, too: this one and the next ones; 0 for any that are free',
-      valueHint: 'PORT',
-    },
-    'load-balancers': {
-      type: 'boolean',
-      description: 'Opens a port on loopback for each Service of type LoadBalancer, and prints it',
-    },
-    'no-wait': { type: 'boolean', description: 'Does not wait until all nodes are Ready' },
-    ...metricsArgs,
-    ...logArgs,
-    quiet: { type: 'boolean', description: 'Prints only warnings and errors' },
-    json: {
-      type: 'boolean',
-      description: 'Prints a line of JSON when the cluster is ready, for programs: url, kubeconfig, seed and more',
-    },
-    'end-with-stdin': {
-      type: 'boolean',
-      description: 'Ends when standard input is closed. So it never outlives a program that gives it a pipe',
-    },
+    ...under('cluster', {
+      config: option('FILE', 'A file with a "cluster:" section, as in a story'),
+      cluster: option('NAME', 'The name of the cluster'),
+      nodes: option('N', 'The number of nodes (default: 3)'),
+      zones: option('N|NAMES', 'The number of zones to spread the nodes over, or their names'),
+      ...nodeArgs,
+      'node-group': option(
+        'GROUP',
+        'An autoscaled node group, such as name=small,max=10,cpu=2,memory=8Gi,price=0.1; may be repeated',
+      ),
+      'control-plane': option(
+        'N',
+        'The number of control-plane machines (default: one, plus one with standby controllers)',
+      ),
+      etcd: option('N', 'The number of etcd members (default: one per control-plane machine)'),
+      dns: option('KIND', 'built-in (default), or pods for CoreDNS in kube-system'),
+      set: option('PATH=VALUE', 'Sets a component flag, such as kubelet.register-node=false; may be repeated'),
+      images: option(
+        'PATH',
+        'A file or folder that describes how images behave; may be repeated (docs/reference/images.md)',
+      ),
+      'missing-image': option('IMAGE', 'An image that cannot be pulled, such as nginx:nope; may be repeated'),
+      apply: option('PATH', 'Manifests to apply at startup; may be repeated'),
+      speed: option('N', 'The speed: 1 (real time) to 1000, or max'),
+      seed: option('N', 'The random seed (default: a random one)'),
+      'no-wait': noWaitArg,
+      'end-with-stdin': flag('Stops when standard input closes, so it cannot outlive its parent'),
+    }),
+    ...under('storage', storageArgs),
+    ...under('access', {
+      port: option('PORT', `The port of the API server; 0 for any free port (default: ${defaultPort})`),
+      'server-port': option(
+        'PORT',
+        'Also gives each API server its own port, starting at this one; 0 for any free ports',
+      ),
+      ...accessArgs,
+      'token-file': option('FILE', 'Accepted bearer tokens: lines of token,user,uid,"groups"'),
+      'load-balancers': flag('Opens and prints a loopback port for each LoadBalancer Service'),
+      reach: option('HOST', 'Another machine that webhooks and forwarded traffic may reach; may be repeated'),
+    }),
+    ...under('NATS', { ...natsArgs, name: option('NAME', "The name of this host (default: the machine's name)") }),
+    ...under('page', { ...pageArgs, 'no-page': flag('Serves no page; in a terminal, one is served by default') }),
+    ...under('output', {
+      json: flag('Prints one line of JSON when the cluster is ready: url, kubeconfig, seed and more'),
+      quiet: quietArg,
+      ...recordingArgs,
+      ...logArgs,
+      'audit-log': option('FILE', 'Writes an audit log, one JSON line per event'),
+      'audit-policy': option('FILE', 'An audit.k8s.io/v1 Policy that selects what is logged'),
+      ...metricsArgs,
+    }),
   },
   async run({ args, rawArgs }) {
     const options: UpOptions = {
-      cluster: args.cluster,
+      ...parseConfigAndName(args),
       nodes: args.nodes,
       zones: args.zones,
       controlPlane: args['control-plane'],
@@ -263,7 +178,7 @@ async function runFirstHost(
     output.describe?.(cluster);
     if (page === undefined || cluster.kubeconfig === undefined) return;
     const shown = show(page, cluster.kubeconfig);
-    shown.catch((error: Error) => output.warn(`there is no page: ${error.message}`));
+    shown.catch((error: Error) => output.warn(`the page cannot be served: ${error.message}`));
     close = () =>
       shown.then(
         (served) => served.close(),
@@ -284,20 +199,11 @@ async function runFirstHost(
 
 /** Returns the options of the first host of a cluster on NATS. @throws UsageError for `--speed`: hosts use real time */
 function firstHostOptions(options: UpOptions, args: NatsArgs & { name?: string | undefined }): HostOptions {
-  if (options.speed !== 1) {
-    throw new UsageError(
-      `--speed ${options.speed} is not for several hosts`,
-      'leave it away: their clock is the real one',
-    );
-  }
-  if (options.opensBalancers === true) {
-    const fix = 'leave it away, and use kubectl port-forward';
-    throw new UsageError('--load-balancers is not for several hosts', fix);
-  }
-  if (options.serverPort !== undefined) {
-    const fix = 'leave it out: each host with an API server has its own --port';
-    throw new UsageError('--server-port is not for several hosts', fix);
-  }
+  if (options.speed !== 1) throw new UsageError('--speed cannot be used with NATS', 'omit it: hosts run in real time');
+  if (options.opensBalancers === true)
+    throw new UsageError('--load-balancers cannot be used with NATS', 'omit it, and use kubectl port-forward');
+  if (options.serverPort !== undefined)
+    throw new UsageError('--server-port cannot be used with NATS', 'omit it: each host has its own --port');
   const host = args.name ?? hostname();
   const nats = parseNatsOptions(args, `troupe up ${host}`);
   const { requested, ...first } = decideFirstHost(options);
@@ -308,8 +214,8 @@ function firstHostOptions(options: UpOptions, args: NatsArgs & { name?: string |
 }
 
 /** Returns whether a file or `--set` may have given the number of nodes. */
-function isCountedElsewhere({ cluster, set }: ClusterOptions): boolean {
-  return cluster !== undefined || set.some((setting) => /^cluster\.nodes\b/.test(setting));
+function isCountedElsewhere({ config, set }: ClusterOptions): boolean {
+  return config !== undefined || set.some((setting) => /^cluster\.nodes\b/.test(setting));
 }
 
 function parseSpeed(text: string | undefined): number | 'max' {
@@ -317,7 +223,7 @@ function parseSpeed(text: string | undefined): number | 'max' {
   if (text === 'max') return 'max';
   const speed = Number(text);
   if (speed >= 1 && speed <= 1000) return speed;
-  throw new UsageError(`--speed ${text} is no speed`, 'write a number from 1 to 1000, or max');
+  throw badValue('speed', 'a number from 1 to 1000 or max', text, 'write, for example, --speed 10');
 }
 
 function readManifests(paths: readonly string[]): UpOptions['manifests'] {

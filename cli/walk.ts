@@ -1,12 +1,12 @@
-/** `troupe walk`: steps forward and back through a recorded run, and shows the state of actors and objects. */
+/** `troupe trace walk`: steps forward and back through a recorded run, and shows the state of actors and objects. */
 
 import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import { describeVersions, isOwnTrace } from '../replay/rerun/other-troupe.ts';
 import { headerOf } from '../replay/rerun/recorded-run.ts';
 import { TraceCursor } from '../replay/walk/trace-cursor.ts';
 import { pageArgs, parsePageAccess } from './live/page-access.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
+import { defineCommand, option } from './shared/cli-command.ts';
+import { traceArg } from './shared/recording.ts';
 import { printNote } from './shared/terminal.ts';
 import { missingLinesUntil } from './trace/damage.ts';
 import { type PlayedTrace, playOtherRun, playSameRun } from './trace/played-trace.ts';
@@ -15,32 +15,32 @@ import { runWalkScript, startRepl } from './walk/repl.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Moves through a recorded run, forward and back, and shows actors and objects at any moment. Exit code: 0 done, 1 a command failed, parts of the trace are missing, or bad input, 2 bad usage.',
+    'Steps through a recorded run, forward and back, and shows actors and objects at any moment. Exit code: 0 done, 1 a command failed, the trace is incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe walk run.troupe                                        asks what to do; help tells what there is
-  troupe walk run.troupe --until 'scheduler enters leading'     begins where this comes true
-  troupe walk run.troupe 'until 92.3s' 'get pods' why           does what it is told, and ends
-  echo 'next kubelet' | troupe walk run.troupe --until 10s      the same, from a script
+  troupe trace walk run.troupe                               interactive; type help
+  troupe trace walk run.troupe 'until 92.3s' 'get pods' why  runs these commands and exits
+  troupe trace walk run.troupe --until 'scheduler enters leading'
 
-  COMMANDS
-  until GOAL      next     back     list      step      to go, and to see what happened
-  actor NAME      actors   get pods           to look at somebody, or at the objects in etcd
-  why             effects                     to follow causes
+COMMANDS
+
+  until GOAL, next, back, list, step   move through the run
+  actor NAME, actors, get pods         inspect actors, and the objects in etcd
+  why, effects                         follow causes
 `,
   args: {
-    trace: { type: 'positional', description: 'A trace written by --record or troupe record', required: false },
-    commands: { type: 'positional', description: 'The commands to run, each quoted as one argument', required: false },
-    until: {
-      type: 'string',
-      description: 'Starts at a time, a message, or a state: 92.3s, ACTOR#12, "ACTOR enters STATE"',
-      valueHint: 'GOAL',
+    trace: traceArg,
+    command: {
+      type: 'positional',
+      description: 'A command to run, quoted as one argument',
+      required: false,
+      isList: true,
     },
+    until: option('GOAL', 'First advances to a time, a message or a state: 92.3s, ACTOR#12, "ACTOR enters STATE"'),
     ...pageArgs,
   },
   async run({ args }) {
-    const [path, ...commands] = args._;
-    if (path === undefined) throw new UsageError('troupe walk needs a trace', 'name a file that --record has written');
+    const [path, commands] = [args.trace, args._.slice(1)];
     const access = parsePageAccess(args);
     if (access !== undefined) {
       const { showTrace } = await import('./walk/show-trace.ts');
@@ -67,5 +67,4 @@ export const command = defineCommand({
   },
 });
 
-const otherVersionNote =
-  'The messages are as recorded; the states of actors and the objects are what this version makes of them.';
+const otherVersionNote = 'The messages are as recorded; actor states and objects are reconstructed by this version.';

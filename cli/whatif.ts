@@ -1,4 +1,4 @@
-/** `troupe whatif`: plays a recorded run with one change at a given time, and prints what differs. */
+/** `troupe trace whatif`: plays a recorded run with one change at a given time, and prints what differs. */
 
 import { rmSync } from 'node:fs';
 import { InputError } from '../deploy/input-error.ts';
@@ -15,9 +15,9 @@ import type { RunChange } from '../replay/whatif/change.ts';
 import { type ChangedPeriod, runWithChange } from '../replay/whatif/what-if.ts';
 import { beforeLossMs, printComparison } from './diff/print-comparison.ts';
 import { explainError } from './live/expected-errors.ts';
-import { UsageError } from './shared/arguments.ts';
-import { defineCommand } from './shared/cli-command.ts';
-import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
+import { refuseExtra, UsageError } from './shared/arguments.ts';
+import { defineCommand, flag, option } from './shared/cli-command.ts';
+import { parseRecordingOptions, recordingArgs, traceArg } from './shared/recording.ts';
 import { printLine, printNote } from './shared/terminal.ts';
 import { missingLinesUntil } from './trace/damage.ts';
 import { type PlayedTrace, playSameRun, temporaryTracePath } from './trace/played-trace.ts';
@@ -27,53 +27,28 @@ import { parseWhatIfChange } from './whatif/parse-change.ts';
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a recorded run up to a moment, makes one change, continues, and shows the difference. Recorded inputs from outside come again at the same times. Exit code: 0 done, 1 it cannot continue, parts of the trace are missing, or bad input, 2 bad usage.',
+    'Repeats a recorded run up to a given time, makes one change, continues, and shows the difference. Recorded outside inputs arrive at the same times as before. Exit code: 0 done, 1 the run cannot continue, the trace is incomplete, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe run experiments/guestbook.yaml --record run.troupe
-  troupe whatif run.troupe --at 60s --fault 'crash: { component: kube-scheduler }'      an action, as in a story
-  troupe whatif run.troupe --at 60s --fault 'cut: { node: node-2 }' --for 2m             only two minutes of it
-  troupe whatif run.troupe --at 60s --set kube-controller-manager.node-monitor-grace-period=20s
-  troupe whatif run.troupe --at 2m --without-fault                                      as if nothing had broken then
-  troupe whatif run.troupe --drop-message 'c.master.scheduler.0#1'                      loses one message on its way
-  troupe whatif run.troupe --at 60s --fault 'drain: node-2' --record other.troupe       keeps it, for troupe walk or rerun
+  troupe trace whatif run.troupe --at 60s --fault 'cut: { node: node-2 }' --for 2m
+  troupe trace whatif run.troupe --at 60s --set kube-controller-manager.node-monitor-period=20s
+  troupe trace whatif run.troupe --at 2m --without-fault
+  troupe trace whatif run.troupe --drop-message 'c.master.scheduler.0#1' --record other.troupe
 `,
   args: {
-    trace: { type: 'positional', description: 'The file written by --record', required: false },
-    at: {
-      type: 'string',
-      description: 'The moment of the change since the beginning, such as 92.3s or 2m',
-      valueHint: 'TIME',
-    },
-    fault: {
-      type: 'string',
-      description: "The action, written as a step of a story: 'crash: { node: node-2 }'",
-      valueHint: 'STEP',
-    },
-    set: {
-      type: 'string',
-      description: 'A new flag for a component, whose processes restart with it',
-      valueHint: 'COMPONENT.FLAG=VALUE',
-    },
-    'without-fault': { type: 'boolean', description: 'Leaves out the faults that began at the moment of --at' },
-    'drop-message': {
-      type: 'string',
-      description: 'The id of a message to lose, as troupe trace cat shows it; needs no --at',
-      valueHint: 'ID',
-    },
-    for: {
-      type: 'string',
-      description: 'How long the run continues; by default to the end of the trace',
-      valueHint: 'TIME',
-    },
+    trace: traceArg,
+    at: option('TIME', 'When to make the change, such as 92.3s or 2m into the trace'),
+    fault: option('STEP', "An action, written as a step of a story: 'crash: { node: node-2 }'"),
+    set: option('PATH=VALUE', 'Sets a component flag, as COMPONENT.FLAG=VALUE, and restarts the component'),
+    'without-fault': flag('Omits the faults that began at the time of --at'),
+    'drop-message': option('ID', 'Drops the message with this id from troupe trace cat; needs no --at'),
+    for: option('TIME', 'How long the run continues (default: to the end of the trace)'),
     ...recordingArgs,
-    json: { type: 'boolean', description: 'Prints the difference as one JSON object, as troupe diff does' },
+    json: flag('Prints the difference as one JSON object, as troupe trace diff does'),
   },
   run({ args }) {
-    const [path, extra] = args._;
-    if (path === undefined || extra !== undefined) {
-      throw new UsageError('troupe whatif needs one trace', 'name a file that --record has written');
-    }
+    const path = args.trace;
+    refuseExtra(args._, 1);
     const recording = recordingFor(args, path);
     const changedRun = recording ?? { path: temporaryTracePath(), level: 'messages' };
     let played: PlayedTrace | undefined;
@@ -106,11 +81,11 @@ export const command = defineCommand({
 function recordingFor(args: Parameters<typeof parseRecordingOptions>[0], path: string): RecordingOptions | undefined {
   const recording = parseRecordingOptions(args);
   if (recording?.path === path) {
-    throw new UsageError(`${path} cannot be read and written at once`, 'write --record to another file');
+    throw new UsageError(`${path} cannot be read and written at once`, 'record to another file');
   }
   if (recording?.level === 'inputs') {
-    const fix = `leave it out; then: troupe rerun ${shellQuote(recording.path)} --record smaller.troupe --level inputs`;
-    throw new UsageError('--level inputs has no messages, and those are compared', fix);
+    const fix = `omit it; then: troupe trace rerun ${shellQuote(recording.path)} --record smaller.troupe --level inputs`;
+    throw new UsageError('--level inputs records no messages, which the comparison needs', fix);
   }
   return recording;
 }
@@ -129,7 +104,7 @@ function runChanged(
     (header) => new RunRecorder(recording, { ...header, version: version() }),
   );
   if (!hasTouched) {
-    const what = 'touches nothing: what actors of one process tell each other cannot be lost';
+    const what = 'has no effect: messages within one process cannot be lost';
     throw new InputError([{ file: change.option, what }]);
   }
   if (failure !== undefined) printNote(`it ends early: ${failure.message.split('\n')[0]}`);
@@ -156,7 +131,7 @@ function comparedPeriod(
     const lastedMs = Math.min((played.span?.toMs ?? played.beginMs) - played.beginMs, given.wholeForMs - beforeLossMs);
     if (atMs < lastedMs) return { atMs, untilMs: Math.min(lastedMs, wantedMs), missing };
     const what = `${missing.length > 0 ? 'is cut off or damaged before' : 'has ended by'} ${formatElapsed(atMs)}`;
-    const fix = lastedMs > 0 ? `say an earlier moment than ${(lastedMs / 1000).toFixed(1)}s` : 'record the run again';
+    const fix = lastedMs > 0 ? `choose a time before ${(lastedMs / 1000).toFixed(1)}s` : 'record the run again';
     throw new InputError([{ file: path, what, fix }]);
   } finally {
     given.close();

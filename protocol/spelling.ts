@@ -18,16 +18,18 @@ export function closestWord(word: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** Returns the Levenshtein distance: insertions, deletions and replacements of letters. */
+/** Returns the number of insertions, deletions, replacements and swaps of neighbouring letters between two words. */
 export function editsBetween(a: string, b: string): number {
+  let above: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = Number(row[j - 1]) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, Number(row[j]) + 1, Number(next[j - 1]) + 1));
+      const swapped = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1] ? Number(above[j - 2]) + 1 : replaced;
+      next.push(Math.min(replaced, swapped, Number(row[j]) + 1, Number(next[j - 1]) + 1));
     }
-    row = next;
+    [above, row] = [row, next];
   }
   return Number(row[b.length]);
 }

@@ -1,18 +1,14 @@
 /** The completion script for bash. */
 
-import { type CompletedCommand, type CompletedOption, nextCommands } from './completed-commands.ts';
+import { type CompletedCommand, type CompletedOption, findCommandLines, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. It works in bash 3.2 and later. */
 export function bashCompletion(commands: readonly CompletedCommand[]): string {
-  const withParts = commands.filter(({ path, hasParts }) => hasParts && path !== '').map(({ path }) => path);
   return `# Completion of troupe for bash.
 _troupe() {
   local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD - 1]}
-  local command= words= options= with_value= with_file= files=
-  ((COMP_CWORD > 1)) && command=\${COMP_WORDS[1]}
-  case $command in
-    ${withParts.join(' | ')}) ((COMP_CWORD > 2)) && command="$command \${COMP_WORDS[2]}" ;;
-  esac
+  local command= depth=1 words= options= with_value= with_file= files=
+${findCommandLines(commands, `\${COMP_WORDS[depth]}`, 'COMP_CWORD')}
   case $command in
 ${commands.map((command) => caseOf(commands, command)).join('\n')}
   esac

@@ -1,8 +1,8 @@
 /** Reads from the definitions of all commands what can be typed after each. */
 
-import type { ArgsDef } from 'citty';
 import { experimentNames, outageNames } from '../../lab/story/shipped-experiments.ts';
-import type { CliCommand, CommandGroup, CommandList } from '../shared/cli-command.ts';
+import { allCommands, type FoundCommand, firstSentence, movedCommands } from '../dispatch/command-tree.ts';
+import type { Argument } from '../shared/cli-command.ts';
 
 /** An option as a shell completes it. */
 export interface CompletedOption {
@@ -31,17 +31,8 @@ export interface CompletedCommand {
 }
 
 /** Returns all commands and their parts, each after the one that it belongs to. */
-export async function completedCommands(list: CommandList): Promise<CompletedCommand[]> {
-  const completed: CompletedCommand[] = [
-    { path: '', description: '', options: [], hasParts: true, words: [], takesFiles: false },
-  ];
-  for (const [name, { load }] of Object.entries(list)) {
-    const { command } = await load();
-    completed.push(completedCommand(name, command));
-    for (const [part, one] of Object.entries('parts' in command ? command.parts : {}))
-      completed.push(completedCommand(`${name} ${part}`, one));
-  }
-  return completed;
+export async function completedCommands(): Promise<CompletedCommand[]> {
+  return (await allCommands()).map(completedCommand);
 }
 
 /** Returns the commands that come directly after a path, with their last words. */
@@ -53,11 +44,26 @@ export function nextCommands(commands: readonly CompletedCommand[], path: string
   });
 }
 
+/** Returns lines for bash and zsh that set `command` to the words typed so far, and `depth` to the index after them. */
+export function findCommandLines(commands: readonly CompletedCommand[], word: string, cursor: string): string {
+  const groups = commands.filter(({ hasParts }) => hasParts).map(({ path }) => `'${path}'`);
+  const moved = [...movedCommands].map(([former, path]) => `      ${former}) command='${path}' ;;`);
+  return `  while ((depth < ${cursor})); do
+    case $command in
+      ${groups.join(' | ')}) command=\${command:+$command }${word} depth=$((depth + 1)) ;;
+      *) break ;;
+    esac
+    case $command in
+${moved.join('\n')}
+    esac
+  done`;
+}
+
 /** The names that an argument can have, by what it is called. */
 const shippedNames: Readonly<Record<string, () => string[]>> = { story: experimentNames, outage: outageNames };
 
-function completedCommand(path: string, command: CliCommand | CommandGroup): CompletedCommand {
-  const hasParts = 'parts' in command;
+function completedCommand({ path, command }: FoundCommand): CompletedCommand {
+  const hasParts = 'table' in command;
   const args = Object.entries(hasParts ? {} : command.args);
   const positionals = args.filter(([, { type }]) => type === 'positional');
   const words = positionals.flatMap(
@@ -76,14 +82,10 @@ function completedCommand(path: string, command: CliCommand | CommandGroup): Com
   };
 }
 
-function completedOption([name, definition]: [string, ArgsDef[string]]): CompletedOption {
+function completedOption([name, definition]: [string, Argument]): CompletedOption {
   const { type, description = '', valueHint = 'VALUE' } = definition;
   const letters = 'alias' in definition ? [definition.alias ?? []].flat() : [];
   const value = type === 'string' ? valueHint : undefined;
   const takesFiles = value !== undefined && /^(FILE|DIR|FOLDER|PATH$)/.test(value);
   return { name: `--${name}`, letters: letters.map((letter) => `-${letter}`), description, value, takesFiles };
-}
-
-function firstSentence(text: string): string {
-  return text.replace(/\. .*$|\.$/s, '');
 }

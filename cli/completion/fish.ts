@@ -1,20 +1,25 @@
 /** The completion script for fish. */
 
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { movedCommands } from '../dispatch/command-tree.ts';
 import { type CompletedCommand, type CompletedOption, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. */
 export function fishCompletion(commands: readonly CompletedCommand[]): string {
   return `# Completion of troupe for fish.
-function __troupe_at --description 'Whether these are all words after troupe'
+function __troupe_words --description 'The words after troupe, with the present name of a command'
     set -l words (commandline -opc)
     set -e words[1]
-    test "$words" = "$argv"
+    switch "$words[1]"
+${[...movedCommands].map(([former, path]) => `        case ${former}; set words[1] '${path}'`).join('\n')}
+    end
+    echo "$words"
+end
+function __troupe_at --description 'Whether these are all words after troupe'
+    test (__troupe_words) = "$argv"
 end
 function __troupe_in --description 'Whether the words after troupe begin with these'
-    set -l words (commandline -opc)
-    set -e words[1]
-    string match --quiet -- "$argv *" "$words "
+    string match --quiet -- "$argv *" (__troupe_words)" "
 end
 complete -c troupe -f
 ${commands.flatMap((command) => linesOf(commands, command)).join('\n')}

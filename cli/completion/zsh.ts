@@ -1,20 +1,16 @@
 /** The completion script for zsh. */
 
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { type CompletedCommand, type CompletedOption, nextCommands } from './completed-commands.ts';
+import { type CompletedCommand, type CompletedOption, findCommandLines, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. It can be sourced, or saved as `_troupe` in a folder of `fpath`. */
 export function zshCompletion(commands: readonly CompletedCommand[]): string {
-  const withParts = commands.filter(({ path, hasParts }) => hasParts && path !== '').map(({ path }) => path);
   return `#compdef troupe
 # Completion of troupe for zsh.
 _troupe() {
-  local command=
+  local command= depth=2
   local -a names
-  (( CURRENT > 2 )) && command=$words[2]
-  case $command in
-    ${withParts.join('|')}) (( CURRENT > 3 )) && command="$command $words[3]" ;;
-  esac
+${findCommandLines(commands, '$words[depth]', 'CURRENT')}
   case $command in
 ${commands.map((command) => caseOf(commands, command)).join('\n')}
   esac
@@ -34,7 +30,7 @@ function caseOf(commands: readonly CompletedCommand[], command: CompletedCommand
       ]
     : [
         // _arguments takes the last word of the command for its name.
-        `shift ${path.split(' ').length} words; (( CURRENT -= ${path.split(' ').length} ))`,
+        'shift $((depth - 2)) words; (( CURRENT -= depth - 2 ))',
         ['_arguments', ...options.flatMap(optionSpecs), ...argumentSpecs(command)].join(' '),
       ];
   return [`    '${path}')`, ...lines.map((line) => `      ${line}`), '      ;;'].join('\n');

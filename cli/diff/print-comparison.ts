@@ -68,7 +68,7 @@ export function printComparison([a, b]: readonly [string, string], options: Diff
 function summaryOf({ isSame, sameUntilMs = 0, first, messages }: TraceDifference): string {
   if (isSame) return `${messages[0].toLocaleString('en-US')} messages, each at the same time`;
   if (first !== undefined) return `from ${formatElapsed(first.atMs)} on`;
-  return `only in when it happened, from ${formatElapsed(sameUntilMs)} on`;
+  return `only in timing, from ${formatElapsed(sameUntilMs)} on`;
 }
 
 /** Returns the ms since its beginning after which a trace was cut off; Infinity if it was not. */
@@ -82,5 +82,5 @@ function openTrace(path: string, readers: TraceReader[]): TraceReader {
   readers.push(reader);
   const { header } = reader;
   if (header?.level !== 'inputs') return reader;
-  throw new TraceError(path, 'has no messages, only what came from outside', describeRerun(path, header, 'messages'));
+  throw new TraceError(path, 'has no messages, only outside inputs', describeRerun(path, header, 'messages'));
 }

@@ -72,7 +72,7 @@ function printTable({ print, colours }: DiffOutput, rows: readonly (readonly str
   print('');
   print(colours.bold(head));
   for (const line of lines) print(line);
-  if (more > 0) print(colours.dim(`and ${more} more: --json tells all`));
+  if (more > 0) print(colours.dim(`and ${more} more: --json lists all`));
 }
 
 function printFirstDifference({ atMs, acts, fields, causes }: FirstDifference, output: DiffOutput): void {

@@ -1,4 +1,4 @@
-/** The steps of `troupe forward`: a pod for the process, the Service's selector, and both undone at the end. */
+/** The steps of `troupe cluster forward`: a pod for the process, the Service's selector, and both undone at the end. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -84,7 +84,7 @@ async function readService(client: RestClient, path: string, { namespace, name }
     if (!(error instanceof RestError) || error.status.code !== 404) throw error;
     const fix = `see kubectl get services --all-namespaces, and name the namespace with -n`;
     throw new InputError([
-      { file: 'troupe forward', what: `there is no Service ${name} in namespace ${namespace}`, fix },
+      { file: 'troupe cluster forward', what: `there is no Service ${name} in namespace ${namespace}`, fix },
     ]);
   }
 }
@@ -95,7 +95,7 @@ function unknownPort({ spec }: Service, { name, port }: ForwardTarget): InputErr
   );
   const what = port === undefined ? `${name} has several ports` : `${name} has no port ${port}`;
   const fix = `name one of ${ports.join(', ')}, such as ${name}:${spec.ports?.[0]?.port}`;
-  return new InputError([{ file: 'troupe forward', what, fix }]);
+  return new InputError([{ file: 'troupe cluster forward', what, fix }]);
 }
 
 async function deletePod(client: RestClient, path: string): Promise<void> {

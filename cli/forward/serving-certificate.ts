@@ -54,7 +54,9 @@ function hasCertificate(folder: string, host: string): boolean {
   if (Date.parse(certificate.validTo) < Date.now() + dayMs)
     throw new InputError([{ file, what: `this certificate is valid until ${certificate.validTo}`, fix }]);
   if (!existsSync(join(folder, 'ca.crt')))
-    throw new InputError([{ file, what: 'its authority is missing', fix: `write it to ${join(folder, 'ca.crt')}` }]);
+    throw new InputError([
+      { file, what: 'its CA certificate is missing', fix: `write it to ${join(folder, 'ca.crt')}` },
+    ]);
   return true;
 }
 

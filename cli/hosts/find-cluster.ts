@@ -63,10 +63,10 @@ export async function findCluster(
     const file = `NATS at ${link.nats.getServer()}`;
     if (only === undefined) {
       const fix = 'start one first: troupe up --nats URL';
-      throw new InputError([{ file, what: 'knows no cluster', fix }]);
+      throw new InputError([{ file, what: 'has no cluster', fix }]);
     }
     throw new InputError([
-      { file, what: `has several clusters: ${names.join(', ')}`, fix: 'choose one by --cluster NAME' },
+      { file, what: `has several clusters: ${names.join(', ')}`, fix: 'select one with --cluster NAME' },
     ]);
   } finally {
     await link.close();

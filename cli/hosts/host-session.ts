@@ -110,7 +110,7 @@ export class HostSession extends LiveSession<HostOptions> {
       gateway,
       this.#ending(),
     );
-    print('ending: what is written is made durable, and the other hosts are told');
+    print('stopping: flushing writes and notifying the other hosts');
   }
 
   /** Returns how many nodes may run here: a host that founds the cluster may get the machines of its groups, too. */
@@ -175,7 +175,7 @@ export class HostSession extends LiveSession<HostOptions> {
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
       onLoss: async () => {
-        this.output.warn(`NATS has lost what it kept of cluster ${cluster}: its hosts write it again`);
+        this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
         if (folder !== undefined) await publishCopies(client.nats, cluster, folder.keys);
       },
     });
@@ -279,7 +279,7 @@ export class HostSession extends LiveSession<HostOptions> {
 
   #ending(): string {
     return this.options.releasesAtEnd
-      ? 'Ctrl-C ends it, and gives back what it has.'
-      : 'Ctrl-C ends it; started again under the same name it has what it had.';
+      ? 'Ctrl-C ends it and releases its nodes and roles.'
+      : 'Ctrl-C ends it; restart it with the same name to get its nodes and roles back.';
   }
 }

@@ -4,7 +4,7 @@ import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
-import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { badValue, parseWholeNumber } from '../shared/arguments.ts';
 
 /** The options for nodes, as on the command line. */
 export interface NodeOptions {
@@ -66,6 +66,6 @@ function splitList(text: string): string[] {
 
 function parseLabel(text: string): [string, string] {
   const [key = '', value] = text.split(/=(.*)/s);
-  if (value === undefined) throw new UsageError(`--labels ${text} is no label`, `write ${key}=VALUE`);
+  if (value === undefined) throw badValue('labels', 'a list of KEY=VALUE', text, `write ${key}=VALUE`);
   return [key, value];
 }

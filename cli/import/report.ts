@@ -35,7 +35,7 @@ export function importReport(
   for (const text of imported.differences) rows.push(['different', text]);
   for (const kind of imported.kindsWithoutController) rows.push(['idle', `${kind}: no controller here acts on it`]);
   if (options.speed !== 1 && imported.objects.some(({ kind }) => kind.kind === 'CronJob'))
-    rows.push(['idle', 'CronJobs keep to the clock, whatever the speed']);
+    rows.push(['idle', 'CronJobs keep their schedule at any speed']);
   for (const text of recording.skipped.lines) rows.push(['left out', text]);
   return [
     ...rows.map(([name, text]) => `${name.padEnd(10)}${text}`),
@@ -58,9 +58,9 @@ function halfOfPool(groups: readonly NodeGroup[], story: string): string[] {
 }
 
 function describeUse({ podUse }: ImportedRecording, { measuredPods }: ImportResult): string {
-  if (measuredPods > 0) return `CPU and memory as measured of ${plural(measuredPods, 'pod', 'pods')}`;
-  if (podUse.size > 0) return 'pods ask for what they did, but use little: no measurement matches a workload';
-  return 'pods ask for what they did, but use little: add the output of kubectl top pods -A as a second file';
+  if (measuredPods > 0) return `CPU and memory as measured for ${plural(measuredPods, 'pod', 'pods')}`;
+  if (podUse.size > 0) return 'pods keep their requests, but use little: no measurement matches a workload';
+  return 'pods keep their requests, but use little: add the output of kubectl top pods -A as a second file';
 }
 
 function describeSpan({ fromMs, toMs, isDated }: ImportedRecording, { speed }: ImportOptions): string {
@@ -79,14 +79,14 @@ function countByKind(objects: readonly ObjectVersion[]): string {
 function describePods({ peakPods, programs: { ending, lasting } }: ImportResult): string {
   const parts: string[] = [];
   if (typeof peakPods === 'number') parts.push(`at most ${peakPods} run at once`);
-  else parts.push(`not compared: nothing tells how long those of a ${peakPods.join(' or a ')} ran`);
-  if (ending > 0) parts.push(`${ending} end by themselves when they did`);
-  if (lasting > 0) parts.push(`${lasting} run on`);
+  else parts.push(`not compared: nothing shows how long the pods of a ${peakPods.join(' or a ')} ran`);
+  if (ending > 0) parts.push(`${ending} finish when they did in the recording`);
+  if (lasting > 0) parts.push(`${lasting} keep running`);
   return parts.join('; ');
 }
 
 function describeNodes({ nodes: { groups, areRecorded, steps } }: ImportResult): string {
-  const reason = areRecorded ? 'as recorded' : 'enough for what the pods ask for';
+  const reason = areRecorded ? 'as recorded' : "enough for the pods' requests";
   const cordons = steps.filter(({ cordon }) => cordon !== undefined).length;
   const others = steps.length - cordons;
   const nodeChanges = `${cordons === 0 ? '' : `; ${cordons} cordoned`}${others === 0 ? '' : `; ${others} steps have others join, or go`}`;

@@ -1,7 +1,7 @@
 /** The files that `troupe init` writes: a first story that explains the format, and its manifests. */
 
 const story = `# A story describes a cluster, what happens to it, and what must be true then.
-# "troupe run" plays it in virtual time, so eight minutes take a moment.
+# "troupe run" runs it in virtual time, so eight minutes take a moment.
 
 name: a node dies
 about: Three pods serve visitors. When a node dies, its pods start again on the other nodes.
@@ -17,7 +17,7 @@ manifests: manifests
 traffic:
   - { name: visitors, to: "http://web/", rate: 10/s }
 
-# The steps, in order. A step has a moment (at, after or when), one action, and a text (say).
+# The steps, in order. A step has a time (at, after or when), one action, and a text (say).
 story:
   - when: { ready: all }
     show: pods
@@ -49,10 +49,10 @@ expect:
 assume: [catalogue-images]
 
 # Things to try:
-#   troupe run story.yaml --seed 7                  another run: other nodes, other moments
+#   troupe run story.yaml --seed 7                  another run: other nodes, other timing
 #   troupe run story.yaml --set cluster.nodes=10    a larger cluster
 #   troupe lab run story.yaml                       a hundred seeds: is it always true?
-# The page docs/reference/stories.md of Troupe explains all fields, actions and conditions.
+# docs/reference/stories.md in Troupe explains all fields, actions and conditions.
 `;
 
 const manifests = `# These are ordinary Kubernetes manifests. "kubectl apply" takes them too.
@@ -70,7 +70,7 @@ spec:
     spec:
       containers:
         - name: web
-          # Troupe plays a simulated program for each image. It serves the ports that the pod declares.
+          # Troupe runs a simulated program for each image. It serves the ports that the pod declares.
           image: nginx
           ports:
             - containerPort: 80

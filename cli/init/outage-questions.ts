@@ -16,12 +16,12 @@ export interface OutageFacts {
   readonly nodes: number;
   /** ms since the epoch. */
   readonly beganAt: number;
-  readonly mendedAt: number;
+  readonly resolvedAt: number;
 }
 
 /** The options that answer the questions. */
 export type OutageAnswers = {
-  readonly [Name in 'trigger' | 'manifests' | 'change' | 'nodes' | 'began' | 'mended']?: string | undefined;
+  readonly [Name in 'trigger' | 'manifests' | 'change' | 'nodes' | 'began' | 'resolved']?: string | undefined;
 };
 
 /** Asks a question. Returns undefined where nobody answers. */
@@ -44,7 +44,7 @@ const trigger: Question<TriggerName> = {
   option: 'trigger',
   text: [
     ...formatColumns(triggerNames.map((name) => [`  ${name}`, outageTriggers[name].title])),
-    'Which of these started it?',
+    'Which of these triggered it?',
   ].join('\n'),
   fix: `write one of ${triggerNames.join(', ')}`,
   parse: (answer) => triggerNames.find((name) => name === answer),
@@ -79,15 +79,15 @@ const nodes: Question<number> = {
 const began: Question<number> = {
   option: 'began',
   text: 'When did it begin? (such as 2026-03-14 14:05)',
-  fix: 'write a day and a time, such as "2026-03-14 14:05"',
+  fix: 'write a date and a time, such as "2026-03-14 14:05"',
   parse: parseMoment,
 };
 
-function mended(beganAt: number): Question<number> {
+function resolved(beganAt: number): Question<number> {
   return {
-    option: 'mended',
-    text: 'When was the cause gone? (such as 14:40)',
-    fix: 'write a time, such as 14:40, or a day and a time, within a day after the beginning',
+    option: 'resolved',
+    text: 'When was the cause resolved? (such as 14:40)',
+    fix: 'write a time, such as 14:40, or a date and a time, at most a day after it began',
     parse: (answer) => {
       const sameDay = parseMoment(`${new Date(beganAt).toISOString().slice(0, 10)} ${answer}`);
       const at = sameDay === undefined ? parseMoment(answer) : sameDay + (sameDay < beganAt ? dayMs : 0);
@@ -110,14 +110,14 @@ export async function askForFacts(answers: OutageAnswers, ask?: Ask): Promise<Ou
   const answer = <Value>(question: Question<Value>) => answerOf(question, answers[question.option], ask);
   const name = await answer(trigger);
   if (name !== 'change' && answers.change !== undefined)
-    throw new UsageError(`--change is not for the trigger ${name}`, 'leave it out, or write --trigger change');
+    throw new UsageError(`--change is not for the trigger ${name}`, 'omit it, or write --trigger change');
   const paths = {
     manifests: (await answer(manifests)) || undefined,
     change: name === 'change' ? await answer(change) : undefined,
   };
   const count = await answer(nodes);
   const beganAt = await answer(began);
-  return { trigger: name, ...paths, nodes: count, beganAt, mendedAt: await answer(mended(beganAt)) };
+  return { trigger: name, ...paths, nodes: count, beganAt, resolvedAt: await answer(resolved(beganAt)) };
 }
 
 async function answerOf<Value>(question: Question<Value>, given: string | undefined, ask?: Ask): Promise<Value> {

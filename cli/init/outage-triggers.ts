@@ -42,11 +42,11 @@ export const outageTriggers = {
     fix: () => 'story.2.at: 6m',
   },
   node: {
-    title: 'a node loses its power',
+    title: 'a node loses power',
     begin: ({ pods }) => `crash: { node: { most: ${pods} } }`,
     fix: moreReplicas,
   },
-  zone: { title: 'a zone loses its power', begin: () => 'crash: { zone: b }', fix: moreReplicas },
+  zone: { title: 'a zone loses power', begin: () => 'crash: { zone: b }', fix: moreReplicas },
   network: {
     title: 'a node is cut off from the network',
     begin: ({ pods }) => `cut: { node: { most: ${pods} } }`,

@@ -11,7 +11,7 @@ const requestsMax = 30_000;
 
 /** Writes the story. The paths of the facts are as seen from it. */
 export function storyForOutage(facts: OutageFacts, visited: VisitedService): string {
-  const { nodes, beganAt, mendedAt, manifests = '', change = '' } = facts;
+  const { nodes, beganAt, resolvedAt, manifests = '', change = '' } = facts;
   const trigger: OutageTrigger = outageTriggers[facts.trigger];
   const subject: TriggerSubject = {
     workload: nameOf(visited.workload),
@@ -19,13 +19,13 @@ export function storyForOutage(facts: OutageFacts, visited: VisitedService): str
     manifests: yamlText(manifests),
     change: yamlText(change),
   };
-  const minutes = (mendedAt - beganAt) / 60_000;
+  const minutes = (resolvedAt - beganAt) / 60_000;
   const endMinutes = minutesBefore + minutes + minutesAfter;
   const perMinute = Math.min(600, Math.floor(requestsMax / endMinutes));
   const begin = [trigger.begin(subject), ...(trigger.mend === undefined ? [`for: ${minutes}m`] : [])];
   const mend = trigger.mend === undefined ? [] : [trigger.mend(subject)];
-  return `# The story of an outage. Complete what is marked with "To do", until it fails as your cluster did.
-# The page docs/examples/outages.md of Troupe has finished ones, and docs/reference/stories.md all fields.
+  return `# The story of an outage. Fill in the parts marked "To do" until it fails as your cluster did.
+# For finished ones, see docs/examples/outages.md in Troupe; for all fields, docs/reference/stories.md.
 
 name: ${trigger.title}
 outage:
@@ -35,7 +35,7 @@ about: >-
   To do: say what started it, what followed, and what it teaches.
 
 # To do: write what would have prevented it. Then "troupe run" says what the outage costs with and without it.
-# A path leads into this story, into an object of the manifests, or to a flag: kubelet.max-pods.
+# A path names a field of this story or of a manifest, or a flag: kubelet.max-pods.
 # variants:
 #   fixed:
 #     about: What is different.
@@ -46,7 +46,7 @@ date: ${new Date(beganAt - minutesBefore * 60_000).toISOString().replace('.000',
 
 cluster:
   nodes: ${nodes}${facts.trigger === 'zone' ? '\n  zones: [a, b, c]' : ''}
-  # To do: describe your programs where it matters: their start, memory, and whom they call (docs/reference/images.md).
+  # To do: describe your programs where it matters: startup time, memory and dependencies (docs/reference/images.md).
   # images:
   #   - { image: registry.example/shop, workload: { startupMs: 30000, dependencies: [{ target: "db:5432" }] } }
 
@@ -64,7 +64,7 @@ story:
   # To do: add what people did meanwhile, such as "scale", "patch", "delete" or "drain", each with its "at".
   - at: ${minutesBefore + minutes}m
     show: [nodes, pods]
-  - ${[`say: At ${clockOf(mendedAt)} the cause is gone.`, ...mend].join('\n    ')}
+  - ${[`say: At ${clockOf(resolvedAt)} the cause is gone.`, ...mend].join('\n    ')}
 
 end: ${endMinutes}m
 

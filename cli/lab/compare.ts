@@ -9,8 +9,7 @@ import { type FinishedLab, readLab } from '../../lab/compare/lab-file.ts';
 import { seedsUntilPrecise } from '../../lab/compare/precision.ts';
 import { chooseMeasure } from '../../lab/compare/winner.ts';
 import type { StudySource } from '../../lab/figures/citation.ts';
-import { UsageError } from '../shared/arguments.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { defineCommand, positional } from '../shared/cli-command.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { printComparison, printRows } from './comparison-report.ts';
 import { describePrecision } from './run-combinations.ts';
@@ -23,20 +22,16 @@ export const command = defineCommand({
     'Compares finished labs, seed by seed. The first one is the baseline. Exit code: 0 done, 1 bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab run shop.yaml --out before.jsonl
-  troupe lab run shop.yaml --out after.jsonl          after a change of manifests, or with another version of Troupe
-  troupe lab compare before.jsonl after.jsonl         is it better, by how much, and how sure is that?
+  troupe lab run shop.yaml -o before.jsonl
+  troupe lab run shop.yaml -o after.jsonl      after changing the manifests, or upgrading Troupe
+  troupe lab compare before.jsonl after.jsonl  is it better, and how certain is that?
 `,
   args: {
-    labs: { type: 'positional', description: 'Files that troupe lab run --out has written', required: false },
+    baseline: positional('A file written by troupe lab run --output'),
+    lab: positional('Another such file', { isList: true }),
     ...studyArgs,
   },
   async run({ args, rawArgs }) {
-    if (args._.length < 2)
-      throw new UsageError(
-        'troupe lab compare needs two labs',
-        'name their files, such as troupe lab compare before.jsonl after.jsonl',
-      );
     const options = parseStudyOptions(args, rawArgs);
     checkStudyFiles(options);
     return compareFiles(args._.map(readLab), options);
@@ -70,7 +65,7 @@ function printLabs(output: TextOutput, files: readonly FinishedLab[]): void {
   ]);
   for (const [i, { header }] of others.entries()) {
     const differences = inputDifferences(first.header, header);
-    if (differences.length === 0) output.print(`1 and ${i + 2} played the same story with the same code`);
+    if (differences.length === 0) output.print(`1 and ${i + 2} ran the same story with the same code`);
     else printDifferences(output, differences, i + 2);
   }
 }
@@ -90,7 +85,7 @@ function noCommonSeeds(files: readonly FinishedLab[]): InputError {
     files.map(({ file, trials }, i) => {
       const seeds = trials.map(({ seed }) => Number(seed));
       const [least, most] = [seeds.reduce((a, b) => Math.min(a, b)), seeds.reduce((a, b) => Math.max(a, b))];
-      const fix = 'labs are compared seed by seed: play them with the same --seeds';
+      const fix = 'labs are compared seed by seed: run them with the same --seeds';
       return {
         file,
         what: `has seeds ${least} to ${most}; no seed is in all labs`,

@@ -29,7 +29,7 @@ export function printComparison(
   if (winner !== undefined) printWinner(output, winner);
   const count = comparison.seeds.length;
   print(colours.dim(`${count === 1 ? '1 seed' : `${count} seeds`} each, compared in pairs`));
-  if (count < seedsMin) print(`with fewer than ${seedsMin} seeds the intervals are too narrow: play more`);
+  if (count < seedsMin) print(`with fewer than ${seedsMin} seeds the intervals are too narrow: run more`);
 }
 
 /** That all seeds passed or recovered says nothing. */

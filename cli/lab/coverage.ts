@@ -10,6 +10,16 @@ import {
 import { formatTable } from '../../lab/story/tables/table.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { UsageError } from '../shared/arguments.ts';
+import { flag, option, under } from '../shared/cli-command.ts';
+
+/** The options that ask for coverage. */
+export const coverageArgs = under('output', {
+  coverage: flag('Prints how much of each statechart was exercised'),
+  'never-seen': option(
+    'COMPONENT',
+    'Lists the transitions that a component never took, or those of all; may be repeated',
+  ),
+});
 
 /** Reads the components of `--never-seen`; `all` stands for every component. @throws UsageError */
 export function parseGapComponents(names: readonly string[]): string[] {

@@ -69,7 +69,7 @@ export class ExplorationProgress {
       `${this.runs} runs`,
       `${countTransitions(coverage)} transitions`,
       `${kept} stories kept`,
-      `${findings.all.length} reasons to fail`,
+      `${findings.all.length} distinct failures`,
       `${humanDuration(Math.max(0, leftMs))} left`,
     ].join(', ');
   }
@@ -86,8 +86,8 @@ export function printDistinctFailure(
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
-  if (loss !== undefined) print(colours.dim(`  taken away: ${loss}`));
-  print(`  replay: troupe run ${shellQuote(file)}`);
+  if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
+  print(`  repeat: troupe run ${shellQuote(file)}`);
 }
 
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */

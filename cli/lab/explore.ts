@@ -12,21 +12,22 @@ import { explore as exploreWorld } from '../../lab/explore/explore.ts';
 import { Explorer } from '../../lab/explore/explorer.ts';
 import { shrink } from '../../lab/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
-import { parseDuration } from '../../protocol/flags.ts';
 import { untilSignal } from '../live/until-signal.ts';
-import { isTurnedOff, UsageError } from '../shared/arguments.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { defineCommand, flag, option, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
+import { storyArgs } from '../shared/story-changes.ts';
 import { terminalOutput } from '../shared/terminal.ts';
-import { parseGapComponents, printCoverage } from './coverage.ts';
+import { parsePositiveDuration } from '../trace/units.ts';
+import { coverageArgs, parseGapComponents, printCoverage } from './coverage.ts';
 import {
   type ExplorationLimits,
   ExplorationProgress,
   printDistinctFailure,
   printEffort,
 } from './exploration-progress.ts';
-import { parseCount, parseJobs } from './seeds.ts';
+import { jobsArg, parseJobs } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 
 /** The parsed options of the command. */
@@ -44,60 +45,52 @@ interface ExploreOptions extends ExplorationLimits {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Injects random faults, and builds on those that reach new behaviour. Exit code: 0 nothing failed, 1 something failed, or bad input, 2 bad usage.',
+    'Injects random faults, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab explore                                 breaks a guestbook for ten minutes
-  troupe lab explore my-world.yaml --for 8h          breaks the cluster of a story overnight; what happens in it is left out
-  troupe lab explore my-world.yaml                   goes on from what lies in explored/
-
-  What fails is told with a story of its own: troupe run explored/findings/NAME.yaml
+  troupe lab explore                         breaks the guestbook for ten minutes
+  troupe lab explore my-world.yaml --for 8h  breaks the cluster of your story overnight
+  troupe run explored/findings/NAME.yaml     repeats a failure
 `,
   args: {
     world: {
       type: 'positional',
-      description: 'A story with the cluster, objects, traffic and expectations to use; or manifests',
-      required: false,
-    },
-    for: { type: 'string', description: 'The duration; by default 10m', valueHint: 'TIME' },
-    runs: { type: 'string', description: 'The number of runs, instead of a duration', valueHint: 'N' },
-    jobs: { type: 'string', description: 'The number of parallel runs; by default one per core', valueHint: 'N' },
-    out: {
-      type: 'string',
-      description: 'The folder for the stories; an exploration continues from what it has; by default explored',
-      valueHint: 'FOLDER',
-    },
-    seed: {
-      type: 'string',
-      description: 'The seed of the exploration; with --runs and --jobs 1 it repeats exactly; by default 1',
-      valueHint: 'N',
-    },
-    set: { type: 'string', description: 'Sets a field of the story; may be repeated', valueHint: 'PATH=VALUE' },
-    coverage: { type: 'boolean', description: 'Prints how much of each statechart was exercised' },
-    'never-seen': {
-      type: 'string',
       description:
-        'Lists the transitions that the statecharts of a component never took; all for every component; may be repeated',
-      valueHint: 'COMPONENT',
+        'A story with the cluster, objects, traffic and expectations to use, or manifests; its own faults are ignored',
+      required: false,
+      isList: true,
     },
-    'no-shrink': { type: 'boolean', description: 'Does not shrink the stories that fail' },
-    'no-guidance': { type: 'boolean', description: 'Draws each run independently, for comparison' },
+    ...under('search', {
+      for: option('TIME', 'How long to explore (default: 10m)'),
+      runs: option('N', 'The number of runs, instead of a duration'),
+      jobs: jobsArg,
+      seed: option('N', 'The random seed; with --runs and --jobs 1 the search repeats exactly (default: 1)'),
+      set: storyArgs.set,
+      'no-guidance': flag('Draws each run independently, for comparison'),
+    }),
+    ...under('output', {
+      output: option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
+        alias: 'o',
+        formerly: 'out',
+      }),
+      'no-shrink': flag('Does not shrink failing stories'),
+    }),
+    ...coverageArgs,
     ...logArgs,
   },
   async run({ args, rawArgs }) {
     const options = {
-      forMs: args.runs === undefined ? parseTimeLimit(args.for ?? '10m') : Number.POSITIVE_INFINITY,
-      runs: args.runs === undefined ? undefined : parseCount('runs', args.runs),
+      forMs: args.runs === undefined ? parseTimeLimit(args.for) : Number.POSITIVE_INFINITY,
+      runs: parseWholeNumber('runs', args.runs, 1),
       jobs: parseJobs(args.jobs),
-      out: args.out ?? 'explored',
+      out: args.output ?? 'explored',
       seed: args.seed ?? '1',
       isGuided: !isTurnedOff(args, 'guidance'),
       isShrinking: !isTurnedOff(args, 'shrink'),
       tellsCoverage: args.coverage === true,
       gaps: parseGapComponents(repeatedValues(rawArgs, 'never-seen')),
     };
-    if (args.runs !== undefined && args.for !== undefined)
-      throw new UsageError('--for and --runs both say when to end', 'leave one of them out');
+    if (args.runs !== undefined && args.for !== undefined) throw conflictOf('for', 'runs');
     const set = repeatedValues(rawArgs, 'set');
     const world = loadBaseStory(args._.length === 0 ? [defaultBaseStory()] : args._, set);
     return runWithLog(args, { fields: { exploration: options.out } }, ({ log }) =>
@@ -106,13 +99,11 @@ export const command = defineCommand({
   },
 });
 
-function parseTimeLimit(text: string): number {
-  const ms = parseDuration(text);
+function parseTimeLimit(text: string | undefined): number {
+  const ms = parsePositiveDuration('for', text) ?? 600_000;
   // A timer of Node cannot wait much longer: it would fire at once.
-  if (ms !== undefined && ms > 576 * 3_600_000)
-    throw new UsageError(`--for ${text} is too long`, 'write at most 576h; the same command goes on from there');
-  if (ms !== undefined && ms > 0) return ms;
-  throw new UsageError(`--for ${text} is no time`, 'write one such as --for 10m');
+  if (ms <= 576 * 3_600_000) return ms;
+  throw new UsageError(`--for ${text} is too long`, 'write at most 576h; the same command resumes from there');
 }
 
 /** Explores and prints the results. Returns the exit code. */
@@ -128,8 +119,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     `${colours.bold(world.preparedStory.story.name)}  ${colours.dim(`${world.file}  seed ${options.seed}  ${out}`)}`,
   );
   if (world.leftOut > 0)
-    print(colours.dim(`${world.leftOut} expectations tell of the story's own faults, and are left out`));
-  if (stored.length > 0) print(colours.dim(`goes on from ${stored.length} stories`));
+    print(colours.dim(`${world.leftOut} expectations are about the story's own faults, and are ignored`));
+  if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, explorer, options, options.log);
   const files = new Map<string, string>();
   await untilSignal(async (interrupted) => {
@@ -164,7 +155,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   if (options.tellsCoverage || options.gaps.length > 0)
     printCoverage(output, componentCoverage(explorer.coverage), options);
   printEffort(output, progress, explorer);
-  if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run was over in that time`);
+  if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
   else if (found.length === 0)
     print(
       `${colours.bold(colours.green('PASSED'))}   nothing failed${assumptionsSuffix(progress.assumptions.length, ', ')}`,
@@ -199,7 +190,7 @@ async function shrinkFinding(
       signal,
       file: { name: file, folder: dirname(file) },
       onProgress: ({ trials, story }) =>
-        line.update(`shrinks “${reason.group}”: ${trials} runs, ${describeSize(sizeOf(story))} left`),
+        line.update(`shrinking “${reason.group}”: ${trials} runs, ${describeSize(sizeOf(story))} left`),
     });
     if (smaller === undefined) return;
     writeFileSync(file, smaller.text);

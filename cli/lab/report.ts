@@ -34,7 +34,7 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   printTable(output, [
     ['INJECTED', 'TIMES', 'SEEDS', 'TOUCHED'],
     ...faults.map(({ what, times, trials, touched, unit, idle }) => {
-      const none = idle === 0 ? '' : `; ${counted(idle)} took no effect`;
+      const none = idle === 0 ? '' : `; ${counted(idle)} had no effect`;
       return [what, counted(times), counted(trials), `${counted(touched)} ${unit}${none}`];
     }),
   ]);
@@ -60,7 +60,7 @@ export function printSummary(output: TextOutput, story: PreparedStory, summary: 
   output.print('');
   const counts = `${played === 1 ? '1 seed' : `${counted(played)} seeds`}, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time`;
   output.print(output.colours.dim(counts));
-  const seen = `${formatters.share(exercised)} of what the components can do came up`;
+  const seen = `${formatters.share(exercised)} of the components' behaviour was exercised`;
   output.print(`resilience score ${formatters.share(score.share)}   ${output.colours.dim(seen)}`);
 }
 
@@ -96,5 +96,5 @@ function printFailure(
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
-  print(`  replay: ${replayCommand({ ...story, seed: smallest })}`);
+  print(`  repeat: ${replayCommand({ ...story, seed: smallest })}`);
 }

@@ -18,7 +18,7 @@ import type { Trial } from '../../lab/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/trial/worker.ts';
 import type { LabWorkers } from '../../lab/workers/run-on-workers.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
-import { UsageError } from '../shared/arguments.ts';
+import { conflictOf } from '../shared/arguments.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { printComparison, printRows } from './comparison-report.ts';
@@ -48,8 +48,7 @@ const singleOptions = ['fail-fast', 'stop-after', 'junit', 'report', 'coverage',
 /** Refuses options that do not go with `--vary`. @throws UsageError */
 export function refuseForCombinations(args: Partial<Record<(typeof singleOptions)[number], unknown>>): void {
   const found = singleOptions.find((name) => args[name] !== undefined && args[name] !== false);
-  if (found !== undefined)
-    throw new UsageError(`--${found} is about one story, and --vary makes several`, 'leave one of them out');
+  if (found !== undefined) throw conflictOf(found, 'vary');
 }
 
 /** Plays all combinations, and prints their comparison. Returns the exit code. */
@@ -71,7 +70,7 @@ export async function runCombinations(
   const { labs, precise } = await playAll(combinations, options);
   const comparison = compareLabs(labs, precise === undefined ? {} : { seeds: precise });
   if (comparison.seeds.length === 0) {
-    output.print('no seed was played with all combinations');
+    output.print('no seed was run with all combinations');
     return interruptedExitCode;
   }
   const measure = chooseMeasure(labs, options.measure);
@@ -95,7 +94,7 @@ function toColumn(combinations: readonly Combination[]) {
 /** Says how many seeds were enough for the precision that was asked for. */
 export function describePrecision(width: string, precise: number | undefined): string {
   return precise === undefined
-    ? `the intervals are not yet narrower than ${width}: play more seeds`
+    ? `the intervals are not yet narrower than ${width}: run more seeds`
     : `the intervals are narrower than ${width} after ${precise} seeds`;
 }
 

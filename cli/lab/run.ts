@@ -22,19 +22,19 @@ import type { LabWorkers } from '../../lab/workers/run-on-workers.ts';
 import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
-import { isTurnedOff, UsageError } from '../shared/arguments.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { badValue, conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { defineCommand, flag, option, positional, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
-import { changesOf, strictArgs } from '../shared/story-changes.ts';
+import { changesOf, storyArgs } from '../shared/story-changes.ts';
 import { printStoryWarnings } from '../shared/story-warnings.ts';
 import { terminalOutput } from '../shared/terminal.ts';
-import { parseGapComponents, printCoverage } from './coverage.ts';
+import { coverageArgs, parseGapComponents, printCoverage } from './coverage.ts';
 import { SeedProgress } from './progress.ts';
 import { printSummary, printTitle } from './report.ts';
 import { refuseForCombinations, runCombinations } from './run-combinations.ts';
-import { formatSeedRange, parseCount, parseJobs, parseSeedRange, type SeedRange, seedsOf } from './seeds.ts';
+import { formatSeedRange, jobsArg, parseJobs, parseSeedRange, type SeedRange, seedsOf } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 import { checkSingleStudy, writeSingleStudy } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
@@ -65,96 +65,59 @@ interface LabRunOptions {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Runs a story with many seeds on all cores. Exit code: 0 all passed, 1 some failed, or bad input, 2 bad usage, 130 stopped by Ctrl-C before any failed.',
+    'Runs a story with many seeds on all cores, and prints the command that repeats each failure. Exit code: 0 all passed, 1 some failed, or bad input, 2 bad usage, 130 stopped by Ctrl-C before any failed.',
   examples: `EXAMPLES
 
-  troupe lab run experiments/guestbook.yaml                         a hundred seeds, as many at a time as there are cores
-  troupe lab run experiments/guestbook.yaml --seeds 1..1000 --out guestbook.jsonl
-                                                                    can be stopped with Ctrl-C; the same line goes on
-  troupe lab run experiments/guestbook.yaml --report guestbook.html
-                                                                    and a page to look at (docs/reference/report.md)
-  troupe lab run experiments/guestbook.yaml --fail-fast --junit report.xml
-                                                                    for CI
-  troupe lab run experiments/guestbook.yaml --nats nats://10.0.0.1:4222
-                                                                    on the cores of all workers there (docs/guides/lab-workers.md)
-  troupe lab run shop.yaml --vary cluster.nodes=5,50 --plots plots  which is better, by how much, and how sure is that?
-
-  A seed that fails is told with the command that plays it again: troupe run FILE --seed N
+  troupe lab run guestbook                                 a hundred seeds
+  troupe lab run guestbook --seeds 1..1000 -o all.jsonl    resumes after Ctrl-C
+  troupe lab run guestbook --report guestbook.html         with a report to browse
+  troupe lab run guestbook --fail-fast --junit report.xml  for CI
+  troupe lab run shop.yaml --vary cluster.nodes=5,50       which is better, and by how much?
 `,
   args: {
-    story: {
-      type: 'positional',
-      description: 'A story file, an experiment or manifests, as for troupe run',
-      required: false,
-    },
-    seeds: { type: 'string', description: 'The first and the last seed; by default 1..100', valueHint: '1..1000' },
-    jobs: { type: 'string', description: 'The number of parallel runs; by default one per core', valueHint: 'N' },
-    set: { type: 'string', description: 'Sets a field of the story; may be repeated', valueHint: 'PATH=VALUE' },
-    variant: { type: 'string', description: 'Plays a variant of the story, such as fixed', valueHint: 'NAME' },
-    ...strictArgs,
-    'fail-fast': { type: 'boolean', description: 'Stops at the first seed that fails' },
-    'stop-after': { type: 'string', description: 'Stops after N failed seeds', valueHint: 'N' },
-    out: {
-      type: 'string',
-      description: 'Writes each result to this file at once, and continues from the results that it already has',
-      valueHint: 'FILE.jsonl',
-    },
-    junit: { type: 'string', description: 'Writes a JUnit report', valueHint: 'FILE.xml' },
-    report: {
-      type: 'string',
-      description: 'Writes a report: a web page (.html) or JSON (.json); may be repeated',
-      valueHint: 'FILE.html',
-    },
-    'no-shrinking': {
-      type: 'boolean',
-      description: 'Does not shrink failing stories for the report, which takes up to 300 more runs',
-    },
-    coverage: { type: 'boolean', description: 'Prints how much of each statechart was exercised' },
-    'never-seen': {
-      type: 'string',
-      description:
-        'Lists the transitions that the statecharts of a component never took; all for every component; may be repeated',
-      valueHint: 'COMPONENT',
-    },
-    'no-invariants': {
-      type: 'boolean',
-      description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
-    },
-    ...natsArgs,
-    nats: {
-      type: 'string',
-      description: 'Plays the seeds on the workers at these NATS servers: see troupe lab worker',
-      valueHint: 'URL',
-    },
-    include: {
-      type: 'string',
-      description: 'With --nats: a file or folder that modules of the story read; may be repeated',
-      valueHint: 'PATH',
-    },
-    vary: {
-      type: 'string',
-      description: 'Plays each of these values with the same seeds, and compares them; may be repeated',
-      valueHint: 'PATH=VALUE,VALUE',
-    },
-    ...studyArgs,
+    story: positional('A story file, an experiment or manifests, as for troupe run', { isList: true }),
+    ...storyArgs,
+    ...under('seed', {
+      seeds: option('FIRST..LAST', 'The seeds to run (default: 1..100)'),
+      jobs: jobsArg,
+      'fail-fast': flag('Stops at the first seed that fails'),
+      'stop-after': option('N', 'Stops after N failed seeds'),
+    }),
+    ...under('comparison', {
+      vary: option('PATH=A,B', 'Runs each of these values with the same seeds, and compares them; may be repeated'),
+      ...studyArgs,
+    }),
+    ...under('worker', {
+      ...natsArgs,
+      nats: option('URL', 'Runs the seeds on the workers at these NATS servers (docs/guides/lab-workers.md)'),
+      include: option(
+        'PATH',
+        "A file or folder that the story's modules read, to send to the workers; may be repeated",
+      ),
+    }),
+    ...under('output', {
+      output: option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
+        alias: 'o',
+        formerly: 'out',
+      }),
+      junit: option('FILE', 'Writes a JUnit report'),
+      report: option('FILE', 'Writes a report as .html or .json; may be repeated (docs/reference/report.md)'),
+      'no-shrink': flag('Does not shrink failing stories for the report, which saves up to 300 runs', {
+        formerly: 'no-shrinking',
+      }),
+    }),
+    ...coverageArgs,
     ...logArgs,
   },
   async run({ args, rawArgs }) {
-    if (args._.length === 0) {
-      throw new UsageError(
-        'troupe lab run needs a story',
-        'name one, such as troupe lab run experiments/guestbook.yaml',
-      );
-    }
     const options = {
       range: parseSeedRange(args.seeds ?? '1..100'),
       jobs: parseJobs(args.jobs),
       enough: parseFailureLimit(args['fail-fast'] === true, args['stop-after']),
-      out: args.out,
+      out: args.output,
       junit: args.junit,
       reports: repeatedValues(rawArgs, 'report'),
-      isShrunk: !isTurnedOff(args, 'shrinking'),
+      isShrunk: !isTurnedOff(args, 'shrink'),
       isWatched: !isTurnedOff(args, 'invariants'),
       tellsCoverage: args.coverage === true,
       gaps: parseGapComponents(repeatedValues(rawArgs, 'never-seen')),
@@ -186,15 +149,12 @@ export const command = defineCommand({
 function parseWorkers(args: NatsArgs, included: readonly string[]): LabRunOptions['workers'] {
   if (args.nats !== undefined) return { nats: parseNatsOptions(args, 'troupe lab run'), included };
   if (included.length === 0) return undefined;
-  throw new UsageError('--include is for labs on workers', 'write --nats URL too, or leave it out');
+  throw new UsageError('--include needs --nats', 'add --nats URL, or omit it');
 }
 
 function parseFailureLimit(isFirst: boolean, text: string | undefined): number {
-  if (isFirst && text !== undefined) {
-    throw new UsageError('--fail-fast stops after one failure, --stop-after after some', 'leave one of them out');
-  }
-  if (isFirst) return 1;
-  return text === undefined ? Number.POSITIVE_INFINITY : parseCount('stop-after', text);
+  if (isFirst && text !== undefined) throw conflictOf('fail-fast', 'stop-after');
+  return isFirst ? 1 : (parseWholeNumber('stop-after', text, 1) ?? Number.POSITIVE_INFINITY);
 }
 
 /** Plays the seeds that have no result yet, and prints the results of all. Returns the exit code. */
@@ -205,7 +165,7 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   const output = terminalOutput();
   const { print, colours } = output;
   printTitle(output, story, formatSeedRange(range));
-  if (trials.length > 0) print(colours.dim(`${trials.length} of them are in ${out} already`));
+  if (trials.length > 0) print(colours.dim(`${trials.length} of them are already in ${out}`));
   try {
     await playRemaining(story, options, trials, (trial) => {
       trials.push(trial);
@@ -221,7 +181,7 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   printSummary(output, story, { ...summary, exercised: coverageShare(exercised) });
   if (options.tellsCoverage || options.gaps.length > 0) printCoverage(output, exercises, options);
   const missing = range.to - range.from + 1 - trials.length;
-  options.log.write('info', `${summary.failed} of ${trials.length} seeds failed, ${missing} were not played`);
+  options.log.write('info', `${summary.failed} of ${trials.length} seeds failed, ${missing} were not run`);
   if (reports.length > 0) {
     const played = { preparedStory: story, seeds: formatSeedRange(range), missing, summary, exercised };
     await writeReport(reports, played, { trials, isWatched, shouldShrink: options.isShrunk, jobs: options.jobs });
@@ -287,11 +247,11 @@ function describeResult(
   colours: TextOutput['colours'],
   { failed, played, missing, unseen, assumed }: LabResult,
 ): string {
-  const rest = missing === 0 ? '' : `; ${missing} were not played`;
+  const rest = missing === 0 ? '' : `; ${missing} were not run`;
   if (failed > 0) return `${colours.bold(colours.red('FAILED'))}   ${failed} of ${played} seeds${rest}`;
   if (missing > 0) return `${colours.bold(colours.yellow('STOPPED'))}   none of ${played} seeds failed${rest}`;
   if (unseen.length > 0)
-    return `${colours.bold(colours.red('FAILED'))}   no seed broke it, but none has shown what is so sometimes: ${unseen.join(', ')}`;
+    return `${colours.bold(colours.red('FAILED'))}   no seed failed, but these "sometimes" expectations never held: ${unseen.join(', ')}`;
   return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}${assumptionsSuffix(assumed, ', ')}`;
 }
 
@@ -305,7 +265,7 @@ function checkReportFiles(files: readonly string[]): void {
   for (const file of files) {
     checkOutputFile(file);
     if (writers[extname(file)] === undefined) {
-      throw new UsageError(`--report ${file} is neither a page nor JSON`, 'end the name in .html or in .json');
+      throw badValue('report', 'an .html or .json file', file, 'change the extension');
     }
   }
 }

@@ -1,7 +1,8 @@
 /** Parses the numeric options of the lab: seeds, jobs and limits. */
 
 import { availableParallelism } from 'node:os';
-import { UsageError } from '../shared/arguments.ts';
+import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { option } from '../shared/cli-command.ts';
 
 /** A range of seeds, with both ends included. */
 export interface SeedRange {
@@ -14,10 +15,7 @@ export function parseSeedRange(text: string): SeedRange {
   const [, first = '', last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
   const range = { from: Number(first), to: Number(last) };
   if (first === '' || !Number.isSafeInteger(range.to) || range.to < range.from) {
-    throw new UsageError(
-      `--seeds ${text} is no range of seeds`,
-      'write the first and the last, such as --seeds 1..1000',
-    );
+    throw badValue('seeds', 'a range of seeds', text, 'write the first and the last, such as --seeds 1..1000');
   }
   return range;
 }
@@ -32,26 +30,19 @@ export function formatSeedRange({ from, to }: SeedRange): string {
   return from === to ? `seed ${from}` : `seeds ${from}..${to}`;
 }
 
+/** The option `--jobs`. */
+export const jobsArg = option('N', 'The number of parallel runs (default: one per core)');
+
 /** Each job is a process. */
 const maxJobs = 1024;
 
 /** Parses `--jobs`; by default there is one for each core. @throws UsageError */
 export function parseJobs(text: string | undefined): number {
-  return text === undefined ? availableParallelism() : limitJobs(parseCount('jobs', text));
+  return limitJobs(parseWholeNumber('jobs', text, 1)) ?? availableParallelism();
 }
 
 /** Returns the value of `--jobs` if it is not too large. @throws UsageError */
 export function limitJobs<Jobs extends number | undefined>(jobs: Jobs): Jobs {
   if (jobs === undefined || jobs <= maxJobs) return jobs;
   throw new UsageError(`--jobs ${jobs} is more than ${maxJobs}`, 'write about as many as the machine has cores');
-}
-
-/** Parses a whole number from 1 on. @throws UsageError */
-export function parseCount(option: string, text: string): number {
-  const count = Number(text);
-  if (/^\d+$/.test(text) && count >= 1 && Number.isSafeInteger(count)) return count;
-  throw new UsageError(
-    `--${option} ${text} is no number of them`,
-    `write a whole number from 1, such as --${option} 2`,
-  );
 }

@@ -10,12 +10,12 @@ import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
-import { isTurnedOff, UsageError } from '../shared/arguments.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
+import { defineCommand, option, positional } from '../shared/cli-command.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
-import { changesOf } from '../shared/story-changes.ts';
+import { changesOf, storyArgs } from '../shared/story-changes.ts';
 import { printFileText, terminalOutput } from '../shared/terminal.ts';
-import { parseCount, parseJobs } from './seeds.ts';
+import { jobsArg, parseJobs } from './seeds.ts';
 import { StatusLine, stderrStatus } from './status-line.ts';
 
 /** The command. */
@@ -24,36 +24,22 @@ export const command = defineCommand({
     'Finds the smallest story that fails for the same reason. Ctrl-C stops with the smallest one so far. Exit code: 0 done, 1 the story passes, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab run chaos.yaml                                tells which seeds fail, and of what
-  troupe lab shrink chaos.yaml --seed 17 -o small.yaml     makes the smallest story that fails of the same
-  troupe run small.yaml                                    plays it
+  troupe lab run chaos.yaml                             shows which seeds fail, and why
+  troupe lab shrink chaos.yaml --seed 17 -o small.yaml  shrinks one of them
+  troupe run small.yaml
 `,
   args: {
-    story: { type: 'positional', description: 'A story file; or manifests, as for troupe run', required: false },
-    seed: { type: 'string', description: 'The seed that fails; by default the seed of the story', valueHint: 'N' },
-    set: { type: 'string', description: 'Sets a field of the story; may be repeated', valueHint: 'PATH=VALUE' },
-    variant: { type: 'string', description: 'Plays a variant of the story, such as fixed', valueHint: 'NAME' },
-    output: {
-      type: 'string',
-      alias: 'o',
-      description: 'The file to write; by default, or with -, standard output',
-      valueHint: 'FILE',
-    },
-    budget: { type: 'string', description: 'The largest number of runs; by default 500', valueHint: 'N' },
-    jobs: { type: 'string', description: 'The number of parallel runs; by default one per core', valueHint: 'N' },
-    'no-invariants': {
-      type: 'boolean',
-      description:
-        'Checks only the expectations of the story, not the invariants of every cluster (docs/concepts/invariants.md)',
-    },
+    story: positional('A story file or manifests, as for troupe run', { isList: true }),
+    seed: option('N', "The seed that fails (default: the story's seed)"),
+    set: storyArgs.set,
+    variant: storyArgs.variant,
+    'no-invariants': storyArgs['no-invariants'],
+    output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+    budget: option('N', 'The maximum number of runs (default: 500)'),
+    jobs: jobsArg,
   },
   async run({ args, rawArgs }) {
-    if (args._.length === 0)
-      throw new UsageError(
-        'troupe lab shrink needs a story',
-        'name one that fails, such as troupe lab shrink chaos.yaml --seed 17',
-      );
-    const budget = args.budget === undefined ? 500 : parseCount('budget', args.budget);
+    const budget = parseWholeNumber('budget', args.budget, 1) ?? 500;
     const jobs = parseJobs(args.jobs);
     const output = args.output === '-' ? undefined : args.output;
     checkOutputFile(output);
@@ -96,11 +82,11 @@ function reportResult(
   const { print, colours } = terminalOutput(output === undefined ? process.stderr : process.stdout);
   const [reason] = trial.reasons;
   for (const [i, part] of wrap(reason?.what ?? '', 100).entries()) print(colours.red(`${i === 0 ? '✗' : ' '} ${part}`));
-  print(`taken away: ${reduction}`);
+  print(`removed:    ${reduction}`);
   print(
-    `left:       ${describeSize(sizeOf(script.story))}, after ${plural(trials, 'run', 'runs')}${isCutShort ? '; more may go' : ''}`,
+    `left:       ${describeSize(sizeOf(script.story))}, after ${plural(trials, 'run', 'runs')}${isCutShort ? '; it may shrink further' : ''}`,
   );
-  if (output !== undefined) print(`replay:     ${script.command}`);
+  if (output !== undefined) print(`repeat:     ${script.command}`);
   return 0;
 }
 

@@ -22,7 +22,7 @@ import type { StudyOptions } from './study-options.ts';
 export function checkStudyFiles({ csv, plots }: Pick<StudyOptions, 'csv' | 'plots'>): void {
   checkOutputFile(csv);
   if (plots !== undefined && existsSync(plots) && !statSync(plots).isDirectory())
-    throw new InputError([{ file: plots, what: 'is no folder', fix: 'name a folder for the plots' }]);
+    throw new InputError([{ file: plots, what: 'is not a folder', fix: 'name a folder for the plots' }]);
 }
 
 /** Returns the source of numbers that this process has played. */
@@ -31,7 +31,7 @@ export function ownSource(title: string, command: string): StudySource {
 }
 
 /** Options that say where results go and how fast they come. They do not change the numbers. */
-const outputOptions = ['--out', '--jobs', '--csv', '--plots'];
+const outputOptions = ['--output', '-o', '--out', '--jobs', '--csv', '--plots'];
 
 /** Returns a command that gives the same numbers. `words` are those after the subcommand. */
 export function commandOf(subcommand: string, words: readonly string[]): string {
@@ -58,13 +58,13 @@ export async function writeStudyFiles(
   const { writeFigures } = await import('../../lab/figures/figures.ts');
   const names = await writeFigures(plots, study, describeSource(study, source));
   writeFileSync(join(plots, 'study.bib'), formatBibtex(study, source));
-  print(colours.dim(`plots: ${names.join(', ')} in ${plots}; cite them by study.bib`));
+  print(colours.dim(`plots: ${names.join(', ')} in ${plots}; cite them with study.bib`));
 }
 
 /** Checks the options of a lab that compares nothing. @throws UsageError, InputError */
 export function checkSingleStudy(options: StudyOptions): void {
   if (options.until !== undefined)
-    throw new UsageError('--until is about a comparison', 'add what to compare, such as --vary cluster.nodes=5,50');
+    throw new UsageError('--precision needs a comparison', 'add what to compare, such as --vary cluster.nodes=5,50');
   checkStudyFiles(options);
 }
 

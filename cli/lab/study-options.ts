@@ -1,28 +1,20 @@
 /** The options of studies: what is varied and compared, how precisely, and the files with data and plots. */
 
-import type { ArgsDef } from 'citty';
 import { type Precision, parsePrecision } from '../../lab/compare/precision.ts';
-import { UsageError } from '../shared/arguments.ts';
+import { badValue } from '../shared/arguments.ts';
+import { option, under } from '../shared/cli-command.ts';
 
 /** Options that `troupe lab run` and `troupe lab compare` share. */
-export const studyArgs = {
-  measure: {
-    type: 'string',
-    description: 'The measure that decides; by default the lost requests of the first flow',
-    valueHint: 'NAME',
-  },
-  until: {
-    type: 'string',
-    description: 'Stops when the 95 % intervals of this measure are narrower than this: 1%, 5s or 20',
-    valueHint: 'WIDTH',
-  },
-  csv: { type: 'string', description: 'Writes a table with a row for each seed', valueHint: 'FILE.csv' },
-  plots: {
-    type: 'string',
-    description: 'Writes plots as SVG and PNG into this folder, each with its data, and how to cite them',
-    valueHint: 'FOLDER',
-  },
-} satisfies ArgsDef;
+export const studyArgs = under('comparison', {
+  measure: option('NAME', 'The measure that decides (default: the lost requests of the first flow)'),
+  precision: option(
+    'WIDTH',
+    'Stops when the 95% confidence intervals of that measure are narrower than this: 1%, 5s or 20',
+    { formerly: 'until' },
+  ),
+  csv: option('FILE', 'Writes a CSV table with a row for each seed'),
+  plots: option('DIR', 'Writes SVG and PNG plots to this folder, with their data and a citation'),
+});
 
 /** The parsed options. */
 export interface StudyOptions {
@@ -36,11 +28,11 @@ export interface StudyOptions {
 
 /** Parses the options. @throws UsageError */
 export function parseStudyOptions(
-  { measure, until, csv, plots }: Partial<Record<keyof typeof studyArgs, string | undefined>>,
+  { measure, precision, csv, plots }: Partial<Record<keyof typeof studyArgs, string | undefined>>,
   words: readonly string[],
 ): StudyOptions {
-  const precision = until === undefined ? undefined : parsePrecision(until);
-  if (until !== undefined && precision === undefined)
-    throw new UsageError(`--until ${until} is no width`, 'write a percentage, a time or a number: 1%, 5s or 20');
-  return { measure, until: precision, csv, plots, words };
+  const until = precision === undefined ? undefined : parsePrecision(precision);
+  if (precision !== undefined && until === undefined)
+    throw badValue('precision', 'a percentage, a duration or a number', precision, 'write, for example, 1%, 5s or 20');
+  return { measure, until, csv, plots, words };
 }

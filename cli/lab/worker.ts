@@ -6,37 +6,27 @@ import { type MetricsAddress, metricsArgs, parseMetricsAddress } from '../live/m
 import { SystemdNotifier } from '../live/systemd-notifier.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
-import { defineCommand } from '../shared/cli-command.ts';
+import { defineCommand, option, under } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
 import { parseDurationOption } from '../trace/units.ts';
-import { parseJobs } from './seeds.ts';
+import { jobsArg, parseJobs } from './seeds.ts';
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Plays the seeds of labs that run with --nats, until Ctrl-C; it gives back what it has not finished. Exit code: 0 stopped on request or idle, 1 failed or bad input, 2 bad usage.',
+    'Runs the seeds of labs that were started with --nats. On Ctrl-C it hands back unfinished seeds. Exit code: 0 stopped on request or idle, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab worker --nats nats://10.0.0.1:4222                     plays for all labs there, on all cores
-  troupe lab worker --nats nats://10.0.0.1:4222 --jobs 2            on two cores
-  troupe lab worker --nats nats://10.0.0.1:4222 --idle-timeout 10m  ends when there was no lab for ten minutes
-
-  Labs find it by themselves: troupe lab run STORY --nats nats://10.0.0.1:4222
+  troupe lab worker --nats nats://10.0.0.1:4222         on each worker machine
+  troupe lab run guestbook --nats nats://10.0.0.1:4222  uses all workers there
 `,
   args: {
+    ...under('worker', {
+      name: option('NAME', "The name of this worker (default: the machine's name)"),
+      jobs: jobsArg,
+      'idle-timeout': option('TIME', 'Exits after this long without a lab (default: never)'),
+    }),
     ...natsArgs,
-    nats: {
-      type: 'string',
-      description: 'The NATS servers of the labs: nats://HOST:PORT or tls://HOST:PORT, separated by commas [NATS_URL]',
-      valueHint: 'URL',
-    },
-    name: { type: 'string', description: "The worker's name for people; by default the machine's", valueHint: 'NAME' },
-    jobs: { type: 'string', description: 'The number of parallel runs; by default one per core', valueHint: 'N' },
-    'idle-timeout': {
-      type: 'string',
-      description: 'Ends after this time without a lab; by default it waits forever',
-      valueHint: '10m',
-    },
     ...metricsArgs,
     ...logArgs,
   },
@@ -82,7 +72,7 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
     monitor.addMetrics(() => counts.metrics());
     monitor.exportMetrics({ 'service.name': 'troupe-lab-worker', 'service.instance.id': name });
     notifier.begin();
-    print(`worker ${name} waits for labs, with ${cores === 1 ? '1 core' : `${cores} cores`}`);
+    print(`worker ${name} is waiting for labs, with ${cores === 1 ? '1 core' : `${cores} cores`}`);
     await runLabWorker(client, { name, cores, signal, idleMaxMs, onNotice: print, counts });
   } catch (error) {
     // The signal came before there was a connection.

@@ -16,7 +16,7 @@ export function logAssumptions({ engine, cluster }: LiveCluster, { print, warn }
     try {
       for (const { name, text } of assumptions.takeNew()) print(`not simulated: ${text} (${name})`);
     } catch (error) {
-      warn(`Troupe cannot tell any more what it does not simulate: ${(error as Error).message}`);
+      warn(`Troupe can no longer report what it does not simulate: ${(error as Error).message}`);
       return;
     }
     timer = setTimeout(look, Math.max(intervalMs, (performance.now() - startMs) / shareMax));

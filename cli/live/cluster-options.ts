@@ -1,5 +1,6 @@
 /** The cluster that `troupe up` starts: made from a file or from its saved data, and then from the other options. */
 
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isMap, isSeq, stringify } from 'yaml';
 import type { ClusterSpec, NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
@@ -14,11 +15,13 @@ import { loadImages } from '../../lab/story/story-images.ts';
 import { isNodeResource, nodeResources } from '../../lab/story/validation/node-objects.ts';
 import { suggestWord } from '../../lab/story/validation/story-validator.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
-import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 
 /** The options that describe the cluster; undefined if not given. */
 export interface ClusterOptions {
-  readonly cluster?: string | undefined;
+  /** The file that describes the cluster. */
+  readonly config?: string | undefined;
+  readonly clusterName?: string | undefined;
   readonly nodes?: string | undefined;
   readonly zones?: string | undefined;
   readonly controlPlane?: string | undefined;
@@ -43,6 +46,20 @@ export interface RequestedCluster {
   readonly spec: ClusterSpec;
 }
 
+/**
+ * Reads `--config` and `--cluster`. Earlier releases took the file with `--cluster`, so a file still works there. So does
+ * what looks like a path: a mistyped one must be refused, and not start a default cluster of that name.
+ */
+export function parseConfigAndName(args: {
+  readonly config?: string | undefined;
+  readonly cluster?: string | undefined;
+}): Pick<ClusterOptions, 'config' | 'clusterName'> {
+  const { config, cluster } = args;
+  if (config !== undefined || cluster === undefined) return { config, clusterName: cluster };
+  const isFile = /\/|\.(ya?ml|json)$/i.test(cluster) || (existsSync(cluster) && !statSync(cluster).isDirectory());
+  return isFile ? { config: cluster } : { clusterName: cluster };
+}
+
 const settingOption = '--set cluster.settings.';
 
 /**
@@ -52,13 +69,13 @@ const settingOption = '--set cluster.settings.';
  * @throws InputError, UsageError naming the mistake and what to write instead
  */
 export function parseClusterOptions(options: ClusterOptions, stored: StoryCluster | undefined): RequestedCluster {
-  const { file, text } = readBaseStory(options.cluster, stored);
-  const folder = dirname(options.cluster ?? '.');
+  const { file, text } = readBaseStory(options.config, stored);
+  const folder = dirname(options.config ?? '.');
   const { story } = withOptionNames(options, () =>
     parseStory(
       text,
       { file, folder },
-      { set: fieldAssignments(options, text), isStored: options.cluster === undefined },
+      { set: fieldAssignments(options, text), isStored: options.config === undefined },
     ),
   );
   const requested = withMoreImages(story.cluster ?? {}, options);
@@ -95,6 +112,7 @@ function asWritten(mistake: Mistake, { set, nodeGroups = [], etcd }: ClusterOpti
   const name = inner.at(-1);
   if (part === 'nodeGroups')
     return { file: `--node-group ${nodeGroups[Number(index)]}`, ...(name && { field: name }), ...rest };
+  if (part === 'name') return { file: '--cluster', ...rest };
   if (part === 'controlPlane')
     return { file: index === 'etcd' && etcd !== undefined ? '--etcd' : '--control-plane', ...rest };
   return { file: `--${part === 'nodes' && name && name !== 'count' ? name : part}`, ...rest };
@@ -108,11 +126,11 @@ function readBaseStory(path: string | undefined, stored: StoryCluster | undefine
     text = readTextFile(path);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new InputError([{ file: path, what: error.what, fix: 'name a file with a "cluster:" part' }]);
+    throw new InputError([{ file: path, what: error.what, fix: 'name a file with a "cluster:" section' }]);
   }
   const { contents } = parseOnlyDocument(text);
   if (isMap(contents) && !contents.has('cluster')) {
-    throw new InputError([{ file: path, what: 'has no cluster', fix: 'write it under "cluster:", as in a story' }]);
+    throw new InputError([{ file: path, what: 'has no "cluster:" section', fix: 'add one, as in a story' }]);
   }
   // The name is added at the end, so that line numbers in error messages stay right.
   return { file: path, text: isMap(contents) && !contents.has('name') ? `${text}\nname: ${name}\n` : text };
@@ -143,6 +161,7 @@ function changedNodes({ cpu, memory, pods, gpus, ...options }: ClusterOptions, b
 function fieldAssignments(options: ClusterOptions, base: string): string[] {
   const set: string[] = [];
   const { zones, etcd } = options;
+  if (options.clusterName !== undefined) set.push(`cluster.name=${JSON.stringify(options.clusterName)}`);
   const nodes = changedNodes(options, base);
   if (nodes !== undefined) set.push(`cluster.nodes=${JSON.stringify(nodes)}`);
   if (zones !== undefined) set.push(`cluster.zones=${JSON.stringify(parseZones(zones))}`);
@@ -166,7 +185,7 @@ function fieldAssignments(options: ClusterOptions, base: string): string[] {
 /** @throws UsageError */
 function parseDns(text: string): string {
   if (text === 'pods' || text === 'built-in') return text;
-  throw new UsageError(`--dns ${text} is no way to resolve names`, 'write --dns pods, or leave it away');
+  throw badValue('dns', 'built-in or pods', text, 'write --dns pods, or omit it');
 }
 
 const groupFields = ['name', 'min', 'max', 'gpus', 'price', 'boot', 'interruptions', 'notice', 'available', 'repair'];
@@ -175,8 +194,7 @@ const groupForm = 'write name=small,max=10,cpu=2,memory=8Gi,price=0.1';
 /** Parses a node group. What is no field of it is a resource of its machines. @throws UsageError */
 function parseNodeGroup(text: string): object {
   const pairs = text.split(',').map((pair) => /^([^=]+)=(.+)$/.exec(pair.trim())?.slice(1) as [string, string]);
-  if (pairs.some((pair) => pair === undefined))
-    throw new UsageError(`--node-group ${text} is no node group`, groupForm);
+  if (pairs.some((pair) => pair === undefined)) throw badValue('node-group', 'a list of FIELD=VALUE', text, groupForm);
   const isField = ([name]: [string, string]) => groupFields.includes(name);
   const fields = pairs
     .filter(isField)
@@ -185,7 +203,7 @@ function parseNodeGroup(text: string): object {
   const unknown = Object.keys(capacity).find((name) => !isNodeResource(name));
   if (unknown !== undefined) {
     const fix = suggestWord(unknown, 'field', [...groupFields, ...nodeResources]);
-    throw new UsageError(`--node-group ${text} has "${unknown}", which is no field and no resource`, fix);
+    throw new UsageError(`--node-group ${text} has the unknown field "${unknown}"`, fix);
   }
   return { ...Object.fromEntries(fields), ...(Object.keys(capacity).length > 0 && { capacity }) };
 }
@@ -195,6 +213,6 @@ const maxZones = 1000;
 /** Parses a number of zones, or their names. @throws UsageError */
 function parseZones(text: string): string[] {
   if (!/^\d+$/.test(text)) return text.split(',').map((name) => name.trim());
-  if (Number(text) > maxZones) throw new UsageError(`--zones ${text} is too many`, `write at most ${maxZones}`);
+  if (Number(text) > maxZones) throw badValue('zones', `at most ${maxZones}`, text, 'use fewer zones');
   return Array.from({ length: Math.max(1, Number(text)) }, (_, i) => `zone-${i + 1}`);
 }

@@ -25,13 +25,13 @@ function toMistakes(error: unknown): Mistake[] | undefined {
       {
         file: dataDir,
         what: `is in use by process ${pid}${where}`,
-        fix: `end that one first: troupe down --data-dir ${shellQuote(dataDir)}`,
+        fix: `stop it first: troupe down --data-dir ${shellQuote(dataDir)}`,
       },
     ];
   }
   if (error instanceof FolderError) {
     const what = error.message.slice(error.path.length + 1);
-    return [{ file: error.path, what, fix: 'restore the folder from a copy' }];
+    return [{ file: error.path, what, fix: 'restore the folder from a backup' }];
   }
   if (error instanceof FileError) {
     const { path, what, fix } = error;

@@ -1,9 +1,9 @@
 /** Finds the clusters that run on this machine, and the one that the options of a command choose. */
 
 import { resolve } from 'node:path';
-import type { ArgsDef } from 'citty';
 import { InputError } from '../../deploy/input-error.ts';
 import { isRunning, type RunState, readRunFile, runFolder, runningIn } from '../../deploy/live/run-file.ts';
+import { option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
 import { currentContext, currentContextOf } from './kubeconfig-contexts.ts';
 
@@ -14,16 +14,12 @@ export interface ClusterRun extends RunState {
 }
 
 /** The options that choose a running cluster. They are the same for all commands that talk to one. */
-export const runArgs = {
-  kubeconfig: {
-    type: 'string',
-    description: 'The cluster of this kubeconfig; if several run, by default that of KUBECONFIG',
-    valueHint: 'FILE',
-  },
-  port: { type: 'string', description: 'The cluster with this API server port', valueHint: 'P' },
-  cluster: { type: 'string', description: 'The cluster of this name', valueHint: 'NAME' },
-  'data-dir': { type: 'string', description: 'The cluster with its data in this folder', valueHint: 'DIR' },
-} as const satisfies ArgsDef;
+export const runArgs = under('cluster', {
+  cluster: option('NAME', 'Selects the cluster by its name'),
+  kubeconfig: option('FILE', 'Selects the cluster of this kubeconfig (default if several are running: $KUBECONFIG)'),
+  port: option('PORT', 'Selects the cluster by the port of its API server'),
+  'data-dir': option('DIR', 'Selects the cluster by its data folder'),
+});
 
 /** The values of these options. */
 export type RunArgs = { readonly [Name in keyof typeof runArgs]?: string | undefined };
@@ -60,16 +56,16 @@ export function findRun(args: RunArgs, command: string): ClusterRun | undefined 
   if (current.length === 1) return current[0];
   const port = runs.map(portOf).find((one) => one !== '');
   const example = port === undefined ? '' : `, such as --port ${port}`;
-  const fix = `choose one by --port, --kubeconfig, --cluster or --data-dir${example}`;
+  const fix = `select one with --port, --kubeconfig, --cluster or --data-dir${example}`;
   throw new InputError([
-    { file: command, what: `${runs.length} clusters run: ${runs.map(describeRun).join('; ')}`, fix },
+    { file: command, what: `${runs.length} clusters are running: ${runs.map(describeRun).join('; ')}`, fix },
   ]);
 }
 
 /** Says that no run was found, or none that the options choose. */
 export function noRunMessage(args: RunArgs): string {
   const isChosen = Object.keys(runArgs).some((name) => args[name as keyof RunArgs] !== undefined);
-  return isChosen ? 'no such cluster runs' : 'no cluster runs';
+  return isChosen ? 'no such cluster is running' : 'no cluster is running';
 }
 
 /** Returns the port of a run's API server; empty where it has none. */

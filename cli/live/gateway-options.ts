@@ -21,7 +21,7 @@ export function readGatewayOptions(files: GatewayFiles): LiveGatewayOptions & { 
   const tokens = tokenFile === undefined ? [] : readAndParse(tokenFile, parseTokenFile);
   if (auditLog === undefined) {
     if (auditPolicy !== undefined) {
-      throw new InputError([{ file: auditPolicy, what: 'is a policy for no log', fix: 'name the log by --audit-log' }]);
+      throw new InputError([{ file: auditPolicy, what: 'is an audit policy without a log', fix: 'add --audit-log' }]);
     }
     return { tokens };
   }
@@ -34,8 +34,8 @@ function readAndParse<T>(file: string, parse: (text: string) => T): T {
   try {
     return parse(readTextFile(file));
   } catch (error) {
-    if (error instanceof FileError) throw new InputError([{ file, what: error.what, fix: 'mend it, or name another' }]);
+    if (error instanceof FileError) throw new InputError([{ file, what: error.what, fix: 'fix it, or name another' }]);
     if (!(error instanceof TokenFileError || error instanceof AuditPolicyError)) throw error;
-    throw new InputError([{ file, what: `cannot be read: ${error.message}`, fix: 'mend it, or name another' }]);
+    throw new InputError([{ file, what: `cannot be read: ${error.message}`, fix: 'fix it, or name another' }]);
   }
 }

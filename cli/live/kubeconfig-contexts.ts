@@ -34,7 +34,7 @@ const kubeconfigForm = fieldsOf({
   users: listOf(fieldsOf({ name: text, user: fieldsOf({ 'client-certificate-data': text, 'client-key-data': text }) })),
 });
 
-const fix = 'name the file that troupe up has written: troupe status tells it';
+const fix = 'name the file that troupe up wrote: troupe status shows it';
 
 /** Returns the current context of a file. @throws InputError if the file has none */
 export function currentContextOf(path: string): KubeconfigContext {
@@ -96,6 +96,6 @@ function readKubeconfig(path: string): Kubeconfig {
     throw new InputError([{ file: path, what, fix }]);
   }
   const mistake = findFormError(kubeconfigForm, config);
-  if (mistake !== undefined) throw new InputError([{ file: path, what: `is no kubeconfig: ${mistake}`, fix }]);
+  if (mistake !== undefined) throw new InputError([{ file: path, what: `is not a kubeconfig: ${mistake}`, fix }]);
   return config as Kubeconfig;
 }

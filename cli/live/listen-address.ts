@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { UsageError } from '../shared/arguments.ts';
+import { badValue } from '../shared/arguments.ts';
 
 /** Where a user wants an API gateway to listen, and the name or address by which clients reach it. */
 export interface ListenOptions {
@@ -27,7 +27,7 @@ const hostName = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i;
 export function parseAdvertisedHost(text: string | undefined): string | undefined {
   if (text === undefined || isIP(text) > 0 || hostName.test(text)) return text;
   const fix = 'write it without a scheme and a port, such as api.example.com or 10.0.0.1';
-  throw new UsageError(`--advertise ${text} is no name or address`, fix);
+  throw badValue('advertise', 'a host name or an address', text, fix);
 }
 
 /** Returns the addresses for the values of `--listen` and `--advertise`. */

@@ -1,4 +1,4 @@
-/** The course that `troupe up` and `troupe host` share: start, wait for the nodes, serve until the signal, clean up. */
+/** The course that `troupe up` and `troupe cluster join` share: start, wait for the nodes, serve until the signal, clean up. */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -95,7 +95,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const monitor = await ProcessMonitor.open(this.options.metrics, this.output);
     this.atEnd(() => monitor.close());
     monitor.setCheck('start', () => {
-      if (this.#isEnding || this.signal.aborted) return 'this process is ending';
+      if (this.#isEnding || this.signal.aborted) return 'this process is stopping';
       return this.#isReady ? undefined : `not complete, with ${this.#readyNodes} nodes Ready`;
     });
     return monitor;

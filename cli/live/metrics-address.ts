@@ -1,7 +1,7 @@
 /** The option `--metrics` of commands that run for long. */
 
-import type { ArgsDef } from 'citty';
-import { UsageError } from '../shared/arguments.ts';
+import { badValue } from '../shared/arguments.ts';
+import { option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
 
 /** Where the metrics and the health are served. */
@@ -11,14 +11,12 @@ export interface MetricsAddress {
 }
 
 /** The option. */
-export const metricsArgs = {
-  metrics: {
-    type: 'string',
-    description:
-      'Serves /metrics for Prometheus, /healthz and /readyz there; only a port: on loopback (docs/reference/metrics.md)',
-    valueHint: 'ADDRESS:PORT',
-  },
-} as const satisfies ArgsDef;
+export const metricsArgs = under('output', {
+  metrics: option(
+    '[HOST:]PORT',
+    'Serves /metrics, /healthz and /readyz; a bare port is on loopback (docs/reference/metrics.md)',
+  ),
+});
 
 /** Parses the option; undefined where it is not given. @throws UsageError */
 export function parseMetricsAddress(text: string | undefined): MetricsAddress | undefined {
@@ -26,9 +24,6 @@ export function parseMetricsAddress(text: string | undefined): MetricsAddress | 
   if (/^\d+$/.test(text)) return { host: '127.0.0.1', port: parsePort(text, 'metrics') };
   const [, host, port] = /^(\[[0-9a-fA-F:.%]+\]|[^[\]:\s]+):(\d+)$/.exec(text) ?? [];
   if (host === undefined || port === undefined)
-    throw new UsageError(
-      `--metrics ${text} is no address with a port`,
-      'write a port, such as 9464, for this machine alone, or 0.0.0.0:9464 for all that reach it',
-    );
+    throw badValue('metrics', 'a port or HOST:PORT', text, 'write 9464 for this machine only, or 0.0.0.0:9464 for all');
   return { host: host.replace(/^\[|\]$/g, ''), port: parsePort(port, 'metrics') };
 }

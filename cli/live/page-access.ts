@@ -1,10 +1,10 @@
 /** The options of commands that serve the live page. */
 
-import type { ArgsDef } from 'citty';
 import { FileError } from '../../deploy/file-error.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import type { PageRecording } from '../../page/snapshot/recording-requests.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
+import { flag, option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
 
 /** Where the page is served, and who may use it. */
@@ -17,16 +17,12 @@ export interface PageAccess {
 }
 
 /** The options of the page. */
-export const pageArgs = {
-  page: { type: 'boolean', description: 'Serves a page that shows the cluster, with time under your hand' },
-  'page-port': { type: 'string', description: 'The port of the page; by default any free one', valueHint: 'P' },
-  'page-listen': {
-    type: 'string',
-    description: 'The address that the page listens on; by default loopback',
-    valueHint: 'ADDRESS',
-  },
-  'page-read-only': { type: 'boolean', description: 'The page may only watch' },
-} as const satisfies ArgsDef;
+export const pageArgs = under('page', {
+  page: flag('Serves a web page that shows the cluster, with time controls'),
+  'page-port': option('PORT', 'The port of the page (default: any free port)'),
+  'page-listen': option('ADDRESS', 'The address that the page listens on (default: loopback)'),
+  'page-read-only': flag('Lets visitors of the page watch, but change nothing'),
+});
 
 type PageArgs = { readonly [Name in keyof typeof pageArgs]?: string | boolean | undefined };
 
@@ -36,7 +32,7 @@ export function parsePageAccess(args: PageArgs, isUsual = false): PageAccess | u
   const hasOptions = port !== undefined || host !== undefined || isReadOnly === true;
   if (isTurnedOff(args, 'page')) {
     if (!hasOptions) return undefined;
-    throw new UsageError('--no-page and options of the page exclude each other', 'leave --no-page out');
+    throw new UsageError('--no-page cannot be used with other page options', 'omit --no-page');
   }
   if (args.page !== true && !hasOptions && !isUsual) return undefined;
   return {

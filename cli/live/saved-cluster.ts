@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupMachinesMax } from '../../deploy/cluster/cluster-spec.ts';
 import type { DataFolder } from '../../deploy/live/data-folder.ts';
+import { plural } from '../../deploy/text/counts.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
 import { type ClusterOptions, parseClusterOptions, type RequestedCluster } from './cluster-options.ts';
@@ -36,13 +37,15 @@ export function decideClusterToStart(
     // The etcd members know each other by name, and a new one would have to be added to their group.
     const isOther = spec.controlPlane.etcd !== before.spec.controlPlane.etcd || spec.name !== before.spec.name;
     if (isOther) {
-      differences.push(`the data are of ${describeEtcd(before)}, not ${describeEtcd(requested)}: the data win`);
+      differences.push(
+        `the saved data is for ${describeEtcd(before)}, not ${describeEtcd(requested)}: using the saved one`,
+      );
       asked = withIdentity(asked, before.requested);
       const { name } = before.spec;
       spec = { ...spec, name, controlPlane: { ...spec.controlPlane, etcd: before.spec.controlPlane.etcd } };
     }
     if (wantedSeed !== undefined && wantedSeed !== saved.seed) {
-      differences.push(`the data are of seed ${saved.seed}, not ${wantedSeed}: the data win`);
+      differences.push(`the saved data has seed ${saved.seed}, not ${wantedSeed}: using the saved one`);
     }
     differences.push(...describeChanges(before, { requested: asked, spec }));
   }
@@ -55,7 +58,7 @@ export function decideClusterToStart(
 }
 
 function describeEtcd({ spec: { name, controlPlane } }: RequestedCluster): string {
-  return `a cluster "${name}" with ${controlPlane.etcd} of etcd`;
+  return `a cluster "${name}" with ${plural(controlPlane.etcd, 'etcd member', 'etcd members')}`;
 }
 
 function withIdentity(cluster: StoryCluster, before: StoryCluster): StoryCluster {
@@ -82,14 +85,14 @@ function describeChanges(before: RequestedCluster, now: RequestedCluster): strin
   if (added.length > 0) lines.push(`${all}; ${joinNames(added)} will join`);
   if (removed.length > 0) lines.push(`${all}; ${joinNames(removed)} will not come back, and become NotReady`);
   if (changed.length > 0)
-    lines.push(`other machines for ${joinNames(changed.map(([name]) => name))}: the command line wins`);
+    lines.push(`different machines for ${joinNames(changed.map(([name]) => name))}: the command line wins`);
   const parts = ['settings', 'images', 'masterZones'] as const;
   const { etcd, ...masters } = now.spec.controlPlane;
   const { etcd: __, ...mastersBefore } = before.spec.controlPlane;
-  if (!isDeepStrictEqual(masters, mastersBefore)) lines.push('another control plane: the command line wins');
+  if (!isDeepStrictEqual(masters, mastersBefore)) lines.push('a different control plane: the command line wins');
   for (const part of parts) {
     if (isDeepStrictEqual(now.spec[part], before.spec[part])) continue;
-    lines.push(`other ${part === 'masterZones' ? 'zones' : part}: the command line wins`);
+    lines.push(`different ${part === 'masterZones' ? 'zones' : part}: the command line wins`);
   }
   return lines;
 }

@@ -177,8 +177,8 @@ function listenError({ host, port }: MetricsAddress, { code, message }: NodeJS.E
   const file = `--metrics ${host.includes(':') ? `[${host}]` : host}:${port}`;
   if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND') {
     const fix = 'name an address of this machine, or 0.0.0.0 for all of them';
-    return new InputError([{ file, what: 'is no address of this machine', fix }]);
+    return new InputError([{ file, what: 'is not an address of this machine', fix }]);
   }
   const what = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be listened on: ${message}`;
-  return new InputError([{ file, what, fix: 'name another port, or 0 for any that is free' }]);
+  return new InputError([{ file, what, fix: 'name another port, or 0 for any free port' }]);
 }

@@ -17,7 +17,7 @@ export async function showStory(
   const { page, url } = await openPage(access.port, () => StoryPage.start(story, version(), access));
   printLine(`page  ${url}\n`);
   const code = play(page);
-  printLine('\nThe page is there until Ctrl-C.');
+  printLine('\nThe page is served until Ctrl-C.');
   await untilSignal((signal) => whenAborted(signal));
   await page.close();
   return code;

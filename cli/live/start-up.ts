@@ -48,10 +48,10 @@ export function checkDisks(disks: Iterable<DiskFolder>, members: number, { warn 
   const mistakes = damaged.map(([first]) => ({
     file: first?.path ?? '',
     what: `is damaged: record ${first?.place} of "${first?.file}" has decayed`,
-    fix: 'restore the folder from a copy',
+    fix: 'restore the folder from a backup',
   }));
   if (damaged.length * 2 >= members && damaged.length > 0) throw new InputError(mistakes);
-  for (const { file, what } of mistakes) warn(`${file} ${what}; that member of etcd will not serve`);
+  for (const { file, what } of mistakes) warn(`${file} ${what}; that etcd member will not serve`);
 }
 
 /** Returns the duration of a sync for the run, in ms. It is rounded to tenths, so that the next start gets the same. */
@@ -72,10 +72,10 @@ export async function openGateway(
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'EADDRNOTAVAIL') {
       const fix = 'name an address of this machine, or 0.0.0.0 for all of them';
-      throw new InputError([{ file: `--listen ${address}`, what: 'is no address of this machine', fix }]);
+      throw new InputError([{ file: `--listen ${address}`, what: 'is not an address of this machine', fix }]);
     }
     const what = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be listened on: ${message}`;
-    throw new InputError([{ file: `port ${port}`, what, fix: 'name another one, or --port 0 for any that is free' }]);
+    throw new InputError([{ file: `port ${port}`, what, fix: 'name another one, or --port 0 for any free port' }]);
   }
 }
 

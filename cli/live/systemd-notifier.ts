@@ -38,7 +38,7 @@ export class SystemdNotifier {
     child.on('error', (error) => {
       this.stop();
       this.#warn(
-        `systemd cannot be told that this process works: ${error.message}. Its unit needs Type=exec and no watchdog`,
+        `cannot notify systemd that this process is healthy: ${error.message}. Its unit needs Type=exec and no watchdog`,
       );
     });
   }

@@ -11,7 +11,7 @@ const answerTimeoutMs = 10_000;
 
 /** Sends the request. Returns the exit code. @throws InputError where the cluster refuses */
 export async function requestTime(command: string, args: RunArgs, request: TimeRequest): Promise<number> {
-  const run = findRun(args, `troupe ${command}`);
+  const run = findRun(args, `troupe cluster ${command}`);
   if (run === undefined) {
     printLine(noRunMessage(args));
     return 1;
@@ -19,7 +19,7 @@ export async function requestTime(command: string, args: RunArgs, request: TimeR
   const answer = await requestControl(run.control, request, answerTimeoutMs);
   const { error } = (answer ?? { error: 'it does not answer' }) as { error?: string };
   if (error !== undefined) {
-    const fix = 'troupe status shows how it is; the hosts of a cluster on NATS share the real clock';
+    const fix = 'check troupe status; a cluster on NATS always runs in real time';
     throw new InputError([{ file: `process ${run.pid}`, what: error, fix }]);
   }
   printLine(describeAnswer(answer as TimeAnswer));
@@ -28,6 +28,6 @@ export async function requestTime(command: string, args: RunArgs, request: TimeR
 
 function describeAnswer({ now, speed, isPaused, message, isCutShort }: TimeAnswer): string {
   const clock = `${new Date(now).toISOString()}  ${isPaused ? 'paused' : `speed ${speed}`}`;
-  if (isCutShort) return `${clock}  not there yet: repeat the command to go on`;
+  if (isCutShort) return `${clock}  not there yet: repeat the command to continue`;
   return message === undefined ? clock : `${clock}  ${message.type} from ${message.from} to ${message.to}`;
 }

@@ -144,7 +144,7 @@ export class UpSession extends LiveSession<UpOptions> {
       { server, servers, kubeconfig },
       this.#ending(),
     );
-    this.output.print('ending: requests are let out, and what is written is made durable');
+    this.output.print('stopping: finishing requests and flushing writes');
   }
 
   #claimData(): { state: RunFile; folder: DataFolder<StoryCluster> | undefined } {
@@ -197,7 +197,7 @@ export class UpSession extends LiveSession<UpOptions> {
       const address = controlPlaneAddress(spec.name, 'apiserver', i);
       const open: LiveGateway['open'] = (...where) => front.openFor(address, ...where);
       servers.push(await openGateway({ open }, serverPort === 0 ? 0 : serverPort + i, listen, kubeconfigHost));
-      this.output.print(`master.apiserver.${i} has a port of its own: ${servers[i]}`);
+      this.output.print(`master.apiserver.${i} has its own port: ${servers[i]}`);
     }
     return servers;
   }
@@ -252,6 +252,6 @@ export class UpSession extends LiveSession<UpOptions> {
   #ending(): string {
     return this.options.dataDir === undefined
       ? 'Ctrl-C ends it.'
-      : 'Ctrl-C ends it; with the same --data-dir it is there again.';
+      : 'Ctrl-C ends it; the same --data-dir brings it back.';
   }
 }

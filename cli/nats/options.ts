@@ -1,48 +1,26 @@
 /** The options for the connection to NATS, shared by all commands for clusters of several hosts. */
 
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
+import { runArgs } from '../live/find-runs.ts';
 import { UsageError } from '../shared/arguments.ts';
+import { option, under } from '../shared/cli-command.ts';
 
 /** The options. Each can also be set by an environment variable, with the name that the `nats` tool uses. */
-export const natsArgs = {
-  nats: {
-    type: 'string',
-    description: 'The NATS servers of the cluster: nats://HOST:PORT or tls://HOST:PORT, separated by commas [NATS_URL]',
-    valueHint: 'URL',
-  },
-  'nats-user': { type: 'string', description: 'The NATS user [NATS_USER]', valueHint: 'NAME' },
-  'nats-password': { type: 'string', description: 'The password of that user [NATS_PASSWORD]', valueHint: 'WORD' },
-  'nats-token': { type: 'string', description: 'A token, instead of a user [NATS_TOKEN]', valueHint: 'WORD' },
-  'nats-nkey': {
-    type: 'string',
-    description: 'A file with the seed of an nkey, instead of a user [NATS_NKEY]',
-    valueHint: 'FILE',
-  },
-  'nats-creds': {
-    type: 'string',
-    description: 'A credentials file of nsc, instead of a user [NATS_CREDS]',
-    valueHint: 'FILE',
-  },
-  'nats-ca': { type: 'string', description: 'The CA certificate of the servers [NATS_CA]', valueHint: 'FILE' },
-  'nats-cert': { type: 'string', description: 'The client certificate [NATS_CERT]', valueHint: 'FILE' },
-  'nats-key': { type: 'string', description: 'The key of the client certificate [NATS_KEY]', valueHint: 'FILE' },
-  'nats-domain': {
-    type: 'string',
-    description: 'The JetStream domain that keeps the clusters, if the servers have leaf nodes [NATS_DOMAIN]',
-    valueHint: 'NAME',
-  },
-} as const;
+export const natsArgs = under('NATS', {
+  nats: option('URL', 'The NATS servers: nats://HOST:PORT or tls://HOST:PORT, comma-separated [NATS_URL]'),
+  'nats-user': option('NAME', 'The user [NATS_USER]'),
+  'nats-password': option('PASSWORD', "That user's password [NATS_PASSWORD]"),
+  'nats-token': option('TOKEN', 'A token, instead of a user [NATS_TOKEN]'),
+  'nats-nkey': option('FILE', 'An nkey seed file, instead of a user [NATS_NKEY]'),
+  'nats-creds': option('FILE', 'An nsc credentials file, instead of a user [NATS_CREDS]'),
+  'nats-ca': option('FILE', "The servers' CA certificate [NATS_CA]"),
+  'nats-cert': option('FILE', 'The client certificate [NATS_CERT]'),
+  'nats-key': option('FILE', "The client certificate's key [NATS_KEY]"),
+  'nats-domain': option('NAME', 'The JetStream domain, if there are leaf nodes [NATS_DOMAIN]'),
+});
 
 /** The options of commands that talk to a cluster on NATS. */
-export const natsClusterArgs = {
-  ...natsArgs,
-  cluster: { type: 'string', description: 'The name of the cluster, if NATS has several', valueHint: 'NAME' },
-  kubeconfig: {
-    type: 'string',
-    description: 'The cluster of this kubeconfig; if several run, by default that of KUBECONFIG',
-    valueHint: 'FILE',
-  },
-} as const;
+export const natsClusterArgs = { cluster: runArgs.cluster, kubeconfig: runArgs.kubeconfig, ...natsArgs };
 
 /** The values of `natsArgs`. */
 export type NatsArgs = { readonly [Name in keyof typeof natsArgs]?: string | undefined };
@@ -57,7 +35,7 @@ export function parseNatsOptions(args: NatsArgs, name: string, env: NodeJS.Proce
   const of = (option: keyof NatsArgs, variable: string) => optionValue(args, env, option, variable);
   const servers = of('nats', 'NATS_URL');
   if (servers === undefined) {
-    throw new UsageError('no NATS server is named', 'write --nats nats://127.0.0.1:4222, or set NATS_URL');
+    throw new UsageError('no NATS server is given', 'write --nats nats://127.0.0.1:4222, or set NATS_URL');
   }
   const [user, password, token] = [
     of('nats-user', 'NATS_USER'),

@@ -42,6 +42,6 @@ export function checkOutages(outages: readonly OutageStory[], range: SeedRange, 
 export function printSurprises({ print }: TextOutput, { surprises }: OutageResult): void {
   for (const { what, replay } of surprises) {
     print(`    ${what}`);
-    print(`    replay: ${replay}`);
+    print(`    repeat: ${replay}`);
   }
 }

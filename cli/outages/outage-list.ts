@@ -29,5 +29,5 @@ function printList(outages: readonly ShippedOutage[]): void {
     for (const [i, { story }] of outages.entries()) if (story.theme === theme) print(`  ${lines[i]}`);
     print('');
   }
-  print('Play one: troupe outages priorities');
+  print('Run one: troupe lab outages priorities');
 }

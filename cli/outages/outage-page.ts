@@ -42,7 +42,7 @@ export async function showOutage(outage: OutageStory, { port, jobs }: OutageOpti
       printSurprises(output, result);
       printNextSteps(output, outage);
       if (site !== undefined) {
-        print('\nThe page is there until Ctrl-C.');
+        print('\nThe page is served until Ctrl-C.');
         await whenAborted(signal);
       }
       return result.surprises.length === 0 ? 0 : 1;
@@ -69,6 +69,6 @@ function printNextSteps({ print }: TextOutput, { name, file, story }: OutageStor
   const run = `troupe run ${isShipped ? name : shellQuote(file)}`;
   const withFix = story.variants?.[fixedVariant] ? [[`${run} --variant fixed`, 'the same with the fix']] : [];
   print('');
-  for (const line of formatColumns([[run, 'prints all that happens'], ...withFix])) print(line);
-  if (isShipped) print(`To change it, copy ${shellQuote(file)}. troupe outages and troupe run take the copy.`);
+  for (const line of formatColumns([[run, 'prints the timeline'], ...withFix])) print(line);
+  if (isShipped) print(`To change it, copy ${shellQuote(file)}. troupe lab outages and troupe run accept the copy.`);
 }

@@ -1,7 +1,6 @@
-/** Checks a command line before anything runs: unknown options and missing values are refused. */
+/** Checks the options and values of a command line, and says what is wrong with them. */
 
-import type { ArgsDef } from 'citty';
-import { closestWord } from '../../protocol/spelling.ts';
+import type { Argument, Arguments } from './cli-command.ts';
 
 /** Thrown for a command line that cannot be understood; has a message and a fix. */
 export class UsageError extends Error {
@@ -15,28 +14,53 @@ export class UsageError extends Error {
   }
 }
 
-/** Checks the arguments of a command against its options, and returns a copy of them. @throws UsageError */
-export function checkArguments(command: string, definitions: ArgsDef, args: readonly string[]): string[] {
+/** Thrown for an option that a command does not have. */
+export class UnknownOptionError extends UsageError {
+  readonly typed: string;
+
+  constructor(command: string, typed: string) {
+    super(`troupe ${command} has no option "${typed}"`, `see troupe ${command} --help`);
+    this.typed = typed;
+  }
+}
+
+/** Checks the options among the words, and returns the words with each option under its present name. @throws UsageError */
+export function checkArguments(command: string, definitions: Arguments, words: readonly string[]): string[] {
   const options = Object.entries(definitions).filter(([, { type }]) => type !== 'positional');
-  for (let i = 0; i < args.length; i++) {
-    const arg = args[i] as string;
-    if (arg === '--') break;
-    if (!arg.startsWith('-') || arg === '-') continue;
-    const [name = '', value] = arg.replace(/^--?/, '').split(/=(.*)/s);
-    const isLetter = !arg.startsWith('--');
-    const option = options.find(([key, definition]) => (isLetter ? isAlias(name, definition) : key === name))?.[1];
-    if (option === undefined)
-      throw unknownOption(
-        command,
-        arg,
-        options.map(([key]) => key),
-      );
+  const present = [...words];
+  for (let i = 0; i < words.length && words[i] !== '--'; i++) {
+    const word = words[i] as string;
+    if (!word.startsWith('-') || word === '-') continue;
+    const [typed = '', value] = word.split(/=(.*)/s);
+    const [name, option] = options.find((one) => spellingsOf(...one).includes(typed)) ?? [];
+    if (option === undefined) throw new UnknownOptionError(command, word);
+    present[i] = value === undefined ? `--${name}` : `--${name}=${value}`;
     if (option.type !== 'string' || value !== undefined) continue;
     i += 1;
-    if (args[i] === undefined)
-      throw new UsageError(`--${name} needs a value`, `write --${name} ${option.valueHint ?? 'VALUE'}`);
+    if (i === words.length)
+      throw new UsageError(`${typed} needs a value`, `write ${typed} ${option.valueHint ?? 'VALUE'}`);
   }
-  return [...args];
+  return present;
+}
+
+function spellingsOf(name: string, option: Argument): string[] {
+  return [`--${name}`, `--${option.formerly ?? name}`, ...('alias' in option ? [`-${option.alias}`] : [])];
+}
+
+/** Returns the error for a value of the wrong form: `--nodes must be a whole number, not "five"`. */
+export function badValue(option: string, expected: string, text: string, fix: string): UsageError {
+  return new UsageError(`--${option} must be ${expected}, not "${text}"`, fix);
+}
+
+/** Returns the error for two options of which only one can be given. */
+export function conflictOf(first: string, second: string): UsageError {
+  return new UsageError(`--${first} cannot be used with --${second}`, 'omit one of them');
+}
+
+/** Refuses more positional arguments than a command takes. @throws UsageError */
+export function refuseExtra(positionals: readonly string[], count: number): void {
+  const extra = positionals[count];
+  if (extra !== undefined) throw new UsageError(`unexpected argument "${extra}"`, 'omit it');
 }
 
 /** Returns whether `--no-<name>` was given. citty then sets `name` to false, though the option is `no-<name>`. */
@@ -44,23 +68,10 @@ export function isTurnedOff(args: object, name: string): boolean {
   return (args as Record<string, unknown>)[name] === false;
 }
 
-/** Returns whether a letter is the short form of an option, as `-o` is for `--output`. */
-function isAlias(letter: string, option: ArgsDef[string]): boolean {
-  return letter.length === 1 && 'alias' in option && [option.alias].flat().includes(letter);
-}
-
-function unknownOption(command: string, arg: string, names: readonly string[]): UsageError {
-  const close = closestWord(arg.replace(/^-+/, '').split('=')[0] ?? '', names);
-  const all = names.map((name) => `--${name}`).join(', ');
-  return new UsageError(
-    `troupe ${command} has no option "${arg}"`,
-    close === undefined ? `the options are ${all}` : `did you mean "--${close}"?`,
-  );
-}
-
 /** Parses a whole number of at least `min`. @throws UsageError */
 export function parseWholeNumber(option: string, text: string | undefined, min: number): number | undefined {
   if (text === undefined) return undefined;
-  if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
-  throw new UsageError(`--${option} ${text} is no number from ${min} on`, `write --${option} ${Math.max(min, 3)}`);
+  if (/^\d+$/.test(text) && Number(text) >= min && Number.isSafeInteger(Number(text))) return Number(text);
+  const expected = min === 0 ? 'a whole number' : `a whole number of at least ${min}`;
+  throw badValue(option, expected, text, `write, for example, --${option} ${Math.max(min, 3)}`);
 }

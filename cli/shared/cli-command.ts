@@ -1,14 +1,27 @@
 /** What a command of `troupe` consists of. The compiler asks for every part; the help and the completion are made of them. */
 
-import type { ArgsDef, CommandContext } from 'citty';
+import type { ArgDef, CommandContext } from 'citty';
 
-/** A command of `troupe`, or a part of one. */
+/** An option, or a positional argument. */
+export type Argument = ArgDef & {
+  /** The section of the help that lists it. */
+  readonly heading?: string;
+  /** The name that an option had in a release. It still works, and the help does not show it. */
+  readonly formerly?: string;
+  /** Whether a positional argument can be given several times. */
+  readonly isList?: boolean;
+};
+
+/** The options and positional arguments of a command, by name. */
+export type Arguments = Readonly<Record<string, Argument>>;
+
+/** A command of `troupe`. */
 export interface CliCommand {
   /** What it does, with its exit codes. */
   readonly description: string;
   /** The end of its help text. */
   readonly examples: string;
-  readonly args: ArgsDef;
+  readonly args: Arguments;
   /** Runs it. Returns the exit code. */
   readonly run: (line: CommandLine) => number | Promise<number>;
 }
@@ -18,26 +31,11 @@ export interface CommandGroup extends Pick<CliCommand, 'description' | 'examples
   readonly parts: Readonly<Record<string, CliCommand>>;
 }
 
-/** How a command is typed after `troupe`, and what it does then. */
-export type Usage = readonly [typed: string, does: string];
-
-/** A list of commands: the lines of each in the overview, and the file with everything else. */
-export type CommandList<Command = CliCommand | CommandGroup> = Readonly<
-  Record<
-    string,
-    {
-      /** A command without a line in the overview would not be found. */
-      readonly usages: readonly [Usage, ...Usage[]];
-      readonly load: () => Promise<{ readonly command: Command }>;
-    }
-  >
->;
-
 /** The parsed command line of a command, and its words as they were typed. */
-type CommandLine<Args extends ArgsDef = ArgsDef> = Pick<CommandContext<Args>, 'args' | 'rawArgs'>;
+export type CommandLine<Args extends Arguments = Arguments> = Pick<CommandContext<Args>, 'args' | 'rawArgs'>;
 
 /** Defines a command. */
-export function defineCommand<const Args extends ArgsDef>(
+export function defineCommand<const Args extends Arguments>(
   command: Omit<CliCommand, 'args' | 'run'> & {
     readonly args: Args;
     readonly run: (line: CommandLine<Args>) => number | Promise<number>;
@@ -45,3 +43,29 @@ export function defineCommand<const Args extends ArgsDef>(
 ): CliCommand {
   return command as unknown as CliCommand;
 }
+
+/** The other names of an option: its letter, and its name in earlier releases. */
+type OtherNames = { readonly alias?: string; readonly formerly?: string };
+
+/** Defines an option with a value. */
+export function option(valueHint: string, description: string, names: OtherNames = {}) {
+  return { type: 'string', valueHint, description, ...names } as const;
+}
+
+/** Defines an option without a value. */
+export function flag(description: string, names: OtherNames = {}) {
+  return { type: 'boolean', description, ...names } as const;
+}
+
+/** Defines a positional argument that must be given. */
+export function positional(description: string, more: { readonly isList?: true; readonly valueHint?: string } = {}) {
+  return { type: 'positional', description, required: true, ...more } as const;
+}
+
+/** Puts options under a heading of the help. */
+export function under<const Args extends Arguments>(heading: string, options: Args): Args {
+  return Object.fromEntries(Object.entries(options).map(([name, one]) => [name, { ...one, heading }])) as Args;
+}
+
+/** The option `--json` of commands that print a list. */
+export const jsonLines = flag('Prints JSON, one object per line');

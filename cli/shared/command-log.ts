@@ -6,25 +6,20 @@
 import { LimitedLog } from '../../deploy/log/limited-log.ts';
 import { type Log, type LogFields, logLevels, silentLog } from '../../deploy/log/log.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
-import { UsageError } from './arguments.ts';
+import { badValue } from './arguments.ts';
+import { option, under } from './cli-command.ts';
 import { exitCodeOf } from './describe-error.ts';
 import { LargerHeapNeeded } from './larger-heap.ts';
 import { printLine, printWarning, terminalOutput } from './terminal.ts';
 
 /** The options. */
-export const logArgs = {
-  log: {
-    type: 'string',
-    description:
-      'Appends all that happens to a file, one line of JSON each (docs/reference/logs.md); - writes it to standard error, instead of what is printed',
-    valueHint: 'FILE',
-  },
-  'log-level': {
-    type: 'string',
-    description: 'How much is logged: debug, info (the default), warn or error; without --log on standard error',
-    valueHint: 'LEVEL',
-  },
-} as const;
+export const logArgs = under('output', {
+  log: option(
+    'FILE',
+    'Appends a JSON log to this file; with -, it goes to standard error and replaces the usual output (docs/reference/logs.md)',
+  ),
+  'log-level': option('LEVEL', 'debug, info (default), warn or error; without --log, logs to standard error'),
+});
 
 /** The values of the options. */
 interface LogArgs {
@@ -114,7 +109,8 @@ export async function runWithLog(
 function parseLogOptions({ log, 'log-level': levelText }: LogArgs): LogDestination | undefined {
   if (log === undefined && levelText === undefined) return undefined;
   const level = logLevels.find((name) => name === (levelText ?? 'info'));
-  if (level === undefined) throw new UsageError(`--log-level ${levelText} is none`, `write ${logLevels.join(', ')}`);
+  if (level === undefined)
+    throw badValue('log-level', 'a log level', String(levelText), `the levels are ${logLevels.join(', ')}`);
   return { level, ...(log !== undefined && log !== '-' && { path: log }) };
 }
 

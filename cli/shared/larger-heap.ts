@@ -38,7 +38,7 @@ export function watchHeap(countNodes: () => number, warn: (message: string) => v
     if (!needsLargerHeap(nodes)) return;
     clearInterval(timer);
     warn(
-      `${nodes} nodes run here now. If they fill up with pods, this process may run out of memory and end. ` +
+      `${nodes} nodes are now running here. If they fill up with pods, this process may run out of memory. ` +
         `To give it more, start it with NODE_OPTIONS='${heapOptions().join(' ')}'`,
     );
   }, countIntervalMs);

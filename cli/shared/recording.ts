@@ -2,22 +2,18 @@
 
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import { type TraceLevel, traceLevels } from '../../protocol/trace/records.ts';
-import { UsageError } from './arguments.ts';
+import { badValue, UsageError } from './arguments.ts';
+import { option, positional, under } from './cli-command.ts';
 import { checkOutputFile } from './output-files.ts';
 
 /** The options. */
-export const recordingArgs = {
-  record: {
-    type: 'string',
-    description: 'Records the run in a trace: see it with troupe trace, play it again with troupe rerun',
-    valueHint: 'FILE',
-  },
-  level: {
-    type: 'string',
-    description: 'What the trace has: inputs (enough to run it again), messages (the default), or full (states too)',
-    valueHint: 'LEVEL',
-  },
-} as const;
+export const recordingArgs = under('output', {
+  record: option('FILE', 'Records the run as a trace; see troupe trace'),
+  level: option('LEVEL', 'What to record: inputs (enough for a rerun), messages (default) or full (states too)'),
+});
+
+/** The argument of commands that read a trace. */
+export const traceArg = positional('A file written by --record or troupe trace record');
 
 /** Returns where to record the run and at which level; undefined without `--record`. @throws UsageError, FileError */
 export function parseRecordingOptions(args: {
@@ -28,12 +24,12 @@ export function parseRecordingOptions(args: {
   checkOutputFile(record);
   if (record !== undefined) return { path: record, level: level === undefined ? 'messages' : parseTraceLevel(level) };
   if (level === undefined) return undefined;
-  throw new UsageError('--level says how much is recorded, and nothing is', 'write --record FILE beside it');
+  throw new UsageError('--level needs --record', 'add --record FILE');
 }
 
 /** Parses a trace level. @throws UsageError */
 export function parseTraceLevel(text: string, among: readonly TraceLevel[] = traceLevels): TraceLevel {
   const match = among.find((level) => level === text);
   if (match !== undefined) return match;
-  throw new UsageError(`--level ${text} is none`, `the levels are ${among.join(', ')}`);
+  throw badValue('level', 'a trace level', text, `the levels are ${among.join(', ')}`);
 }

@@ -1,15 +1,18 @@
 /** The options that change a story: `--variant`, `--set` and `--strict`. */
 
 import { choiceOf, strictChange } from '../../lab/story/variant-choice.ts';
+import { flag, option, under } from './cli-command.ts';
 import { repeatedValues } from './repeated-options.ts';
 
-/** The option `--strict`. */
-export const strictArgs = {
-  strict: {
-    type: 'boolean',
-    description: 'Fails on any assumption that the story does not accept (docs/concepts/assumptions.md)',
-  },
-} as const;
+/** The options that change a story, or what is checked in its runs. */
+export const storyArgs = under('story', {
+  set: option('PATH=VALUE', 'Overrides a field of the story, such as cluster.nodes=20; may be repeated'),
+  variant: option('NAME', 'Runs a variant of the story, such as fixed'),
+  strict: flag('Fails on any assumption that the story does not accept (docs/concepts/assumptions.md)'),
+  'no-invariants': flag(
+    "Checks only the story's expectations, not the cluster invariants (docs/concepts/invariants.md)",
+  ),
+});
 
 /** Returns what these options change, as `path=value`. */
 export function changesOf(

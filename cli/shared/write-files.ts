@@ -22,7 +22,8 @@ export interface PreparedFile {
  */
 export function writeFiles(files: readonly PreparedFile[], { overwrites = false, fix = '' }): void {
   const changed = files.find(({ path, content }) => existsSync(path) && !readFileSync(path).equals(content));
-  if (changed !== undefined && !overwrites) throw new FileError(changed.path, 'exists already, and differs', fix);
+  if (changed !== undefined && !overwrites)
+    throw new FileError(changed.path, 'already exists with different content', fix);
   for (const { path, content, mode, owner } of files) {
     writeBelow(path, () => {
       mkdirSync(dirname(path), { recursive: true });

@@ -2,12 +2,12 @@
 
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { parseNodeGroup } from '../hosts/node-group.ts';
-import { parseClusterOptions } from '../live/cluster-options.ts';
+import { parseClusterOptions, parseConfigAndName } from '../live/cluster-options.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { parsePort } from '../shared/ports.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 
-/** Checks the values for `troupe up` or `troupe host`. @throws UsageError, InputError as the command itself */
+/** Checks the values for `troupe up` or `troupe cluster join`. @throws UsageError, InputError as the command itself */
 export function checkValues(
   command: 'up' | 'host',
   args: Readonly<Record<string, string | undefined>>,
@@ -17,8 +17,9 @@ export function checkValues(
   if (port !== undefined) parsePort(port);
   if (command === 'up') {
     const set = repeatedValues([...rawArgs], 'set');
+    const { clusterName } = parseConfigAndName(args);
     parseClusterOptions(
-      { nodes, zones, controlPlane, etcd, cpu, memory, pods, set, images: [], missingImages: [] },
+      { clusterName, nodes, zones, controlPlane, etcd, cpu, memory, pods, set, images: [], missingImages: [] },
       undefined,
     );
     return;

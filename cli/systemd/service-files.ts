@@ -34,7 +34,7 @@ const homes = /^\/(home|root|run\/user)\//;
 export function serviceFiles(service: HostService, root: string | undefined): PreparedFile[] {
   const { name, words, files } = service;
   if (!/^[\w.-]+$/.test(name))
-    throw new UsageError(`"${name}" is no name for a unit of systemd`, 'write --name with letters, digits, - . and _');
+    throw new UsageError(`"${name}" is not a valid systemd unit name`, 'write --name with letters, digits, - . and _');
   const owner = root === undefined ? ownerOfService() : undefined;
   const at = (path: string) => join(root ?? '/', path);
   const text = (path: string, lines: string, mode: number): PreparedFile => ({
@@ -79,7 +79,7 @@ function checkIsForAll(program: string): void {
   for (let path = program; path !== dirname(path); path = dirname(path)) {
     const needed = path === program ? 0o004 : 0o001;
     if ((statSync(path).mode & needed) === 0) {
-      const what = `is closed to the user ${serviceUser}, who is to run ${program}`;
+      const what = `is not accessible to the user ${serviceUser}, who will run ${program}`;
       throw new FileError(path, what, 'install Node and Troupe for all users, such as below /usr/local or /opt');
     }
   }

@@ -15,7 +15,7 @@ export function typedOptions(definitions: ArgsDef, args: readonly string[]): Typ
   const options: TypedOption[] = [];
   for (let i = 0; i < args.length; i++) {
     const arg = args[i] as string;
-    if (!arg.startsWith('--')) throw new UsageError(`"${arg}" belongs to no option`, `leave ${arg} out`);
+    if (!arg.startsWith('--')) throw new UsageError(`unexpected argument "${arg}"`, 'omit it');
     const name = arg.slice(2).replace(/=.*/s, '');
     const hasNextWord = definitions[name]?.type === 'string' && !arg.includes('=');
     options.push({ name, words: hasNextWord ? [arg, args[++i] as string] : [arg] });

@@ -18,7 +18,7 @@ export function missingLines(path: string, { damage, gaps, isComplete, beginMs }
     lines.push(`missing: ${countRecords(count)}${whose} after ${formatSeconds(clockMs - beginMs)}: ${why}`);
   }
   if (gaps.length > gapsMax) lines.push(`missing: records in ${gaps.length - gapsMax} more places`);
-  if (!isComplete) lines.push(`${path} has no end: it was cut off, or is still written; what is there was read`);
+  if (!isComplete) lines.push(`${path} has no end: it was cut off, or is still being written; read as far as it goes`);
   return lines;
 }
 

@@ -10,6 +10,7 @@ import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';
+import { flag, jsonLines, option, under } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { printNote } from '../shared/terminal.ts';
 import { missingLines } from './damage.ts';
@@ -27,26 +28,15 @@ import { SequenceDiagram } from './views/sequence.ts';
 import type { ListingView } from './views/view.ts';
 
 /** The options for the format of a listing. */
-export const listingArgs = {
-  all: {
-    type: 'boolean',
-    description: 'Prints a line for each record: messages sent, messages received, timers, states, disks, inputs',
-  },
-  tree: { type: 'boolean', description: 'Prints each message below its cause' },
-  columns: { type: 'boolean', description: 'Prints a column for each component, and messages as arrows between them' },
-  column: {
-    type: 'string',
-    description: 'A column: NAME=PATTERN, or the name of one that --columns shows; may be repeated',
-    valueHint: 'COLUMN',
-  },
-  body: { type: 'boolean', description: 'Prints the whole body of each message as JSON' },
-  json: { type: 'boolean', description: 'Prints JSON, one record per line' },
-  follow: {
-    type: 'boolean',
-    alias: 'f',
-    description: 'Prints new records as they arrive, until the trace ends or Ctrl-C',
-  },
-} as const;
+export const listingArgs = under('output', {
+  all: flag('Prints every record: messages sent and received, timers, states, disks, inputs'),
+  tree: flag('Prints each message below its cause'),
+  columns: flag('Prints a sequence diagram, with a column for each component'),
+  column: option('COLUMN', 'A column: NAME=PATTERN, or the name of one that --columns shows; may be repeated'),
+  body: flag('Prints the whole body of each message as JSON'),
+  json: jsonLines,
+  follow: flag('Prints new records as they arrive, until the trace ends or Ctrl-C', { alias: 'f' }),
+});
 
 /** The values of these options, and of those that select records. */
 export type ListingArgs = SelectionArgs & {
@@ -125,7 +115,7 @@ async function printListing(
   if (search?.isCounted) paper.print([String(grep?.found)]);
   await paper.flush();
   const missing = missingLines(path, source);
-  const hint = 'nothing in the trace is as asked for; troupe trace info tells what is in it';
+  const hint = 'no record matches; troupe trace info shows what the trace contains';
   for (const line of [...(isEmpty ? [hint] : []), ...missing]) printNote(line);
   return missing.length > 0 || grep?.found === 0 ? 1 : 0;
 }
@@ -169,7 +159,7 @@ async function* selectEntries(
 function causeEntries(reader: TraceReader, cause: CauseId): readonly ListingEntry[] {
   const { records, missing } = causeChainOf(reader, cause);
   if (records.length === 0) throw unknownCauseError(reader.path, cause);
-  if (missing !== undefined) printNote(`what it all came of is not in the trace: ${missing}`);
+  if (missing !== undefined) printNote(`the first cause is not in the trace: ${missing}`);
   // In the trace of a single run, sender and receiver have the same clock.
   const isOneClock = reader.header?.source === 'run' && reader.header.part === undefined;
   return records.map((record) => {
@@ -190,7 +180,7 @@ function createView(
   { header }: RecordSource,
   consequences: CausedEvents | undefined,
 ): ListingView {
-  if (args.json) return jsonLines(paper);
+  if (args.json) return jsonView(paper);
   if (args.tree) return new CauseTree(paper, form, (id) => consequences?.causeOf(id));
   if (args.columns !== true && args.column === undefined) return lines(paper, form);
   const chosen = repeatedValues(rawArgs, 'column');
@@ -199,14 +189,14 @@ function createView(
 
 function checkOptions({ json, tree, columns, column, cause, why, follow }: ListingArgs): void {
   const views = [json && '--json', tree && '--tree', (columns || column !== undefined) && '--columns'].filter(Boolean);
-  if (views.length > 1) throw new UsageError(`${views.join(' and ')} are two ways to look`, 'choose one of them');
+  if (views.length > 1) throw new UsageError(`${views.join(' and ')} cannot be used together`, 'choose one of them');
   if (cause !== undefined && why !== undefined)
-    throw new UsageError('--cause and --why go two ways', 'choose one of them');
+    throw new UsageError('--cause and --why cannot be used together', 'choose one of them');
   if (tree && cause === undefined) {
-    throw new UsageError('--tree needs a root', 'write --cause ID beside it, with the id of a message');
+    throw new UsageError('--tree needs --cause', 'add --cause with the id of a message');
   }
   if (follow && (tree || why !== undefined)) {
-    throw new UsageError(`${tree ? '--tree' : '--why'} needs all that there is`, 'leave --follow out');
+    throw new UsageError(`${tree ? '--tree' : '--why'} needs a finished trace`, 'omit --follow');
   }
 }
 
@@ -216,6 +206,6 @@ function lines(paper: ListingOutput, form: LineFormat): ListingView {
 }
 
 /** Returns a view that prints each record as JSON, one object per line. */
-function jsonLines(paper: ListingOutput): ListingView {
+function jsonView(paper: ListingOutput): ListingView {
   return { add: ({ record }) => paper.print([escapeJsonControls(asJson(record))]) };
 }

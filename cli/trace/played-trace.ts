@@ -16,7 +16,7 @@ import { missingLinesUntil } from './damage.ts';
 /** A temporary trace. */
 export interface PlayedTrace {
   readonly reader: TraceReader;
-  /** Says that it may be another run than the recorded one; undefined where it is the same. */
+  /** Says that it may be a different run than the recorded one; undefined where it is the same. */
   readonly note: string | undefined;
   /** Closes and deletes it. */
   remove(): void;
@@ -25,7 +25,7 @@ export interface PlayedTrace {
 /** Plays the recorded run again. @throws TraceError if this Troupe plays another run */
 export function playSameRun(path: string): PlayedTrace {
   const run = readRecordedRun(path);
-  printNote(`${path} has only what came from outside: the run is played again`);
+  printNote(`${path} has only outside inputs: rerunning it`);
   return writeTemporary((temporary) => {
     const record = new RunRecorder({ path: temporary, level: 'messages' }, run.header);
     try {
@@ -55,7 +55,7 @@ export function playOtherRun({ path, header }: TraceReader): PlayedTrace | undef
 /** Returns what the page of a trace says about it. */
 export function originOf(reader: TraceReader, played: PlayedTrace | undefined): TraceOrigin {
   const notes = [...(played?.note === undefined ? [] : [played.note]), ...missingLinesUntil(reader)];
-  const caveat = played === undefined ? 'incomplete' : 'may be another run';
+  const caveat = played === undefined ? 'incomplete' : 'may be a different run';
   return { path: reader.path, ...(notes.length > 0 && { caveat, notes: notes.join(' ') }) };
 }
 

@@ -113,7 +113,7 @@ function describeRunRecord(record: TraceRecord): string {
     case 'host.ended':
       return `host ${record.host}: ${record.why}`;
     case 'records.lost':
-      return `${record.count < 0 ? 'nobody knows how many' : record.count} records: ${record.why}`;
+      return `${record.count < 0 ? 'an unknown number of' : record.count} records: ${record.why}`;
     case 'input.entered': {
       const { deed } = record.input as RecordedInput;
       return 'do' in deed ? deed.do : `${deed.by}  ${deed.say}`;

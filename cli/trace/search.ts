@@ -1,7 +1,8 @@
 /** The search of `troupe trace grep`, in the lines of a listing and in the complete messages. */
 
 import { escapeRegExp } from '../../protocol/wildcards.ts';
-import { UsageError } from '../shared/arguments.ts';
+import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { flag, option, under } from '../shared/cli-command.ts';
 import type { ListingEntry } from './entries.ts';
 import type { ListingView } from './views/view.ts';
 
@@ -23,20 +24,16 @@ export interface Search {
 }
 
 /** The options of a search, named as those of grep. */
-export const searchArgs = {
-  'ignore-case': { type: 'boolean', alias: 'i', description: 'Ignores case' },
-  'fixed-strings': {
-    type: 'boolean',
-    alias: 'F',
-    description: 'Takes the pattern as plain text, not as a regular expression',
-  },
-  'invert-match': { type: 'boolean', alias: 'v', description: 'Shows the lines that do not match' },
-  count: { type: 'boolean', alias: 'c', description: 'Prints only the number of matches' },
-  'max-count': { type: 'string', alias: 'm', description: 'Stops after N matches', valueHint: 'N' },
-  context: { type: 'string', alias: 'C', description: 'Shows N lines before and after each match', valueHint: 'N' },
-  'before-context': { type: 'string', alias: 'B', description: 'Shows N lines before each match', valueHint: 'N' },
-  'after-context': { type: 'string', alias: 'A', description: 'Shows N lines after each match', valueHint: 'N' },
-} as const;
+export const searchArgs = under('search', {
+  'ignore-case': flag('Ignores case', { alias: 'i' }),
+  'fixed-strings': flag('Treats the pattern as plain text', { alias: 'F' }),
+  'invert-match': flag('Shows the lines that do not match', { alias: 'v' }),
+  count: flag('Prints only the number of matches', { alias: 'c' }),
+  'max-count': option('N', 'Stops after N matches', { alias: 'm' }),
+  context: option('N', 'Shows N lines before and after each match', { alias: 'C' }),
+  'before-context': option('N', 'Shows N lines before each match', { alias: 'B' }),
+  'after-context': option('N', 'Shows N lines after each match', { alias: 'A' }),
+});
 
 /** The values of these options. */
 export type SearchArgs = {
@@ -47,11 +44,8 @@ export type SearchArgs = {
 
 /** Parses the pattern and options of a search. @throws UsageError */
 export function parseSearch(pattern: string, args: SearchArgs): Search {
-  const numberOf = (name: 'max-count' | 'context' | 'before-context' | 'after-context') => {
-    const text = args[name];
-    if (text === undefined || /^\d+$/.test(text)) return text === undefined ? undefined : Number(text);
-    throw new UsageError(`--${name} ${text} is no number`, `write --${name} 3`);
-  };
+  const numberOf = (name: 'max-count' | 'context' | 'before-context' | 'after-context') =>
+    parseWholeNumber(name, args[name], 0);
   const around = numberOf('context') ?? 0;
   return {
     pattern: parsePattern(pattern, {
@@ -71,8 +65,8 @@ function parsePattern(text: string, { isText, ignoresCase }: { isText: boolean; 
   try {
     return new RegExp(isText ? escapeRegExp(text) : text, ignoresCase ? 'gi' : 'g');
   } catch (error) {
-    const fix = 'write it as in JavaScript, or look for the text as it stands by -F';
-    throw new UsageError(`"${text}" is no pattern: ${(error as Error).message}`, fix);
+    const fix = 'use JavaScript syntax, or search for plain text with -F';
+    throw new UsageError(`"${text}" is not a valid regular expression: ${(error as Error).message}`, fix);
   }
 }
 

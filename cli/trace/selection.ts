@@ -1,4 +1,4 @@
-/** The options that select records of a trace, for `troupe trace cat`, `troupe trace grep` and `troupe export`. */
+/** The options that select records of a trace, for `troupe trace cat`, `troupe trace grep` and `troupe trace export`. */
 
 import type { CauseId } from '../../deploy/trace/causality.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
@@ -7,39 +7,23 @@ import type { RecordQuery } from '../../deploy/trace/record-filter.ts';
 import { findByAnyName, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
-import { UsageError } from '../shared/arguments.ts';
+import { badValue, UsageError } from '../shared/arguments.ts';
+import { option, under } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';
 import { parseDurationOption } from './units.ts';
 
 /** The options. */
-export const selectionArgs = {
-  subject: {
-    type: 'string',
-    description: 'Only records of these addresses, such as node.n1.>; may be repeated',
-    valueHint: 'PATTERN',
-  },
-  type: { type: 'string', description: "Only messages of a type, such as 'pod.*'; may be repeated", valueHint: 'TYPE' },
-  object: {
-    type: 'string',
-    description: 'Only messages about an API object, as kubectl names it: pod/web, pods/default/web, deploy/x, node',
-    valueHint: 'KIND/NAME',
-  },
-  namespace: {
-    type: 'string',
-    alias: 'n',
-    description: 'The namespace of --object; by default any',
-    valueHint: 'NAME',
-  },
-  from: {
-    type: 'string',
-    description: 'Only from this time on: since the beginning (90s, 1m30s), or as 2026-01-01T00:01:30Z',
-    valueHint: 'TIME',
-  },
-  to: { type: 'string', description: 'Only up to this time', valueHint: 'TIME' },
-  cause: { type: 'string', description: 'Only the effects of this message or timer', valueHint: 'ID' },
-  why: { type: 'string', description: 'Only this message and its causes', valueHint: 'ID' },
-} as const;
+export const selectionArgs = under('filter', {
+  subject: option('PATTERN', 'Only records of these addresses, such as node.n1.>; may be repeated'),
+  type: option('TYPE', "Only messages of this type, such as 'pod.*'; may be repeated"),
+  object: option('KIND/NAME', 'Only messages about an API object: pod/web, pods/default/web, deploy/x, node'),
+  namespace: option('NAME', 'The namespace of --object (default: any)', { alias: 'n' }),
+  start: option('TIME', 'Only from this time on: 90s into the trace, or 2026-01-01T00:01:30Z', { formerly: 'from' }),
+  until: option('TIME', 'Only up to this time', { formerly: 'to' }),
+  cause: option('ID', 'Only the effects of this message or timer'),
+  why: option('ID', 'Only this message and its causes'),
+});
 
 /** The values of these options. */
 export type SelectionArgs = { readonly [Name in keyof typeof selectionArgs]?: string | undefined };
@@ -58,14 +42,11 @@ export function parseRecordQuery(
   { beginMs, header }: TraceBase,
 ): RecordQuery {
   if (args.namespace !== undefined && args.object === undefined) {
-    throw new UsageError(
-      '--namespace says where an object is, and none is named',
-      'write --object KIND/NAME beside it',
-    );
+    throw new UsageError('--namespace needs --object', 'add --object KIND/NAME');
   }
   return {
-    ...(args.from !== undefined && { fromMs: parseMoment('from', args.from, beginMs) }),
-    ...(args.to !== undefined && { toMs: parseMoment('to', args.to, beginMs) }),
+    ...(args.start !== undefined && { fromMs: parseMoment('start', args.start, beginMs) }),
+    ...(args.until !== undefined && { toMs: parseMoment('until', args.until, beginMs) }),
     subjects: repeatedValues(rawArgs, 'subject').flatMap((subject) => subjectPatterns(header?.cluster?.name, subject)),
     types: repeatedValues(rawArgs, 'type'),
     ...(args.object !== undefined && { object: parseObjectQuery(args.object, args.namespace) }),
@@ -77,21 +58,18 @@ function parseMoment(option: string, text: string, beginMs: number): number {
   if (!/^\d{4}-/.test(text)) return beginMs + parseDurationOption(option, text);
   const ms = Date.parse(text);
   if (!Number.isNaN(ms)) return ms;
-  throw new UsageError(`--${option} ${text} is no time`, `write it as --${option} 2026-01-01T00:01:30Z`);
+  throw badValue(option, 'a duration or a time', text, 'write, for example, 90s or 2026-01-01T00:01:30Z');
 }
 
 /** Parses the object in `pod/web`, `pods/default/web`, `deploy/x` or `nodes`. @throws UsageError */
 function parseObjectQuery(text: string, namespaceOption?: string): ObjectQuery {
   const [kindName = '', ...path] = text.split('/');
   if (path.length > 2 || path.includes('')) {
-    throw new UsageError(
-      `--object ${text} names no object`,
-      'write it as --object pod/web or --object pod/default/web',
-    );
+    throw badValue('object', 'KIND/NAME', text, 'write, for example, pod/web or pod/default/web');
   }
   const [namespace, name] = path.length === 2 ? path : [namespaceOption, path[0]];
   if (path.length === 2 && namespaceOption !== undefined && namespaceOption !== namespace) {
-    throw new UsageError(`--object ${text} is not in namespace ${namespaceOption}`, 'leave --namespace out');
+    throw new UsageError(`--object ${text} is not in namespace ${namespaceOption}`, 'omit --namespace');
   }
   const kind = parseKind(kindName);
   const isPlaced = namespace !== undefined && findByAnyName(kindName)?.namespaced !== false;
@@ -108,10 +86,10 @@ function parseKind(name: string): ObjectQuery['kind'] {
     name,
     resourceKinds.flatMap(({ resource, singular, shortNames }) => [singular, resource, ...shortNames]),
   );
-  const custom = 'write a custom one as --object widgets.example.com/NAME';
+  const custom = 'write a custom resource as --object widgets.example.com/NAME';
   throw new UsageError(
     `there is no kind "${name}"`,
-    close === undefined ? custom : `did you mean "${close}"? Else ${custom}`,
+    close === undefined ? custom : `did you mean "${close}"? Otherwise ${custom}`,
   );
 }
 
@@ -119,7 +97,7 @@ function parseKind(name: string): ObjectQuery['kind'] {
 export function parseCauseId(option: string, text: string, { header }: TraceBase): CauseId {
   const [, from, seq] = /^(.+)#(\d+)$/.exec(text) ?? [];
   if (from === undefined) {
-    throw new UsageError(`--${option} ${text} is no id`, 'copy one from the listing, such as c.master.apiserver.0#12');
+    throw badValue(option, 'a message id', text, 'copy one from the listing, such as c.master.apiserver.0#12');
   }
   const cluster = header?.cluster === undefined ? undefined : `${escapeToken(header.cluster.name)}.`;
   const isShort = cluster !== undefined && /^(master|node|client|host)\./.test(from) && !from.startsWith(cluster);

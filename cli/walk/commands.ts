@@ -1,4 +1,4 @@
-/** The commands of `troupe walk`. */
+/** The commands of `troupe trace walk`. */
 
 import { ownField } from '../../protocol/copy-object.ts';
 import { closestWord } from '../../protocol/spelling.ts';
@@ -41,48 +41,48 @@ const commands: Readonly<Record<string, Command>> = {
   },
   next: {
     usage: 'next [ACTOR] [N]',
-    does: 'takes the next step, of anybody or of an actor; or N of them',
+    does: 'takes the next step, or N steps, of any actor or of one',
     run: (walk, words) => move(walk, 'next', words),
   },
   back: {
     usage: 'back [ACTOR] [N]',
-    does: 'goes to the step before',
+    does: 'goes back one step',
     run: (walk, words) => move(walk, 'back', words),
   },
-  step: { usage: 'step', does: 'tells the last step again', run: (walk) => printStep(walk) },
+  step: { usage: 'step', does: 'shows the last step again', run: (walk) => printStep(walk) },
   list: {
     usage: 'list [ACTOR] [N]',
-    does: 'tells what comes next, and stays here',
+    does: 'shows the next steps without moving',
     run: list,
   },
   actor: {
     usage: 'actor ACTOR [PATH]',
-    does: 'tells its state, timers, mailbox and data; or what is at a path in these: queue.active',
+    does: 'shows its state, timers, mailbox and data, or one path in these: queue.active',
     isWhole: true,
     run: (walk, [name = '', path]) => printActor(walk, resolveActor(walk, name), path),
   },
   actors: {
     usage: 'actors [SUBJECT]',
-    does: 'tells who lives now; all under a subject, or that match it: node.*.kubelet',
+    does: 'lists the running actors, or those that match a subject: node.*.kubelet',
     run: listLivingActors,
   },
   get: {
     usage: 'get RESOURCE [NAME] [-n NAMESPACE | -A] [-o wide|yaml|json|name]',
-    does: 'tells the objects in etcd, as kubectl get',
+    does: 'lists the objects in etcd, like kubectl get',
     isWhole: true,
     run: printObjects,
   },
   why: {
     usage: 'why [ACTOR | MESSAGE]',
-    does: 'tells the causes of the last step, of the state an actor is in, or of a message',
+    does: "shows the causes of the last step, of an actor's state, or of a message",
     run: (walk, [what]) => printCauseChain(walk, what),
   },
   effects: {
     usage: 'effects [MESSAGE]',
-    does: 'tells what came of the last step, or of a message',
+    does: 'shows the effects of the last step, or of a message',
     run: (walk, [what]) => printEffects(walk, what),
   },
-  help: { usage: 'help [until]', does: 'tells all this', run: (_, [about]) => help(about) },
+  help: { usage: 'help [until]', does: 'shows this help', run: (_, [about]) => help(about) },
 };
 
 /** The names of all commands. */
@@ -105,7 +105,7 @@ export function runWalkCommand(cursor: TraceCursor, line: string): CommandOutput
   const close = found.length > 1 ? found.join(' or ') : closestWord(name, commandNames);
   throw new WalkError(
     `there is no command "${name}"`,
-    close === undefined ? 'help tells all of them' : `did you mean ${close}?`,
+    close === undefined ? 'help lists all commands' : `did you mean ${close}?`,
   );
 }
 
@@ -134,7 +134,7 @@ function move(cursor: TraceCursor, direction: 'next' | 'back', words: readonly s
     const end = direction === 'next' ? 'the trace ends' : 'the trace begins';
     throw new WalkError(
       `${end} here${address === undefined ? '' : ` for ${address}`}`,
-      `${direction === 'next' ? 'back' : 'next'} leads the other way`,
+      `${direction === 'next' ? 'back' : 'next'} goes the other way`,
     );
   }
   return printStep(cursor);
@@ -171,7 +171,8 @@ function readMove(
 function listLivingActors(cursor: TraceCursor, [subject]: readonly string[]): string[] {
   const patterns = subjectPatterns(cursor.header.cluster?.name, subject);
   const living = livingAt(cursor).filter(({ address }) => patterns.some((pattern) => matchesSubject(pattern, address)));
-  if (living.length === 0) throw new WalkError(`nobody lives under ${subject} now`, 'actors tells all who do');
+  if (living.length === 0)
+    throw new WalkError(`no actor is running under ${subject} now`, 'actors lists the running ones');
   const rows = living.map(({ address, kind, incarnation, sinceMs }) => {
     const since = sinceMs === undefined ? 'before' : formatRecordTime({ clockMs: sinceMs }, cursor.beginMs).trimStart();
     return [address, kind, incarnation === undefined ? '-' : String(incarnation), since];

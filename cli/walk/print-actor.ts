@@ -22,7 +22,7 @@ export function printActor(cursor: TraceCursor, address: string, path = ''): str
   const actor = cursor.actor(address);
   const isolated = actor.at(cursor.position);
   if (isolated === undefined) {
-    const absent = new WalkError(`${address} does not live at this time`, 'actors tells who does');
+    const absent = new WalkError(`${address} is not running at this time`, 'actors lists the running ones');
     throw explainUnknownState(cursor, address) ?? absent;
   }
   if (path !== '') return dataLines(dataAt(isolated, path), 4);
@@ -38,7 +38,7 @@ export function printActor(cursor: TraceCursor, address: string, path = ''): str
   ];
   if (actor.difference !== undefined) {
     lines.push(
-      'This version does not do all that was recorded, so this state is a guess. troupe replay shows what differs.',
+      'This version does not reproduce everything that was recorded, so this state is a guess. troupe trace replay shows what differs.',
     );
   }
   return lines;

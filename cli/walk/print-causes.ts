@@ -34,7 +34,7 @@ export function printEffects(cursor: TraceCursor, target = ''): string[] {
     if (lines.length === effectsMax) return [...lines, 'and more: troupe trace cat FILE --cause lists all of it'];
     lines.push(printReceived(record, cursor.beginMs));
   }
-  return lines.length === 0 ? ['nothing came of it'] : lines;
+  return lines.length === 0 ? ['it had no effects'] : lines;
 }
 
 function findCause(cursor: TraceCursor, target: string): { cause: CauseId; within: number } {
@@ -60,7 +60,7 @@ function causeOfRecord(record: TraceRecord | undefined, subject: string): CauseI
     return seq > 0 ? { from, seq } : { from: causeFrom, seq: causeSeq };
   }
   throw new WalkError(
-    `${subject} came of no message and no timer`,
+    `${subject} was not caused by a message or a timer`,
     'it was done from outside, or before this trace began',
   );
 }

@@ -23,7 +23,7 @@ export function printObjects(cursor: TraceCursor, words: readonly string[]): str
   const [names = '', ...objectNames] = positionals;
   const { 'all-namespaces': isAll = false, namespace = 'default', output = '' } = values;
   if (!['', 'wide', 'yaml', 'json', 'name'].includes(output)) {
-    throw new WalkError(`-o ${output} is not known here`, 'write -o wide, yaml, json or name');
+    throw new WalkError(`-o ${output} is not supported`, 'write -o wide, yaml, json or name');
   }
   return names.split(',').flatMap((name, i) => {
     const { resource, namespaced } = resourceOf(name);

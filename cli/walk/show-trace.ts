@@ -1,4 +1,4 @@
-/** `troupe walk --page`: serves the page of a trace until Ctrl-C. */
+/** `troupe trace walk --page`: serves the page of a trace until Ctrl-C. */
 
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { runOnce } from '../../lab/trial/run-once.ts';

@@ -1,4 +1,4 @@
-/** Parses the change of `troupe whatif` and its time. */
+/** Parses the change of `troupe trace whatif` and its time. */
 
 import { InputError } from '../../deploy/input-error.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
@@ -38,18 +38,19 @@ export function parseWhatIfChange(options: WhatIfOptions, run: RecordedRun, reco
   const { fault, set, 'drop-message': lost, 'without-fault': without } = options;
   if ([fault, set, lost, without || undefined].filter((one) => one !== undefined).length !== 1) {
     throw new UsageError(
-      'troupe whatif changes one thing',
+      'troupe trace whatif needs exactly one change',
       'write one of --fault, --without-fault, --set and --drop-message',
     );
   }
   if (lost !== undefined) return parseMessageLoss(lost, run, recorded());
-  if (options.at === undefined) throw new UsageError('troupe whatif needs a moment', 'write one, such as --at 92.3s');
+  if (options.at === undefined)
+    throw new UsageError('troupe trace whatif needs --at', 'write, for example, --at 92.3s');
   const atMs = parseDurationOption('at', options.at);
   if (without === true) {
     const found = withoutFault('--without-fault', run, atMs);
     if (found !== undefined) return found;
     const fix = `see when they begin: troupe trace info ${shellQuote(run.path)}`;
-    throw new InputError([{ file: `--at ${options.at}`, what: 'no fault begins then', fix }]);
+    throw new InputError([{ file: `--at ${options.at}`, what: 'no fault begins at that time', fix }]);
   }
   const { cluster } = run.header;
   if (set !== undefined) {
@@ -68,7 +69,7 @@ function parseMessageLoss(id: string, { header, path }: RecordedRun, recorded: s
     const record = causeChainOf(reader, lost).records.at(-1);
     const message = record && messageOf(record);
     if (message !== undefined) return { atMs: message.sentAt - header.epochMs, change: lossChange(words, lost) };
-    const what = record === undefined ? 'was not sent in this run' : 'is no message';
+    const what = record === undefined ? 'was not sent in this run' : 'is not a message id';
     throw new InputError([{ file: words, what, fix: `copy an id from troupe trace cat ${shellQuote(path)}` }]);
   } finally {
     reader.close();

@@ -38,7 +38,7 @@ function caseOf(script: PreparedStory, { seed, reasons, virtualMs, fingerprint }
   const lines = [
     ...reasons.map(({ what }) => what),
     `fingerprint ${fingerprint}`,
-    `replay: ${replayCommand({ ...script, seed })}`,
+    `repeat: ${replayCommand({ ...script, seed })}`,
   ];
   return `${head}><failure message="${escapeXml(first.what)}">${escapeXml(lines.join('\n'))}</failure></testcase>`;
 }

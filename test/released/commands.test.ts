@@ -11,7 +11,6 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { commands } from '../../cli/commands.ts';
 import { completedCommands } from '../../cli/completion/completed-commands.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
@@ -120,7 +119,7 @@ const otherCommands =
   systemd site files init completion`.split(/\s+/);
 
 test('every command is listed here', async () => {
-  const paths = (await completedCommands(commands)).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
+  const paths = (await completedCommands()).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
   const isOther = (path: string) => path === 'lab worker' || otherCommands.includes(path.split(' ')[0] ?? '');
   expect(paths.filter((path) => !isOther(path)).sort()).toEqual(Object.keys(fileUses).sort());
 });

@@ -118,7 +118,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : assumptions);
   print(colours.dim(`seed ${seed}   fingerprint ${fingerprint}   ${counts}${held}`));
   const word = colours.bold(passed ? colours.green('PASSED') : colours.red('FAILED'));
-  print(passed ? `${word}${assumptionsSuffix(assumptions.length, '   ')}` : `${word}   replay: ${replay}`);
+  print(passed ? `${word}${assumptionsSuffix(assumptions.length, '   ')}` : `${word}   repeat: ${replay}`);
 }
 
 function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {

@@ -1,0 +1,87 @@
+/** Writes the help of `troupe`, of its groups and of its commands. */
+
+import { wrap } from '../../deploy/text/text-output.ts';
+import { type CommandTable, commandsByJob } from '../commands.ts';
+import type { Argument, Arguments } from '../shared/cli-command.ts';
+import type { FoundCommand } from './command-tree.ts';
+
+const width = 100;
+/** A command with more options than this has them under headings. */
+export const plainOptionsMax = 10;
+
+/** What is typed, and what it does. */
+export type HelpRow = readonly [typed: string, does: string];
+
+/** A heading with its rows. */
+export type HelpSection = readonly [heading: string, rows: readonly HelpRow[]];
+
+/** Returns the help of a command or group. */
+export function helpOf(found: FoundCommand): string {
+  const { path, command } = found;
+  if (path === '') return overview();
+  const paragraphs = command.description.split(/ (?=Exit code)/).map((text) => wrap(text, width).join('\n'));
+  const [description, ...exitCodes] = paragraphs;
+  const sections = formatSections(sectionsOf(found));
+  const examples = command.examples.replace(/^([A-Z]+)\n\n/gm, '$1\n').trimEnd();
+  const more = 'table' in command ? `For the options of a command: troupe ${path} COMMAND --help` : '';
+  const parts = [description, `USAGE\n  ${usageOf(found)}`, ...sections, examples, ...exitCodes, more];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
+function overview(): string {
+  const sections = Object.entries(commandsByJob).map(([job, table]): HelpSection => [job, commandRows(table)]);
+  return [
+    'Troupe runs Kubernetes clusters as statechart actors: live for kubectl, or in virtual time.',
+    ...formatSections(sections),
+    'Usage: troupe COMMAND [options], troupe help COMMAND, troupe --version\nTry:   troupe run guestbook',
+  ].join('\n\n');
+}
+
+/** Returns how a command is typed, such as `troupe trace walk TRACE [COMMAND...] [options]`. */
+export function usageOf({ path, command }: FoundCommand): string {
+  if ('table' in command) return `troupe ${path} COMMAND [options]`;
+  const all = Object.entries(command.args);
+  const positionals = all.filter(([, { type }]) => type === 'positional');
+  const words = positionals.map(([name, { required, isList }]) => {
+    const word = `${name.toUpperCase()}${isList ? '...' : ''}`;
+    return required === false ? `[${word}]` : word;
+  });
+  return ['troupe', path, ...words, ...(all.length > positionals.length ? ['[options]'] : [])].join(' ');
+}
+
+/** Returns the commands of a group, or the arguments and options of a command. */
+export function sectionsOf({ command }: FoundCommand): HelpSection[] {
+  return 'table' in command ? [['commands', commandRows(command.table)]] : argumentSections(command.args);
+}
+
+function commandRows(table: CommandTable): HelpRow[] {
+  return Object.entries(table).map(([name, listed]) => [
+    name,
+    'parts' in listed ? `${listed.summary}: ${Object.keys(listed.parts).join(', ')}` : listed.summary,
+  ]);
+}
+
+function argumentSections(args: Arguments): HelpSection[] {
+  const hasHeadings = Object.values(args).filter(({ type }) => type !== 'positional').length > plainOptionsMax;
+  const sections = new Map<string, HelpRow[]>();
+  for (const [name, argument] of Object.entries(args)) {
+    const options = hasHeadings && argument.heading !== undefined ? `${argument.heading} options` : 'options';
+    const heading = argument.type === 'positional' ? 'arguments' : options;
+    sections.set(heading, [...(sections.get(heading) ?? []), [typedForm(name, argument), argument.description ?? '']]);
+  }
+  return [...sections];
+}
+
+function typedForm(name: string, argument: Argument): string {
+  if (argument.type === 'positional') return name.toUpperCase();
+  const letter = 'alias' in argument ? `-${argument.alias}, ` : '';
+  return `${letter}--${name}${argument.type === 'string' ? ` ${argument.valueHint ?? 'VALUE'}` : ''}`;
+}
+
+/** Formats sections so that their second columns line up. */
+function formatSections(sections: readonly HelpSection[]): string[] {
+  const indent = Math.max(0, ...sections.flatMap(([, rows]) => rows.map(([typed]) => typed.length))) + 4;
+  const formatRow = ([typed, does]: HelpRow) =>
+    `  ${typed}`.padEnd(indent) + wrap(does, width - indent).join(`\n${' '.repeat(indent)}`);
+  return sections.map(([heading, rows]) => [heading.toUpperCase(), ...rows.map(formatRow)].join('\n'));
+}

@@ -1,0 +1,30 @@
+/** The options that `troupe up` and `troupe cluster join` share. */
+
+import { flag, option } from '../shared/cli-command.ts';
+
+/** The size of each node. */
+export const nodeArgs = {
+  cpu: option('QUANTITY', 'CPUs per node (default: 4)'),
+  memory: option('QUANTITY', 'Memory per node (default: 8Gi)'),
+  gpus: option('GPUS', 'GPUs per node, such as 8xh100'),
+  pods: option('N', 'The maximum number of pods per node (default: 110)'),
+};
+
+/** Where the data is kept. */
+export const storageArgs = {
+  'data-dir': option('DIR', 'Keeps the data of etcd and of volumes in this folder'),
+  'accept-data-loss': flag('Starts even if part of the data in --data-dir is missing'),
+};
+
+/** How clients reach the API server. */
+export const accessArgs = {
+  listen: option('ADDRESS', 'The address that the API server listens on (default: loopback)'),
+  advertise: option('HOST', 'The host name in the kubeconfig (default: the listen address)'),
+  kubeconfig: option('FILE', 'The kubeconfig to write (default: a separate file)'),
+};
+
+/** The option `--no-wait`. */
+export const noWaitArg = flag('Does not wait for the nodes to become Ready');
+
+/** The option `--quiet`. */
+export const quietArg = flag('Prints only warnings and errors');

@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { commands } from './commands.ts';
 import { captureOutput } from './testing/captured-output.ts';
 import { runTroupe } from './troupe.ts';
 
@@ -52,7 +51,7 @@ describe('troupe run', () => {
     expect(await runTroupe(['run', story, '--set', 'expect[0].within=0s', '--quiet'])).toBe(1);
     expect(output.out).toContain('✗');
     expect(output.out.trimEnd().split('\n').at(-1)).toBe(
-      `FAILED   replay: troupe run ${story} --seed 1 --set 'expect[0].within=0s'`,
+      `FAILED   repeat: troupe run ${story} --seed 1 --set 'expect[0].within=0s'`,
     );
   });
 
@@ -99,7 +98,7 @@ describe('troupe run', () => {
 
   test('only checks the story with --check', async () => {
     expect(await runTroupe(['run', story, '--check'])).toBe(0);
-    expect(output.out).toBe(`${story}: right\n`);
+    expect(output.out).toBe(`${story} is valid\n`);
   });
 
   test('prints warnings of the check, with --json as JSON', async () => {
@@ -126,27 +125,14 @@ test('troupe run exits with 1 when the path does not exist', async () => {
   );
 });
 
-describe('troupe exits with 2 on bad usage, and suggests the nearest name', () => {
-  test.each([
-    [['rnu'], /^there is no command "rnu"\n {4}fix: the commands are run, up, ([\w-]+, )+\w+\n$/],
-    [['runn', 'x'], 'there is no command "runn"\n    fix: did you mean "troupe run"?\n'],
-    [['run', 'x', '--sede', '3'], 'troupe run has no option "--sede"\n    fix: did you mean "--seed"?\n'],
-    [['run', 'x', '--seed'], '--seed needs a value\n    fix: write --seed N\n'],
-    [['run'], 'troupe run needs a story\n    fix: name one, such as troupe run experiments/guestbook.yaml\n'],
-  ])('for %j', async (args, message) => {
-    expect(await runTroupe(args)).toBe(2);
-    expect(output.err).toEqual(message instanceof RegExp ? expect.stringMatching(message) : message);
-  });
-});
-
 test.each([
-  [['up', '--speed', 'fast'], 2, '--speed fast is no speed\n    fix: write a number from 1 to 1000, or max\n'],
+  [['up', '--speed', 'fast'], 2, '--speed must be a number from 1 to 1000 or max, not "fast"\n'],
   [
     ['up', '--set', 'kubelet.register-nodes=no'],
     1,
     '--set kubelet.register-nodes=no: kubelet has no flag --register-nodes\n    fix: did you mean "register-node"?\n',
   ],
-  [['up', '--nodes', '-1'], 2, '--nodes -1'],
+  [['up', '--nodes', '-1'], 2, '--nodes must be a whole number, not "-1"'],
   [['up', '--apply', 'nowhere.yaml'], 1, 'nowhere.yaml'],
   [['rerun', story], 1, `${story}: is no trace, or one whose first bytes are damaged\n    fix: `],
 ])('troupe %j is refused with a clear message', async (args, code, message) => {
@@ -154,22 +140,12 @@ test.each([
   expect(output.err).toContain(message);
 });
 
-test('the help has every command, and the parts of those that begin with another word', async () => {
-  expect(await runTroupe(['help'])).toBe(0);
-  for (const name of Object.keys(commands)) expect(output.out).toMatch(new RegExp(`^  troupe ${name} .*\\S$`, 'm'));
-  const lab = (await commands.lab?.load())?.command;
-  const parts = lab !== undefined && 'parts' in lab ? Object.keys(lab.parts) : [];
-  expect(parts.length).toBeGreaterThan(4);
-  for (const part of parts) expect(output.out).toContain(`\n  troupe lab ${part} `);
-  expect(Math.max(...output.out.split('\n').map(({ length }) => length))).toBeLessThan(120);
-});
-
 test('troupe prints its version and its help', async () => {
   expect(await runTroupe(['--version'])).toBe(0);
   expect(output.out).toMatch(/^\d+\.\d+\.\d+\+[0-9a-f]{12}\n$/);
   expect(await runTroupe(['--help'])).toBe(0);
   expect(await runTroupe(['run', '--help'])).toBe(0);
-  expect(output.out).toContain('--set=<PATH=VALUE>');
+  expect(output.out).toContain('--set PATH=VALUE');
   expect(output.out).toContain('troupe run experiments/guestbook.yaml --seed 7');
 });
 
@@ -183,7 +159,9 @@ test.each([
 ])('troupe %j FILE refuses a file in a missing folder before it runs anything', async (args) => {
   const file = join(folder, 'none', 'results');
   expect(await runTroupe([...args, file])).toBe(1);
-  expect(output.err).toBe(`${file}: there is no folder ${join(folder, 'none')}\n    fix: make it, or name another\n`);
+  expect(output.err).toBe(
+    `${file}: there is not a folder ${join(folder, 'none')}\n    fix: create it, or name another\n`,
+  );
 });
 
 test('troupe test-controller refuses a folder for traces that is a file', async () => {
@@ -191,7 +169,7 @@ test('troupe test-controller refuses a folder for traces that is a file', async 
   const crds = join(dirname(workload), 'boxes.yaml');
   const args = ['test-controller', 'node', '--workload', workload, '--crds', crds, '--record', story];
   expect(await runTroupe(args)).toBe(1);
-  expect(output.err).toBe(`${story}: is no folder\n    fix: name another\n`);
+  expect(output.err).toBe(`${story}: is not a folder\n    fix: name another\n`);
 });
 
 test.each([

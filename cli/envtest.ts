@@ -1,10 +1,10 @@
-/** `troupe envtest`: makes the folder from which the tests of Go operators start their API server. */
+/** `troupe test envtest`: makes the folder from which the tests of Go operators start their API server. */
 
 import { existsSync, renameSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { standIns } from './envtest/stand-ins.ts';
-import { UsageError } from './shared/arguments.ts';
+import { refuseExtra, UsageError } from './shared/arguments.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 import { writeFiles } from './shared/write-files.ts';
@@ -15,7 +15,7 @@ export const command = defineCommand({
     'Makes a folder with kube-apiserver, etcd and kubectl for tests that use envtest, and prints its path. Exit code: 0 done, 1 the folder cannot be written, 2 bad usage.',
   examples: `EXAMPLES
 
-  export KUBEBUILDER_ASSETS=$(troupe envtest)
+  export KUBEBUILDER_ASSETS=$(troupe test envtest)
   go test ./...                                      as always, with an API server of Troupe
   TROUPE_ENVTEST=controllers go test ./...           with the scheduler, the controllers and garbage collection
   TROUPE_ENVTEST=nodes=3 go test ./...               with three nodes, too: pods run
@@ -24,8 +24,8 @@ export const command = defineCommand({
     folder: { type: 'positional', description: 'The folder; by default one of your cache', required: false },
   },
   run({ args }) {
-    const [folder = defaultFolder(process.env), extra] = args._;
-    if (extra !== undefined) throw new UsageError('troupe envtest takes one folder', `leave ${extra} out`);
+    const { folder = defaultFolder(process.env) } = args;
+    refuseExtra(args._, 1);
     const target = resolve(folder);
     for (const { path, ...file } of standIns(builtScripts(), target)) {
       // Other tests may start this program right now: they get the old file or the new one.

@@ -79,9 +79,9 @@ describe('troupe export', () => {
     expect(await runTroupe(['export', path, '-o', pathOf('none/run.csv')])).toBe(1);
     expect(await runTroupe(['export', pathOf('none.troupe'), '--as', 'csv'])).toBe(1);
     expect(output.err).toContain(
-      '--as pdf is no format\n    fix: the formats are html, perfetto, otlp, mermaid, csv, jsonl',
+      '--format must be an export format, not "pdf"\n    fix: the formats are html, perfetto, otlp, mermaid, csv, jsonl',
     );
-    expect(output.err).toContain('run.json does not tell the format');
+    expect(output.err).toContain('the format of run.json cannot be inferred');
     expect(output.err).toContain('cannot be read and written at once');
     expect(output.err).toMatch(/more messages there than .*\n {4}fix: narrow it with --from/);
     expect(output.err).toMatch(/none\/run\.csv: cannot be written/);

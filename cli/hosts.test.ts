@@ -104,7 +104,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     expect(output.out.trimEnd().split('\n')).toHaveLength(3);
     output.out = '';
     expect(await runTroupe(['actors', 'node.nobody', ...nats])).toBe(1);
-    expect(output.out).toBe('no actor lives under node.nobody\n');
+    expect(output.out).toBe('there are no actors under node.nobody\n');
   });
 
   test('troupe hosts --release refuses a running host, and releases one that has left', async () => {
@@ -125,7 +125,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
 
   test('both commands refuse bad usage and print their help', async () => {
     expect(await runTroupe(['hosts', '--remove', ...nats])).toBe(2);
-    expect(output.err).toBe('--remove needs to know which cluster\n    fix: write --cluster NAME\n');
+    expect(output.err).toBe('--remove needs --cluster\n    fix: add --cluster NAME\n');
     output.err = '';
     expect(await runTroupe(['hosts'])).toBe(2);
     expect(output.err).toMatch(/^no NATS server is named/);

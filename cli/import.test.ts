@@ -86,7 +86,7 @@ describe('troupe import of a SimKube trace', () => {
     expect(code).toBe(0);
     expect(output.out).toContain('objects   1 Deployment, 1 Job');
     expect(output.out).toContain('changes   3 created, 1 changed, 1 deleted');
-    expect(output.out).toContain('pods      at most 6 run at once; 2 end by themselves when they did');
+    expect(output.out).toContain('pods      at most 6 run at once; 2 finish when they did in the recording');
     const out = await run(story);
     expect(out).toContain('as many pods ran as recorded 100% of the time');
     expectPods(out, [
@@ -266,7 +266,7 @@ describe('troupe import of an audit log of kube-apiserver', () => {
       ofPods(47, 'patch', 'report-x7k2p', 'Succeeded'),
     ];
     const { story } = await importFile('jobs.log', [create, ...lives, event(60, 'list', '')].join('\n'));
-    expect(output.out).toContain('pods      at most 1 run at once; 1 end by themselves when they did');
+    expect(output.out).toContain('pods      at most 1 run at once; 1 finish when they did in the recording');
     expectPods(await run(story), [
       [2, 1],
       [47, 0],
@@ -275,9 +275,7 @@ describe('troupe import of an audit log of kube-apiserver', () => {
 
   test('refuses a log without the written objects, as nothing of it can be played', async () => {
     expect((await importFile('meta.log', event(0, 'create', 'web'))).code).toBe(1);
-    expect(output.err).toContain(
-      'meta.log: has nothing that can be played\n    left out: 1 create deployments: as the log',
-    );
+    expect(output.err).toContain('meta.log: has nothing to import\n    left out: 1 create deployments: as the log');
     expect(output.err).toContain('(level Request, or RequestResponse, would)');
   });
 
@@ -370,7 +368,7 @@ describe('troupe import', () => {
     const log = join(folder, 'objects.yaml');
     writeFileSync(log, 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n');
     expect(await runTroupe(['import', log, '-o', log])).toBe(2);
-    expect(output.err).toContain('is what is to be read');
+    expect(output.err).toContain('is also the input');
     expect(await runTroupe(['import', log, '-o', folder])).toBe(0);
     expect(await runTroupe(['import', log, '-o', folder])).toBe(2);
     expect(output.err).toContain('objects.story.yaml is there already');

@@ -82,7 +82,7 @@ test('troupe init refuses manifests without a Service to visit', async () => {
   const manifests = join(folder, 'settings.yaml');
   writeFileSync(manifests, '{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}');
   expect(await runTroupe(['init', join(folder, 'none'), '--manifests', manifests])).toBe(1);
-  expect(output.err).toContain('settings.yaml: has no Service that leads to a Deployment, StatefulSet or DaemonSet');
+  expect(output.err).toContain('settings.yaml: has no Service that selects a Deployment, StatefulSet or DaemonSet');
   expect(() => readFileSync(join(folder, 'none', 'story.yaml'))).toThrow('ENOENT');
 });
 
@@ -125,6 +125,6 @@ test('a wrong answer is asked for again, with what is right', async () => {
 test('without a terminal, a missing answer names its option, and nothing is written', async () => {
   const own = join(folder, 'unanswered');
   expect(await runTroupe(['init', 'outage', own, '--trigger', 'dns'])).toBe(2);
-  expect(output.err).toMatch(/needs --began\n {4}fix: write a day and a time/);
+  expect(output.err).toMatch(/needs --began\n {4}fix: write a date and a time/);
   expect(existsSync(own)).toBe(false);
 });

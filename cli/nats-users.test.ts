@@ -23,7 +23,9 @@ test('a key is for its owner alone, and outlives all changes of the users', asyn
 
   writeFileSync(file, 'hosts: { a: { control: true }, b/c: { nodes: b-1..b-3 } }');
   expect(await runTroupe(['nats-users', file, users])).toBe(1);
-  expect(output.err).toMatch(/users\.conf: exists already, and differs\n {4}fix: replace it with --overwrite/);
+  expect(output.err).toMatch(
+    /users\.conf: already exists with different content\n {4}fix: replace it with --overwrite/,
+  );
   expect([read('a.nk'), read('users.conf')]).toEqual([key, config]);
 
   expect(await runTroupe(['nats-users', file, users, '--overwrite'])).toBe(0);
@@ -35,7 +37,7 @@ test('a key is for its owner alone, and outlives all changes of the users', asyn
 
 test.each([
   ['hosts: { a: { node: a-1 } }', ': hosts.a.node: is not known\n    fix: write control, nodes\n'],
-  ['hosts: [a', /: is no valid YAML: .* at line 1, column \d+\n {4}fix: /],
+  ['hosts: [a', /: is not valid YAML: .* at line 1, column \d+\n {4}fix: /],
   ['', ': hosts: names nobody\n    fix: write hosts: { control-1: { control: true } }\n'],
 ])('a file with %j is refused, with the field and the fix', async (text, message) => {
   writeFileSync(file, text);

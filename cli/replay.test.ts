@@ -43,7 +43,7 @@ describe('troupe replay', () => {
     expect(await runTroupe(['replay', otherwise, '--actor', 'node.*.kubelet'])).toBe(1);
     expect(output.out).toContain('c.node.node-1.kubelet does something else:');
     expect(output.out).toMatch(/recorded .*lease\.renewed/);
-    expect(output.out).toMatch(/^DIFFERENT {3}--continue tells all of it$/m);
+    expect(output.out).toMatch(/^DIFFERENT {3}--continue lists all differences$/m);
   });
 
   test('counts all differences with --continue', async () => {

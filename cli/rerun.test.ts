@@ -25,6 +25,6 @@ test('troupe rerun prints the first message that differs after a change of code,
   recordShortRun(path, 'messages', { cast: talkative });
   expect(await runTroupe(['rerun', path])).toBe(1);
   expect(output.out).toMatch(/recorded .*sent +changes\.taken/);
-  expect(output.out).toMatch(/what led there:\n( .*\n)* .*object\.list.*\n( .*\n)* .*informer\.changed/);
+  expect(output.out).toMatch(/what led to it:\n( .*\n)* .*object\.list.*\n( .*\n)* .*informer\.changed/);
   expect(output.out).toMatch(/^ANOTHER RUN$/m);
 });

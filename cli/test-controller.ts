@@ -1,4 +1,4 @@
-/** `troupe test-controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
+/** `troupe test controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
 
 import { loadWorkload } from '../lab/controller/workload.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
@@ -18,18 +18,12 @@ export const command = defineCommand({
     'Tests a controller with crashes between its writes, stale caches, hidden changes, errors and lost leases, each on a fresh cluster. Exit code: 0 nothing found, 1 something found, or bad input, 2 bad usage, 130 ended by Ctrl-C.',
   examples: `EXAMPLES
 
-  troupe test-controller ./manager --crds config/crd --workload resize.yaml
-                                                     all plans, as many at a time as there are cores
-  troupe test-controller ./manager --workload resize.yaml --pattern crash -- --metrics-bind-address=0
-                                                     only crashes; what comes after -- is for the controller
-  troupe test-controller ./manager --workload resize.yaml --list
-                                                     the names of all plans
-  troupe test-controller ./manager --workload resize.yaml --plan 'crash:delete statefulsets/web'
-                                                     one plan again
-  troupe test-controller --workload resize.yaml --attach 'docker restart --time 0 manager'
-                                                     a controller that runs in a container
+  troupe test controller ./manager --crds config/crd --workload resize.yaml
+  troupe test controller ./manager --workload resize.yaml --pattern crash -- --leader-elect
+  troupe test controller ./manager --workload resize.yaml --plan 'crash:delete statefulsets/web'
+  troupe test controller --workload resize.yaml --attach 'docker restart --time 0 manager'
 
-  docs/guides/controllers.md has a tutorial.
+For a tutorial, see docs/guides/controllers.md.
 `,
   args: testControllerArgs,
   async run({ args, rawArgs }) {

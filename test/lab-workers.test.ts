@@ -99,7 +99,7 @@ test.skipIf(!hasNatsServer)(
     first.process.kill('SIGKILL');
     const third = startWorker('third');
     await ended;
-    await until(() => third.said().includes('waits for labs'), 'the third worker', 60_000);
+    await until(() => third.said().includes('is waiting for labs'), 'the third worker', 60_000);
     expect(readFileSync(results, 'utf8'), far.said()).toBe(readFileSync(join(folder, 'alone.jsonl'), 'utf8'));
     for (const worker of [second, third]) {
       const left = once(worker.process, 'exit');

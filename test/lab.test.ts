@@ -73,7 +73,7 @@ describe('troupe lab run', () => {
       /^INJECTED .*\ncrash container web of [ab] +\d +\d +\d actors\ncrash container web of [ab] +\d +\d +\d actors$/m,
     );
 
-    const [, command = ''] = /replay: troupe (.*)/.exec(stdout) ?? [];
+    const [, command = ''] = /repeat: troupe (.*)/.exec(stdout) ?? [];
     expect(command).toBe(`run either.yaml --seed ${failed[0]?.seed}`);
     const again = troupe(...command.split(' '));
     expect(again.status).toBe(1);
@@ -98,7 +98,7 @@ describe('troupe lab run', () => {
       '--junit',
       'ci.xml',
     );
-    expect(stdout).toContain('\n5 of them are in some.jsonl already\n');
+    expect(stdout).toContain('\n5 of them are already in some.jsonl\n');
     expect(trialsIn('some.jsonl')).toEqual(trialsIn('all.jsonl'));
     const report = readFileSync(join(folder, 'ci.xml'), 'utf8');
     const failed = trialsIn('all.jsonl').filter(({ passed }) => !passed);
@@ -114,7 +114,7 @@ describe('troupe lab run', () => {
   test('stops at the first failure with the option for it', () => {
     const { stdout, status } = troupe(...endless, '--fail-fast');
     expect(status).toBe(1);
-    expect(stdout).toMatch(/\nFAILED {3}1 of \d+ seeds; \d+ were not played\n$/);
+    expect(stdout).toMatch(/\nFAILED {3}1 of \d+ seeds; \d+ were not run\n$/);
   });
 
   test('continues when a worker process ends, and prints the results so far at Ctrl-C', async () => {
@@ -137,7 +137,7 @@ describe('troupe lab run', () => {
     const [code] = await once(lab, 'close');
     expect(code).toBe(1);
     const played = trialsIn('cut.jsonl').length;
-    expect(output.stdout).toContain(`of ${played} seeds; ${100_000 - played} were not played\n`);
+    expect(output.stdout).toContain(`of ${played} seeds; ${100_000 - played} were not run\n`);
     expect(output.stdout).toContain('✗ 1 seed: the process that played it ended (SIGKILL)');
   });
 });
@@ -161,7 +161,7 @@ expect:
   const { stdout, status } = troupe('lab', 'shrink', 'late.yaml', '--budget', '8', '--jobs', '2', '-o', 'small.yaml');
   expect(status).toBe(0);
   expect(stdout).toMatch(
-    /^✗ there are two of us: .*\ntaken away: .*\nleft: .*, after \d runs.*\nreplay: {5}troupe run small.yaml\n$/,
+    /^✗ there are two of us: .*\nremoved: .*\nleft: .*, after \d runs.*\nrepeat: {5}troupe run small.yaml\n$/,
   );
   const again = troupe('run', 'small.yaml', '--quiet');
   expect(again.status).toBe(1);

@@ -120,10 +120,10 @@ test('acknowledged objects survive repeated kill -9, and no name or uid is used 
 });
 
 test('only one process at a time uses the data folder; status shows it, and down ends it', async () => {
-  expect(troupe('status')).toMatchObject({ status: 1, stdout: 'no cluster runs\n' });
-  expect(troupe('down')).toMatchObject({ status: 0, stdout: 'no cluster runs\n' });
+  expect(troupe('status')).toMatchObject({ status: 1, stdout: 'no cluster is running\n' });
+  expect(troupe('down')).toMatchObject({ status: 0, stdout: 'no cluster is running\n' });
   const { process, said } = await startUp('--data-dir', dataDir, '--etcd', '3');
-  expect(said()).toContain('warning: the data are of a cluster "c" with 1 of etcd');
+  expect(said()).toContain('warning: the saved data is for a cluster "c" with 1 etcd member');
   const second = troupe('up', '--port', '0', '--data-dir', dataDir);
   expect(second.status).toBe(1);
   expect(second.stderr).toMatch(new RegExp(`is in use by process ${process.pid}, which serves https://127.0.0.1:\\d+`));
@@ -133,7 +133,7 @@ test('only one process at a time uses the data folder; status shows it, and down
   const third = troupe('up', '--port', port);
   expect(third).toMatchObject({ status: 1 });
   expect(third.stderr).toContain(`port ${port}: is in use by another process\n    fix: name another one`);
-  expect(troupe('down', '--data-dir', dataDir).stdout).toBe(`ended ${status.server}; its data are in ${dataDir}\n`);
+  expect(troupe('down', '--data-dir', dataDir).stdout).toBe(`stopped ${status.server}; its data is in ${dataDir}\n`);
   expect(process.exitCode ?? (await once(process, 'exit'))[0]).toBe(0);
   expect(existsSync(join(dataDir, 'up.json'))).toBe(false);
 });
@@ -178,7 +178,7 @@ test('a recording can be run again in another process, even after its writer was
   expect(process.exitCode).toBe(0);
   const { status, stdout } = troupe('rerun', record);
   expect(stdout).toMatch(
-    /\d+ inputs in [\d.]+ s of its time, compared at \d+ places\n[\d,]+ records came again .*\nSAME {3}fingerprint [0-9a-f]{16}\n$/,
+    /\d+ inputs in [\d.]+ s of virtual time, compared at \d+ checkpoints\n[\d,]+ records match the file\nSAME {3}fingerprint [0-9a-f]{16}\n$/,
   );
   expect(status).toBe(0);
   // Each actor also repeats its behaviour when it is replayed alone.
@@ -245,7 +245,7 @@ test.skipIf(!hasChromium)('a fault of the page, its command and time itself work
     expect(faults).toEqual(['crash node-1']);
     await browser.clickOn(button('Pause'));
     await browser.waitFor(`${button('Play')} !== undefined`);
-    expect(troupe('status').stdout).toContain('paused: troupe resume lets it go on');
+    expect(troupe('status').stdout).toContain('paused: resume it with troupe cluster resume');
     // Regression: a second back let the page play again.
     await browser.press('ArrowLeft');
     await browser.waitFor(`${button('Back to now')} !== undefined`);

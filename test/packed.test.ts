@@ -70,7 +70,7 @@ beforeAll(() => {
 test('what troupe proposes works as typed, and the page that its help names is there', () => {
   const [, story = ''] = /^Try: troupe run (\S+)$/m.exec(run(process.execPath, troupe).printed) ?? [];
   const checked = run(process.execPath, troupe, 'run', story, '--check');
-  expect(checked).toEqual({ status: 0, printed: `${story}: right\n` });
+  expect(checked).toEqual({ status: 0, printed: `${story} is valid\n` });
   const { printed } = run('env', '-u', 'NO_COLOR', process.execPath, troupe, 'run', '--help');
   const [page = ''] = /[\w./-]+\/invariants\.md/.exec(printed) ?? [];
   expect(existsSync(join(folder, page)), page).toBe(true);
@@ -107,19 +107,22 @@ test('troupe files writes them where they can be changed, and replaces none that
   expect(run(process.execPath, troupe, 'nats-users', users, 'users').printed).toContain('for the NATS servers');
   writeFileSync(users, 'hosts: { mine: {} }');
   const { status, printed } = run(process.execPath, troupe, 'files');
-  expect([status, printed]).toEqual([1, expect.stringMatching(/users\.yaml: exists already, and differs\n {4}fix: /)]);
+  expect([status, printed]).toEqual([
+    1,
+    expect.stringMatching(/users\.yaml: already exists with different content\n {4}fix: /),
+  ]);
   expect(readFileSync(users, 'utf8')).toContain('mine');
 });
 
 test('troupe systemd writes a unit that runs the installed program, and its options', () => {
   const write = (...words: string[]) => run(process.execPath, troupe, 'systemd', ...words, '--root', 'machine');
   const mistaken = write('host', '--nats', 'nats://10.0.0.1', '--nodes', 'ten');
-  expect(mistaken).toEqual({ status: 2, printed: expect.stringContaining('--nodes ten is no number') });
+  expect(mistaken).toEqual({ status: 2, printed: expect.stringContaining('--nodes must be a whole number') });
   const host = ['host', '--nats=nats://10.0.0.1', '--nats-user', 'a', '--nats-password', '$1 "2"', '--name', 'b'];
   // Nobody else can reach a temporary folder, and so neither could the user of the service.
   expect(write(...host)).toEqual({
     status: 1,
-    printed: expect.stringMatching(/is closed to the user troupe, .*\n {4}fix/),
+    printed: expect.stringMatching(/is not accessible to the user troupe, .*\n {4}fix/),
   });
   chmodSync(folder, 0o755);
   expect(write(...host, '--labels', 'a=b', '--nodes=5').printed).toContain('systemctl enable --now troupe-host@b\n');
@@ -136,7 +139,9 @@ test('troupe systemd writes a unit that runs the installed program, and its opti
     'TROUPE=host --labels a=b --nodes=5',
     '',
   ]);
-  expect(write(...host, '--nodes=6').printed).toMatch(/b\.env: exists already, and differs\n {4}fix: .*--overwrite/);
+  expect(write(...host, '--nodes=6').printed).toMatch(
+    /b\.env: already exists with different content\n {4}fix: .*--overwrite/,
+  );
 });
 
 test('every link on the packed pages leads to a packed file', () => {

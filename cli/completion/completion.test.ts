@@ -9,13 +9,24 @@ const output = captureOutput();
 
 async function scriptFor(shell: string): Promise<string> {
   output.out = '';
-  expect(await runTroupe(['completion', shell]), output.err).toBe(0);
+  expect(await runTroupe(['generate', 'completion', shell]), output.err).toBe(0);
   return output.out;
 }
 
 test('bash completes commands, their parts, options, experiments and files', async () => {
   const script = await scriptFor('bash');
-  const lines = ['ru', 'lab ', 'lab run --see', 'run guestb', 'completion ', 'run --seed ', 'import -o READ'];
+  const lines = [
+    'ru',
+    'lab ',
+    'lab run --see',
+    'run guestb',
+    'generate completion ',
+    'generate systemd ',
+    'systemd up --overw',
+    'walk --unt',
+    'run --seed ',
+    'import -o READ',
+  ];
   const completions = lines.map(
     (line) => `
     COMP_WORDS=(troupe ${line.trimEnd()}${line.endsWith(' ') ? " ''" : ''}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
@@ -28,10 +39,13 @@ test('bash completes commands, their parts, options, experiments and files', asy
   expect(stderr).toBe('');
   expect(stdout.split('\n')).toEqual([
     'run',
-    'run compare shrink explore worker',
+    'run compare shrink explore worker outages',
     '--seeds',
     'guestbook',
     'bash zsh fish',
+    'up host',
+    '--overwrite',
+    '--until',
     '',
     'README.md',
     '',
@@ -42,12 +56,7 @@ test.each(['zsh', 'fish'])(
   'the script for %s has the commands and options of the help, with their texts',
   async (shell) => {
     const script = await scriptFor(shell);
-    for (const text of [
-      'Runs a story and checks its expectations',
-      'seeds',
-      'The first and the last seed',
-      'zone-outage',
-    ])
+    for (const text of ['Runs a story and checks its expectations', 'seeds', 'The seeds to run', 'zone-outage'])
       expect(script).toContain(text);
   },
 );

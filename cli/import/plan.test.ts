@@ -282,7 +282,7 @@ describe('a real cluster, from what kubectl get prints', () => {
     const story = join(folder, 'used.yaml');
     output.out = '';
     expect(await runTroupe(['import', objects, top, '-o', story]), output.err).toBe(0);
-    expect(output.out).toContain('use       CPU and memory as measured of 2 pods');
+    expect(output.out).toContain('use       CPU and memory as measured for 2 pods');
     const changes = readFileSync(join(folder, 'used.changes.jsonl'), 'utf8');
     expect(changes).toContain(JSON.stringify(JSON.stringify({ idleCpuMilli: 200, memoryBytes: 128 * 2 ** 20 })));
   });
@@ -314,7 +314,7 @@ describe('an incomplete dump', () => {
   ])('without pods takes measurements of %s by the names of the pods', async (_, top) => {
     const { cpuMilli } = await importFiles(write('no-pods.json', listOf(web(2))), write('top.txt', top));
     expect(cpuMilli).toBe(250);
-    expect(output.out).toContain('use       CPU and memory as measured of 1 pod\n');
+    expect(output.out).toContain('use       CPU and memory as measured for 1 pod\n');
   });
 
   test('names the measurements and the files that it does not use', async () => {

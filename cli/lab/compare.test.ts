@@ -45,7 +45,7 @@ test('labs without common seeds are refused with their seeds', async () => {
   const later = writeLab('later.jsonl', 3, [101, 102], hardness);
   expect(await runTroupe(['lab', 'compare', before, later])).toBe(1);
   expect(output.err).toContain('has seeds 101 to 102; no seed is in all labs');
-  expect(output.err).toContain('play them with the same --seeds');
+  expect(output.err).toContain('run them with the same --seeds');
 });
 
 test('the table has the seeds of both labs', async () => {
@@ -56,11 +56,14 @@ test('the table has the seeds of both labs', async () => {
 });
 
 test.each([
-  [['compare', before], 'troupe lab compare needs two labs'],
+  [['compare', before], 'troupe lab compare needs LAB'],
   [['compare', before, after, '--measure', 'recovry'], 'did you mean "recovery"?'],
-  [['compare', before, after, '--until', 'soon'], '--until soon is no width'],
-  [['run', 'a.yaml', '--until', '1%'], '--until is about a comparison'],
-  [['run', 'a.yaml', '--vary', 'cluster.nodes=1,2', '--fail-fast'], '--fail-fast is about one story'],
+  [
+    ['compare', before, after, '--until', 'soon'],
+    '--precision must be a percentage, a duration or a number, not "soon"',
+  ],
+  [['run', 'a.yaml', '--until', '1%'], '--precision needs a comparison'],
+  [['run', 'a.yaml', '--vary', 'cluster.nodes=1,2', '--fail-fast'], '--fail-fast cannot be used with --vary'],
   [['run', 'a.yaml', '--vary', 'nodes'], '--vary nodes: is not path=value,value'],
 ])('troupe lab %j is bad usage', async (args, message) => {
   expect(await runTroupe(['lab', ...args])).toBe(2);

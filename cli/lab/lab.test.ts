@@ -14,12 +14,12 @@ import { SeedProgress } from './progress.ts';
 const output = captureOutput();
 
 test.each([
-  [['--seeds', '5..1'], '--seeds 5..1 is no range of seeds'],
-  [['--seeds', 'all'], '--seeds all is no range of seeds'],
-  [['--jobs', '0'], '--jobs 0 is no number of them'],
+  [['--seeds', '5..1'], '--seeds must be a range of seeds, not "5..1"'],
+  [['--seeds', 'all'], '--seeds must be a range of seeds, not "all"'],
+  [['--jobs', '0'], '--jobs must be a whole number of at least 1, not "0"'],
   [['--jobs', '1025'], '--jobs 1025 is more than 1024'],
-  [['--report', 'report.pdf'], '--report report.pdf is neither a page nor JSON'],
-  [['--fail-fast', '--stop-after', '2'], '--fail-fast stops after one failure'],
+  [['--report', 'report.pdf'], '--report must be an .html or .json file, not "report.pdf"'],
+  [['--fail-fast', '--stop-after', '2'], '--fail-fast cannot be used with --stop-after'],
   [['--sede', '2'], 'troupe lab run has no option "--sede"\n    fix: did you mean "--seeds"?'],
 ])('troupe lab run refuses %j before it reads anything', async (args, message) => {
   expect(await runTroupe(['lab', 'run', 'nowhere.yaml', ...args])).toBe(2);
@@ -27,7 +27,7 @@ test.each([
 });
 
 test.each([
-  [['--budget', 'much'], '--budget much is no number of them'],
+  [['--budget', 'much'], '--budget must be a whole number of at least 1, not "much"'],
   [['--seeds', '2'], 'troupe lab shrink has no option "--seeds"\n    fix: did you mean "--seed"?'],
 ])('troupe lab shrink refuses %j before it reads anything', async (args, message) => {
   expect(await runTroupe(['lab', 'shrink', 'nowhere.yaml', ...args])).toBe(2);
@@ -60,7 +60,7 @@ test('troupe lab run takes the seeds of a range one by one', () => {
     { encoding: 'utf8' },
   );
   rmSync(folder, { recursive: true });
-  expect([status, stdout]).toEqual([1, expect.stringContaining('1 of 1 seeds; 999999999999 were not played')]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('1 of 1 seeds; 999999999999 were not run')]);
 });
 
 test('a terminal shows one status line, and above it each reason to fail once', async () => {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type ClusterOptions, parseClusterOptions } from './cluster-options.ts';
+import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './cluster-options.ts';
 
 test('an image can be missing, and precedes what the cluster knows of it', () => {
   const stored = { images: [{ image: 'nginx:nope' }, { image: 'web' }] };
@@ -23,7 +23,7 @@ test.each<[Partial<ClusterOptions>, string]>([
   [{ etcd: '9' }, '--etcd: 9 is more than 7'],
   [{ controlPlane: '2000' }, '--control-plane: 2000 is more than 1000'],
   [{ nodeGroups: ['name=a,max=1', 'name=b,max=x'] }, '--node-group name=b,max=x: max: "x" is not a whole number'],
-  [{ nodeGroups: ['max=1,pirce=1'] }, '--node-group max=1,pirce=1 has "pirce", which is no field and no resource'],
+  [{ nodeGroups: ['max=1,pirce=1'] }, '--node-group max=1,pirce=1 has the unknown field "pirce"'],
 ])('a mistake in %j is told once, under the option as it was written', (options, message) => {
   const told = () => {
     try {
@@ -58,8 +58,24 @@ test.each<[Partial<ClusterOptions>, number, string, string]>([
 test('--cpu keeps the number of nodes in a file', ({ onTestFinished }) => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-cluster-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const cluster = join(folder, 'cluster.yaml');
-  writeFileSync(cluster, 'cluster: { nodes: 10 }');
-  const { nodes } = parseClusterOptions({ set: [], cluster, cpu: '2' }, undefined).spec;
+  const config = join(folder, 'cluster.yaml');
+  writeFileSync(config, 'cluster: { nodes: 10 }');
+  const { nodes } = parseClusterOptions({ set: [], config, cpu: '2' }, undefined).spec;
   expect(nodes.map(({ capacity }) => capacity.cpu)).toEqual(Array(10).fill('2'));
+});
+
+test('--cluster is the name of the cluster, unless it is a file or looks like one', () => {
+  const nameOf = (cluster: string) =>
+    parseClusterOptions({ set: [], ...parseConfigAndName({ cluster }) }, undefined).spec.name;
+  expect(nameOf('prod')).toBe('prod');
+  expect(nameOf('123')).toBe('123');
+  // A folder of that name may hold the cluster's data.
+  expect(nameOf('docs')).toBe('docs');
+  expect(parseConfigAndName({ cluster: 'LICENSE' })).toEqual({ config: 'LICENSE' });
+  expect(() => nameOf('mistyped.yaml')).toThrow(/^mistyped.yaml: .*no such file/);
+  expect(() => nameOf('clusters/prod')).toThrow(/^clusters.prod: .*no such file/);
+  expect(parseConfigAndName({ config: 'a.yaml', cluster: 'LICENSE' })).toEqual({
+    config: 'a.yaml',
+    clusterName: 'LICENSE',
+  });
 });

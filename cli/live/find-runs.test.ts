@@ -54,9 +54,9 @@ test('without an option it is the cluster that kubectl uses', () => {
 
 test('where nothing chooses, all are named with the way to choose', () => {
   expect(() => findWith({})).toThrow(
-    'troupe down: 2 clusters run: https://127.0.0.1:6443, cluster shop, no data; ' +
+    'troupe down: 2 clusters are running: https://127.0.0.1:6443, cluster shop, no data; ' +
       'https://127.0.0.1:6444, cluster bank, no data\n' +
-      '    fix: choose one by --port, --kubeconfig, --cluster or --data-dir, such as --port 6443',
+      '    fix: select one with --port, --kubeconfig, --cluster or --data-dir, such as --port 6443',
   );
   expect(() => findWith({ kubeconfig: join(folder, 'gone') })).toThrow(/gone: cannot be read: .*\n {4}fix: /);
 });

@@ -10,7 +10,7 @@ test('the kubeconfig and the certificate have the advertised name', () => {
 });
 
 test.each(['https://api', 'api:6443', '', '-api'])('--advertise %j is refused', (text) => {
-  expect(() => parseAdvertisedHost(text)).toThrow('is no name or address');
+  expect(() => parseAdvertisedHost(text)).toThrow('must be a host name or an address');
 });
 
 test.each(['api.example.com', '10.0.0.1', '::1'])('--advertise %s is taken', (text) => {

@@ -56,7 +56,7 @@ test('a port in use is refused with what to do', async () => {
   const { url } = await openMonitor();
   const { port } = new URL(url);
   await expect(openMonitor(Number(port))).rejects.toThrow(
-    `--metrics 127.0.0.1:${port}: is in use by another process\n    fix: name another port, or 0 for any that is free`,
+    `--metrics 127.0.0.1:${port}: is in use by another process\n    fix: name another port, or 0 for any free port`,
   );
 });
 

@@ -1,14 +1,14 @@
-/** The options of `troupe test-controller`. */
+/** The options of `troupe test controller`. */
 
 import { resolve } from 'node:path';
-import type { ArgsDef } from 'citty';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/plan.ts';
-import { parseDuration } from '../../protocol/flags.ts';
 import { limitJobs } from '../lab/seeds.ts';
-import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { flag, option, under } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
+import { parsePositiveDuration } from '../trace/units.ts';
 import type { ControllerCommand } from './controller-process.ts';
 import type { AttachedCommand, ControllerTest } from './controller-test.ts';
 import type { Isolation } from './isolated-process.ts';
@@ -20,76 +20,39 @@ export const testControllerArgs = {
     description: 'The controller; its own arguments come after --',
     required: false,
   },
-  workload: { type: 'string', description: 'What users do: steps as in a story', valueHint: 'FILE.yaml' },
-  crds: {
-    type: 'string',
-    description: 'Manifests that are there before the controller starts; may be repeated',
-    valueHint: 'PATH',
-  },
-  env: {
-    type: 'string',
-    description:
-      'A variable of its environment; may be repeated. KUBECONFIG is set, and $KUBECONFIG stands for its value',
-    valueHint: 'NAME=VALUE',
-  },
-  attach: {
-    type: 'string',
-    description: 'For a controller that is started elsewhere: the command that kills it and starts it again',
-    valueHint: 'COMMAND',
-  },
-  kubeconfig: {
-    type: 'string',
-    description: 'With --attach: the file that leads it to the cluster of each run; by default controller.kubeconfig',
-    valueHint: 'FILE',
-  },
-  expect: {
-    type: 'string',
-    description: 'What must hold at the end: a condition as in a story, or a CEL expression; may be repeated',
-    valueHint: 'CONDITION',
-  },
-  ignore: {
-    type: 'string',
-    description: 'A field that may differ, such as status.lastSeen; may be repeated',
-    valueHint: 'FIELD',
-  },
-  pattern: {
-    type: 'string',
-    description: `Only plans of this pattern: ${bugPatterns.join(', ')}; may be repeated`,
-    valueHint: 'PATTERN',
-  },
-  plan: { type: 'string', description: 'Only this plan, as it was told, or by its number: crash:3', valueHint: 'PLAN' },
-  list: { type: 'boolean', description: 'Shows the plans with their numbers and names, and plays none' },
-  json: { type: 'boolean', description: 'Prints JSON, one object per line; the last one is the outcome' },
-  jobs: {
-    type: 'string',
-    description: 'How many runs at a time; by default as many as the cores can handle',
-    valueHint: 'N',
-  },
-  speed: {
-    type: 'string',
-    description: 'How much faster than the clock the cluster runs; by default 10',
-    valueHint: 'N',
-  },
-  settle: {
-    type: 'string',
-    description: 'How long nobody writes at the end of a run; by default 2s. Five times as long where a run differs',
-    valueHint: 'TIME',
-  },
-  junit: { type: 'string', description: 'Writes a JUnit report there', valueHint: 'FILE.xml' },
-  record: {
-    type: 'string',
-    description: 'Writes a page and a trace of each plan that fails into this folder',
-    valueHint: 'DIR',
-  },
-  'host-network': {
-    type: 'boolean',
-    description: 'Lets the controller reach other machines; then no two copies may listen on the same port',
-  },
-  fresh: {
-    type: 'boolean',
-    description: 'Plays all plans, also those that an ended run of the same command has played',
-  },
-} as const satisfies ArgsDef;
+  ...under('controller', {
+    crds: option('PATH', 'Manifests to apply before the controller starts; may be repeated'),
+    env: option(
+      'NAME=VALUE',
+      'An environment variable; may be repeated. KUBECONFIG is set, and $KUBECONFIG expands to its value',
+    ),
+    attach: option('COMMAND', 'For a controller that runs elsewhere: the command that kills and restarts it'),
+    kubeconfig: option('FILE', 'With --attach: the kubeconfig to write for each run (default: controller.kubeconfig)'),
+    'host-network': flag('Lets the controller reach other machines; its copies then share their ports'),
+  }),
+  ...under('test', {
+    workload: option('FILE', 'What users do: steps as in a story'),
+    expect: option(
+      'CONDITION',
+      'What must hold at the end: a condition as in a story, or a CEL expression; may be repeated',
+    ),
+    ignore: option('FIELD', 'A field that may differ, such as status.lastSeen; may be repeated'),
+    speed: option('N', 'How much faster than real time the cluster runs (default: 10)'),
+    settle: option('TIME', 'How long without writes ends a run; five times as long if the run differs (default: 2s)'),
+  }),
+  ...under('plan', {
+    pattern: option('PATTERN', `Only plans of this pattern: ${bugPatterns.join(', ')}; may be repeated`),
+    plan: option('PLAN', 'Only this plan, by its name or its number: crash:3'),
+    list: flag('Lists the plans with their numbers and names, and runs none'),
+    fresh: flag('Runs all plans, including those that an interrupted run of the same command finished'),
+    jobs: option('N', 'The number of parallel runs (default: as many as the cores can handle)'),
+  }),
+  ...under('output', {
+    json: flag('Prints JSON, one object per line; the last one is the outcome'),
+    junit: option('FILE', 'Writes a JUnit report'),
+    record: option('DIR', 'Writes a page and a trace of each failing plan to this folder'),
+  }),
+} as const;
 
 /** The parsed options. */
 export interface TestControllerOptions {
@@ -126,14 +89,14 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
   const workload = text('workload');
   if (workload === undefined)
     throw new UsageError(
-      'troupe test-controller needs a workload',
+      'troupe test controller needs a workload',
       'write --workload FILE; see docs/guides/controllers.md',
     );
   const own = ownArgs(rawArgs);
   const patterns = repeatedValues(own, 'pattern');
   const unknown = patterns.find((pattern) => !bugPatterns.some((one) => one === pattern));
   if (unknown !== undefined)
-    throw new UsageError(`--pattern ${unknown} is none`, `the patterns are ${bugPatterns.join(', ')}`);
+    throw badValue('pattern', 'a bug pattern', unknown, `the patterns are ${bugPatterns.join(', ')}`);
   return {
     command: parseAttached(args) ?? {
       ...parseCommand(args, rawArgs),
@@ -150,7 +113,7 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
     // An attached controller serves one cluster at a time.
     jobs: text('attach') === undefined ? limitJobs(parseWholeNumber('jobs', text('jobs'), 1)) : 1,
     speed: parseWholeNumber('speed', text('speed'), 1) ?? 10,
-    settleMs: parseTime('settle', text('settle') ?? '2s'),
+    settleMs: parsePositiveDuration('settle', text('settle')) ?? 2_000,
     junit: text('junit'),
     record: text('record'),
     isFresh: args.fresh === true,
@@ -164,10 +127,7 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
 function parseAttached({ attach, kubeconfig, _ }: Args): AttachedCommand | undefined {
   if (attach === undefined) {
     if (kubeconfig === undefined) return undefined;
-    throw new UsageError(
-      '--kubeconfig is for --attach',
-      'leave it out: KUBECONFIG leads the controller to its cluster',
-    );
+    throw new UsageError('--kubeconfig needs --attach', 'omit it: KUBECONFIG points the controller to its cluster');
   }
   const [program] = _ as readonly string[];
   if (program === undefined)
@@ -175,7 +135,7 @@ function parseAttached({ attach, kubeconfig, _ }: Args): AttachedCommand | undef
       restart: attach as string,
       kubeconfig: resolve((kubeconfig as string | undefined) ?? 'controller.kubeconfig'),
     };
-  throw new UsageError(`--attach starts the controller, and so does ${program}`, 'leave one of them out');
+  throw new UsageError(`--attach starts the controller, and so does ${program}`, 'omit one of them');
 }
 
 /** Returns the arguments before `--`; those after it are the controller's. */
@@ -191,7 +151,7 @@ function parseCommand(args: Args, rawArgs: readonly string[]): Pick<ControllerCo
     throw new UsageError(`there are two controllers: ${own.join(' and ')}`, 'write arguments of a controller after --');
   const [program, ...programArgs] = [...own, ...rest];
   if (program !== undefined) return { program, args: programArgs };
-  throw new UsageError('troupe test-controller needs a controller', 'name its program, such as ./manager');
+  throw new UsageError('troupe test controller needs a controller', 'name its program, such as ./manager');
 }
 
 function parseEnvironment(pairs: readonly string[]): Record<string, string> {
@@ -199,15 +159,9 @@ function parseEnvironment(pairs: readonly string[]): Record<string, string> {
     pairs.map((pair) => {
       const [, name, value] = /^([^=]+)=(.*)$/s.exec(pair) ?? [];
       if (name !== undefined && value !== undefined) return [name, value];
-      throw new UsageError(`--env ${pair} sets nothing`, 'write --env NAME=VALUE');
+      throw badValue('env', 'NAME=VALUE', pair, 'write --env NAME=VALUE');
     }),
   );
-}
-
-function parseTime(option: string, text: string): number {
-  const ms = parseDuration(text);
-  if (ms !== undefined && ms > 0) return ms;
-  throw new UsageError(`--${option} ${text} is no time`, `write one such as --${option} 2s`);
 }
 
 /** Returns the command line with one plan in place of the options that choose plans or write files. */
@@ -220,5 +174,5 @@ function commandForPlan(rawArgs: readonly string[], plan: string): string {
     return !isLeft(arg) && !isLeft(own[i - 1]) && !isOther;
   });
   const rest = rawArgs.slice(own.length);
-  return ['troupe test-controller', ...[...kept, '--plan', plan, ...rest].map(shellQuote)].join(' ');
+  return ['troupe test controller', ...[...kept, '--plan', plan, ...rest].map(shellQuote)].join(' ');
 }

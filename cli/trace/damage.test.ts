@@ -122,7 +122,7 @@ describe('troupe trace', () => {
       const whole = ends.filter((end) => end <= length).length;
       expect({ length, code, out }).toEqual({ length, code: 1, out: shown(lines.slice(0, whole)) });
       expect(err).toMatch(
-        /has no end: it was cut off, or is still written|the last bytes, after all blocks, are damaged/,
+        /has no end: it was cut off, or is still being written|the last bytes, after all blocks, are damaged/,
       );
     }
     expect((await runTrace(bytes.subarray(0, -20), 'info')).out).toContain('has no end');

@@ -53,7 +53,7 @@ describe('troupe trace cat', () => {
     expect(lines.filter((line) => !/web|PodList/.test(line))).toEqual([]);
     expect(await cat('--object', 'pods/default/web')).toEqual(lines);
     expect(await runTroupe(['trace', 'cat', path, '--object', 'pod/web', '-n', 'kube-system'])).toBe(0);
-    expect(output.err).toBe('nothing in the trace is as asked for; troupe trace info tells what is in it\n');
+    expect(output.err).toBe('no record matches; troupe trace info shows what the trace contains\n');
   });
 
   test('--from, --to, --subject and --type narrow the listing together', async () => {
@@ -103,12 +103,12 @@ describe('troupe trace cat', () => {
 
   test.each([
     [['--object', 'podd/web'], 'did you mean "pod"'],
-    [['--object', 'pod/a/b/c'], 'write it as --object pod/web'],
+    [['--object', 'pod/a/b/c'], '--object must be KIND/NAME'],
     [['--why', 'web'], 'copy one from the listing'],
-    [['--tree'], 'write --cause ID beside it'],
+    [['--tree'], '--tree needs --cause'],
     [['--json', '--columns'], 'choose one of them'],
-    [['--namespace', 'x'], 'write --object KIND/NAME beside it'],
-    [['--follow', '--why', 'c.x#1'], 'leave --follow out'],
+    [['--namespace', 'x'], 'add --object KIND/NAME'],
+    [['--follow', '--why', 'c.x#1'], 'omit --follow'],
   ])('refuses %j with a fix', async (args, fix) => {
     expect(await runTroupe(['trace', 'cat', path, ...args])).toBe(2);
     expect(output.err).toContain(fix);

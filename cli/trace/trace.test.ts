@@ -109,7 +109,7 @@ describe('troupe trace', () => {
     expect(await runTroupe(['trace', 'look', path])).toBe(2);
     expect(await runTroupe(['trace', 'cat'])).toBe(2);
     expect(await runTroupe(['trace', 'cat', path, '--from', 'soon'])).toBe(2);
-    expect(output.err).toContain('--from soon is no time');
+    expect(output.err).toContain('--start must be a duration, not "soon"');
   });
 });
 
@@ -120,7 +120,7 @@ describe('troupe record', () => {
     expect(await runTroupe(['record', '-o', path, '--level', 'some', '--nats', 'nats://127.0.0.1:1'])).toBe(2);
     expect(await runTroupe(['record', '-o', path])).toBe(2);
     expect(await runTroupe(['record', '-x', path])).toBe(2);
-    expect(output.err).toContain('troupe record needs a file');
+    expect(output.err).toContain('troupe trace record needs a file');
     expect(output.err).toContain('the levels are messages, full');
     expect(output.err).toContain('no NATS server is named');
     expect(output.err).toContain('has no option "-x"');

@@ -113,7 +113,7 @@ test('troupe walk first plays the run again if the trace has only inputs', async
   const inputs = join(folder, 'inputs');
   recordShortRun(inputs, 'inputs');
   expect(await runTroupe(['walk', inputs, 'until scheduler enters leading'])).toBe(0);
-  expect(output.err).toContain('the run is played again');
+  expect(output.err).toContain('rerunning it');
   expect(output.out).toContain('leadership.acquired');
 });
 

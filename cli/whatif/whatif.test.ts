@@ -102,7 +102,7 @@ describe('troupe whatif', () => {
     };
     const at = ['--at', '20s'];
     expect(await refused(...at)).toEqual([2, 'fix: write one of --fault, --without-fault, --set and --drop-message']);
-    expect(await refused('--fault', 'crash: { node: node-1 }')).toEqual([2, 'fix: write one, such as --at 92.3s']);
+    expect(await refused('--fault', 'crash: { node: node-1 }')).toEqual([2, 'fix: write, for example, --at 92.3s']);
     expect(await refused(...at, '--fault', 'crsh: { node: node-1 }')).toEqual([1, 'fix: did you mean "crash"?']);
     expect(await refused(...at, '--fault', 'vaporize: all')).toEqual([
       1,

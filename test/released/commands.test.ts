@@ -43,7 +43,7 @@ interface FileUse {
   readonly only?: RegExp;
 }
 
-const noMessages = /has no messages, only what came from outside/;
+const noMessages = /has no messages, only outside inputs/;
 const noSingleRun = /is what several hosts recorded/;
 const walkSteps = ['until 9s', 'next', 'back', 'list', 'actors'];
 
@@ -52,13 +52,13 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
   'trace info': [{ reads: 'trace', args: (file) => [file], prints: /^Troupe +0\.\d\.0\+/m }],
   'trace cat': [{ reads: 'trace', args: (file) => [file, '--all'], prints: /^ +\d+\.\d{6}s /m }],
   'trace grep': [{ reads: 'trace', args: (file) => ['-c', '.', file], prints: /^[1-9]\d*$/m }],
-  rerun: [{ reads: 'trace', args: (file) => [file], prints: /^(SAME |ANOTHER RUN$)/m, refuses: noSingleRun }],
-  replay: [
+  'trace rerun': [{ reads: 'trace', args: (file) => [file], prints: /^(SAME |ANOTHER RUN$)/m, refuses: noSingleRun }],
+  'trace replay': [
     { reads: 'trace', args: (file) => [file, '--continue'], prints: /^(SAME$|DIFFERENT )/m, refuses: noMessages },
   ],
-  diff: [{ reads: 'trace', args: (file) => [file, file], prints: /^SAME /m, refuses: noMessages }],
-  walk: [{ reads: 'trace', args: (file) => [file, ...walkSteps], prints: /^ADDRESS +KIND/m }],
-  whatif: [
+  'trace diff': [{ reads: 'trace', args: (file) => [file, file], prints: /^SAME /m, refuses: noMessages }],
+  'trace walk': [{ reads: 'trace', args: (file) => [file, ...walkSteps], prints: /^ADDRESS +KIND/m }],
+  'trace whatif': [
     {
       reads: 'trace',
       args: (file) => [file, '--at', '9s', '--for', '1s', '--fault', 'crash: { component: kube-scheduler }'],
@@ -66,7 +66,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
       refuses: /which plays another run|one of several hosts|is what several hosts recorded/,
     },
   ],
-  export: ['html', ...Object.keys(formats)].map((format) => ({
+  'trace export': ['html', ...Object.keys(formats)].map((format) => ({
     reads: 'trace',
     args: (file) => [file, '--as', format, ...(format === 'mermaid' ? ['--type', 'sandbox.run'] : [])],
     // Inputs without faults make no span.
@@ -108,20 +108,18 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     },
   ],
   import: [{ args: (file) => [file, '-o', scratch('imported')] }],
-  outages: [{ args: (file) => [file, '--no-page'] }],
-  'nats-users': [{ args: (file) => [file, scratch('users')] }],
-  'test-controller': [{ args: (file) => ['true', '--workload', file, '--list'] }],
+  'lab outages': [{ args: (file) => [file, '--no-page'] }],
+  'generate nats-users': [{ args: (file) => [file, scratch('users')] }],
+  'test controller': [{ args: (file) => ['true', '--workload', file, '--list'] }],
 };
 
 /** The commands that start clusters on data folders, and those that read nothing that an earlier version has stored. */
 const otherCommands =
-  `up host envtest hosts actors down status pause resume step speed traffic fault forward record image
-  systemd site files init completion`.split(/\s+/);
+  /^(up|down|status|init|(cluster|fault) .*|trace record|lab worker|test envtest|generate (systemd .*|image|files|site|completion))$/;
 
 test('every command is listed here', async () => {
   const paths = (await completedCommands()).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
-  const isOther = (path: string) => path === 'lab worker' || otherCommands.includes(path.split(' ')[0] ?? '');
-  expect(paths.filter((path) => !isOther(path)).sort()).toEqual(Object.keys(fileUses).sort());
+  expect(paths.filter((path) => !otherCommands.test(path)).sort()).toEqual(Object.keys(fileUses).sort());
 });
 
 /** Runs a command, which must not crash. Returns its exit code, its standard output, and all that it has printed. */
@@ -172,7 +170,7 @@ async function followHints(text: string, file: string, name: string): Promise<st
       .split(' ')
       .slice(1)
       .map((word) => (word === 'more.troupe' ? more : word));
-    await troupe([...command.split(' '), file, ...rest, ...(command === 'walk' ? walkSteps : [])]);
+    await troupe([...command.split(' '), file, ...rest, ...(command.endsWith('walk') ? walkSteps : [])]);
     expect(output.err, hint).not.toContain('fix:');
   }
   return existsSync(more) ? more : undefined;

@@ -43,7 +43,7 @@ describe('the actors of another version', () => {
   test.each(['messages', '0.1.0-hosts', '0.2.0-full', '0.2.0-hosts'])('all have a state in %s', async (name) => {
     const actors = lastActors(trace(name));
     const { code, out, err } = await troupe('walk', trace(name), 'until 1h', ...actors.map((one) => `actor ${one}`));
-    expect(err).toMatch(/^\S+ was recorded by Troupe 0\.\d\.0\+\w+; this is .* what this version makes of them\.\n$/);
+    expect(err).toMatch(/^\S+ was recorded by Troupe 0\.\d\.0\+\w+; this is .* reconstructed by this version\.\n$/);
     expect(out.match(/^state +\S/gm)).toHaveLength(actors.length);
     expect(out).toMatch(/kubelet on [\w-]+\nstate +runtime\.connected registration\.registered /);
     expect(code).toBe(0);
@@ -127,7 +127,7 @@ describe('the inputs of a run that this version does not repeat', () => {
   test('are played to their end by a rerun that records, into a trace that names them', async () => {
     const { code, out } = await troupe('rerun', trace('inputs'), '--record', more);
     expect(out).toMatch(note);
-    expect(out).toMatch(/\nTroupe 0\.1\.0\+aafc4a0eb5f0 plays it as it was\nwrote .*\nANOTHER RUN\n$/);
+    expect(out).toMatch(/\nTroupe 0\.1\.0\+aafc4a0eb5f0 runs it as recorded\nwrote .*\nANOTHER RUN\n$/);
     expect(code).toBe(1);
     expect((await troupe('trace', 'info', more)).out).toMatch(
       /the inputs of a run of Troupe 0\.1\.0.*lasts +20\.000 s/s,

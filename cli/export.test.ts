@@ -81,7 +81,7 @@ describe('troupe export', () => {
     expect(output.err).toContain(
       '--format must be an export format, not "pdf"\n    fix: the formats are html, perfetto, otlp, mermaid, csv, jsonl',
     );
-    expect(output.err).toContain('the format of run.json cannot be inferred');
+    expect(output.err).toContain('run.json cannot be inferred');
     expect(output.err).toContain('cannot be read and written at once');
     expect(output.err).toMatch(/more messages there than .*\n {4}fix: narrow it with --from/);
     expect(output.err).toMatch(/none\/run\.csv: cannot be written/);

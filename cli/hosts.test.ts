@@ -113,7 +113,7 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
       /^host a: lives as process \d+ on machine .*, and has etcd 0, apiserver 0, node-1\.\.node-3 \(3\)\n {4}fix: /,
     );
     expect(await runTroupe(['hosts', '--release', 'b', ...nats])).toBe(0);
-    expect(output.out).toBe('host b is released: others can have etcd 1, node-4..node-503 (500)\n');
+    expect(output.out).toBe('host b is released: other hosts can claim etcd 1, node-4..node-503 (500)\n');
     expect(await runTroupe(['hosts', '--cluster', 'c', '--remove', ...nats])).toBe(1);
     expect(output.err).toContain('cluster c: has a host that lives: a');
   });
@@ -128,9 +128,9 @@ describe.skipIf(!hasNatsServer)('for hosts on NATS', () => {
     expect(output.err).toBe('--remove needs --cluster\n    fix: add --cluster NAME\n');
     output.err = '';
     expect(await runTroupe(['hosts'])).toBe(2);
-    expect(output.err).toMatch(/^no NATS server is named/);
+    expect(output.err).toMatch(/^no NATS server is given/);
     for (const command of ['hosts', 'actors']) expect(await runTroupe([command, '--help'])).toBe(0);
-    expect(output.out).toContain('troupe actors master.etcd');
+    expect(output.out).toContain('troupe cluster actors node.node-7');
   });
 });
 

@@ -371,6 +371,6 @@ describe('troupe import', () => {
     expect(output.err).toContain('is also the input');
     expect(await runTroupe(['import', log, '-o', folder])).toBe(0);
     expect(await runTroupe(['import', log, '-o', folder])).toBe(2);
-    expect(output.err).toContain('objects.story.yaml is there already');
+    expect(output.err).toContain('objects.story.yaml already exists');
   });
 });

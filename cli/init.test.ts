@@ -29,7 +29,7 @@ test('troupe init overwrites no file, and then writes nothing at all', async () 
   const story = join(folder, 'story.yaml');
   writeFileSync(story, 'name: ours\n');
   expect(await runTroupe(['init', folder])).toBe(2);
-  expect(output.err).toMatch(/story\.yaml exists already\n {4}fix: name an empty folder/);
+  expect(output.err).toMatch(/story\.yaml already exists\n {4}fix: name an empty folder/);
   expect(readFileSync(story, 'utf8')).toBe('name: ours\n');
   expect(() => readFileSync(join(folder, 'manifests', 'web.yaml'))).toThrow('ENOENT');
 });

@@ -41,16 +41,16 @@ describe('troupe replay', () => {
 
   test('stops at the first difference, and prints the recorded output', async () => {
     expect(await runTroupe(['replay', otherwise, '--actor', 'node.*.kubelet'])).toBe(1);
-    expect(output.out).toContain('c.node.node-1.kubelet does something else:');
+    expect(output.out).toContain('c.node.node-1.kubelet behaves differently:');
     expect(output.out).toMatch(/recorded .*lease\.renewed/);
     expect(output.out).toMatch(/^DIFFERENT {3}--continue lists all differences$/m);
   });
 
   test('counts all differences with --continue', async () => {
     expect(await runTroupe(['replay', otherwise, '--continue'])).toBe(1);
-    const many = Number(/^DIFFERENT in (\d+) things$/m.exec(output.out)?.[1]);
+    const many = Number(/^DIFFERENT in (\d+) places$/m.exec(output.out)?.[1]);
     expect(many).toBeGreaterThan(1);
-    expect(output.out.match(/does something else:/g)).toHaveLength(many);
+    expect(output.out.match(/behaves differently:/g)).toHaveLength(many);
   });
 
   test('suggests a fix when no actor matches, or when the trace has no messages', async () => {

@@ -68,10 +68,13 @@ beforeAll(() => {
 });
 
 test('what troupe proposes works as typed, and the page that its help names is there', () => {
-  const [, story = ''] = /^Try: troupe run (\S+)$/m.exec(run(process.execPath, troupe).printed) ?? [];
-  const checked = run(process.execPath, troupe, 'run', story, '--check');
-  expect(checked).toEqual({ status: 0, printed: `${story} is valid\n` });
   const { printed } = run('env', '-u', 'NO_COLOR', process.execPath, troupe, 'run', '--help');
+  const [, name = ''] = /^Try: +troupe run (\S+)$/m.exec(run(process.execPath, troupe).printed) ?? [];
+  const [, file = ''] = /troupe run (\S+\.yaml) --seed/.exec(printed) ?? [];
+  for (const story of [name, file]) {
+    const checked = run(process.execPath, troupe, 'run', story, '--check');
+    expect(checked).toEqual({ status: 0, printed: expect.stringMatching(/guestbook\.yaml is valid\n$/) });
+  }
   const [page = ''] = /[\w./-]+\/invariants\.md/.exec(printed) ?? [];
   expect(existsSync(join(folder, page)), page).toBe(true);
   // A pipe gets no colours.

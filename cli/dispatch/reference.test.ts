@@ -1,18 +1,19 @@
 /** Makes the reference of commands from their table. `npm run update` writes it. */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
 import { type HelpRow, type HelpSection, helpOf, sectionsOf, usageOf } from './help.ts';
 
 const [root, ...all] = (await allCommands()) as [FoundCommand, ...FoundCommand[]];
 
-/** Options that at least this many commands have under the same heading are listed once, at the end. */
-const sharedByMin = 10;
-const keys = all.flatMap(sectionsOf).map((section) => JSON.stringify(section));
-const shared = new Set(
-  keys.filter((key) => / options"/.test(key) && keys.filter((other) => other === key).length >= sharedByMin),
-);
+/** Returns the first command that has the same options under the same heading. They are listed only there. */
+function firstWith(section: HelpSection): FoundCommand | undefined {
+  const [heading, rows] = section;
+  if (!heading.endsWith(' options') || rows.length < 3) return undefined;
+  return all.find((found) => sectionsOf(found).some((other) => isDeepStrictEqual(other, section)));
+}
 
 /** Returns a text of the help as Markdown, with links to the pages that it names. */
 function markdown(text: string): string {
@@ -28,18 +29,19 @@ function table(heading: string, rows: readonly HelpRow[], second = 'meaning'): s
 }
 
 const textBlock = (text: string) => `\`\`\`text\n${text}\n\`\`\``;
-const linkTo = ([heading]: HelpSection) => `[${heading}](#shared-${heading.toLowerCase().replaceAll(' ', '-')})`;
 
 function describeCommand(found: FoundCommand): string[] {
   const { path, command } = found;
-  const isShared = (section: HelpSection) => shared.has(JSON.stringify(section));
-  const sections = sectionsOf(found);
-  const links = sections.filter(isShared).map(linkTo);
+  const sections = sectionsOf(found).map((section) => ({ section, owner: (firstWith(section) ?? found).path }));
+  const own = sections.filter(({ owner }) => owner === path);
+  const links = sections
+    .filter(({ owner }) => owner !== path)
+    .map(({ section, owner }) => `the ${section[0]} of [troupe ${owner}](#troupe-${owner.replaceAll(' ', '-')})`);
   const examples = command.examples.replace(/^([A-Z]+)\n\n/gm, '$1\n').trimEnd();
   return [
     `${path.includes(' ') ? '###' : '##'} troupe ${path}`,
-    `\`${usageOf(found)}\`: ${markdown(command.description)}${links.length > 0 ? ` It also takes the ${links.join(' and the ')}.` : ''}`,
-    ...sections.filter((section) => !isShared(section)).map(([heading, rows]) => table(heading, rows)),
+    `\`${usageOf(found)}\`: ${markdown(command.description)}${links.length > 0 ? ` It also takes ${new Intl.ListFormat('en').format(links)}.` : ''}`,
+    ...own.map(({ section }) => table(...section)),
     ...(examples === '' ? [] : [textBlock(examples)]),
   ];
 }
@@ -63,10 +65,6 @@ test('the reference of commands is up to date', async () => {
     'This page is generated from the commands by `npm run update`. `troupe help COMMAND` prints the same.',
     textBlock(helpOf(root)),
     ...all.flatMap(describeCommand),
-    ...[...shared].flatMap((key) => {
-      const [heading, rows] = JSON.parse(key) as HelpSection;
-      return [`## Shared ${heading}`, table(heading, rows)];
-    }),
     '## Former names',
     'These spellings of earlier releases still work, with the same output and exit code.',
     table('former', formerNames(), 'now'),

@@ -28,7 +28,7 @@ test.each([
 
 test.each([
   [['--budget', 'much'], '--budget must be a whole number of at least 1, not "much"'],
-  [['--seeds', '2'], 'troupe lab shrink has no option "--seeds"\n    fix: did you mean "--seed"?'],
+  [['--seeds', '2'], '--seeds is an option of troupe lab run, troupe lab outages; did you mean "--seed"?'],
 ])('troupe lab shrink refuses %j before it reads anything', async (args, message) => {
   expect(await runTroupe(['lab', 'shrink', 'nowhere.yaml', ...args])).toBe(2);
   expect(output.err).toContain(message);

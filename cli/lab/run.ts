@@ -76,13 +76,13 @@ export const command = defineCommand({
 `,
   args: {
     story: positional('A story file, an experiment or manifests, as for troupe run', { isList: true }),
-    ...storyArgs,
     ...under('seed', {
       seeds: option('FIRST..LAST', 'The seeds to run (default: 1..100)'),
       jobs: jobsArg,
       'fail-fast': flag('Stops at the first seed that fails'),
       'stop-after': option('N', 'Stops after N failed seeds'),
     }),
+    ...storyArgs,
     ...under('comparison', {
       vary: option('PATH=A,B', 'Runs each of these values with the same seeds, and compares them; may be repeated'),
       ...studyArgs,

@@ -143,7 +143,7 @@ describe('troupe trace grep', () => {
   test('exits with 1 when nothing is found, and with 2 for an invalid pattern', async () => {
     expect(await runTrace('grep', ['nowhere at all'], 1)).toEqual([]);
     expect(await runTroupe(['trace', 'grep', '(', path])).toBe(2);
-    expect(output.err).toContain('by -F');
+    expect(output.err).toContain('with -F');
   });
 
   test('suggests the right order when the file stands before the pattern', async () => {

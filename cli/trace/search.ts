@@ -66,7 +66,7 @@ function parsePattern(text: string, { isText, ignoresCase }: { isText: boolean; 
     return new RegExp(isText ? escapeRegExp(text) : text, ignoresCase ? 'gi' : 'g');
   } catch (error) {
     const fix = 'use JavaScript syntax, or search for plain text with -F';
-    throw new UsageError(`"${text}" is not a valid regular expression: ${(error as Error).message}`, fix);
+    throw new UsageError((error as Error).message, fix);
   }
 }
 

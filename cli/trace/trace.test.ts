@@ -122,7 +122,7 @@ describe('troupe record', () => {
     expect(await runTroupe(['record', '-x', path])).toBe(2);
     expect(output.err).toContain('troupe trace record needs a file');
     expect(output.err).toContain('the levels are messages, full');
-    expect(output.err).toContain('no NATS server is named');
+    expect(output.err).toContain('no NATS server is given');
     expect(output.err).toContain('has no option "-x"');
     vi.unstubAllEnvs();
   });

@@ -110,7 +110,10 @@ describe('troupe whatif', () => {
     ]);
     expect(await refused(...at, '--fault', 'crash: { node: node-9 }')).toEqual([1, expect.stringContaining('node-1')]);
     expect(await refused(...at, '--set', 'kubelt.x=1')).toEqual([1, 'fix: did you mean "kubelet"?']);
-    expect(await refused('--at', '9m', '--fault', 'registry: silent')).toEqual([1, expect.stringContaining('earlier')]);
+    expect(await refused('--at', '9m', '--fault', 'registry: silent')).toEqual([
+      1,
+      expect.stringContaining('a time before'),
+    ]);
     expect(await refused('--drop-message', 'c.nobody#1')).toEqual([1, expect.stringContaining('copy an id')]);
     expect(output.out).toBe('');
   });

@@ -9,9 +9,8 @@ import { join } from 'node:path';
 import { nkeys } from 'nats';
 import { afterAll, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { command as host } from '../cli/host.ts';
-import { command as worker } from '../cli/lab/worker.ts';
-import { command as up } from '../cli/up.ts';
+import { parseCommandLine } from '../cli/dispatch/command-line.ts';
+import { findCommand } from '../cli/dispatch/command-tree.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { version } from '../deploy/version.ts';
 import { parseStory } from '../lab/story/prepared-story.ts';
@@ -162,12 +161,8 @@ test('the files have command lines of each kind', () => {
   ]);
 });
 
-test.each(commandLines())('%s has only options that troupe knows', (_where, commandLine) => {
-  const isOption = (word: string) => word.startsWith('--');
-  const command = commandLine.join(' ').replace(/ --.*/, '');
-  const commands = { up, host, 'lab worker': worker };
-  expect(Object.keys(commands)).toContain(command);
-  const args = Object.keys(commands[command as keyof typeof commands].args ?? {});
-  const options = commandLine.filter(isOption).map((word) => word.slice(2).replace(/=.*/, ''));
-  expect(args).toEqual(expect.arrayContaining(options));
+test.each(commandLines())('%s has only options that troupe knows', async (_where, commandLine) => {
+  const { path, command, rest } = await findCommand(commandLine);
+  expect(['up', 'cluster join', 'lab worker']).toContain(path);
+  if ('args' in command) await parseCommandLine(path, command, rest);
 });

@@ -62,7 +62,7 @@ test('a folder is updated, and files of somebody else are not lost', () => {
   const icon = join(folder, 'icon.svg');
   const before = readFileSync(icon);
   writeFileSync(icon, 'mine');
-  expect(writeSite()).toEqual({ status: 1, printed: expect.stringMatching(/icon\.svg: exists already/) });
+  expect(writeSite()).toEqual({ status: 1, printed: expect.stringMatching(/icon\.svg: already exists/) });
   expect(readFileSync(icon, 'utf8')).toBe('mine');
   writeFileSync(icon, before);
 });

@@ -182,7 +182,10 @@ test.each([
   ['cut a --for 1s --forever', '--for and --forever exclude each other\n    fix: leave one out\n'],
   ['lose --share 3', '--share 3 cannot be read\n    fix: write a percentage such as 5%\n'],
   ['lose --messag x', 'troupe fault lose has no option "--messag"\n    fix: did you mean "--message"?\n'],
-  ['restart node-1 --for 1s', 'troupe fault restart has no option "--for"\n    fix: the options are'],
+  [
+    'restart node-1 --for 1s',
+    'troupe fault restart has no option "--for"\n    fix: --for is an option of troupe fault cut',
+  ],
   ['registry gone', 'troupe fault registry takes no "gone"\n    fix: write unavailable or silent\n'],
   ['heal', 'troupe fault heal needs ids, or --all\n    fix: see them with troupe fault list\n'],
   ['skew node-1', 'troupe fault skew does nothing without options\n    fix: add one of --ahead, --behind, --drift\n'],

@@ -6,7 +6,7 @@ import { type DocExampleStep, matchesOutput } from './doc-examples.ts';
 import { eventually } from './eventually.ts';
 
 /** Matches commands that people repeat until they show the expected output. */
-const repeatableCommand = /^troupe hosts|^kubectl get/;
+const repeatableCommand = /^troupe (cluster )?hosts|^kubectl get/;
 /** ms until a command is repeated: each start takes the processor from the cluster. */
 const repeatPauseMs = 2_000;
 

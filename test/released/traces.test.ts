@@ -61,10 +61,10 @@ describe('the actors of another version', () => {
       return [record.kind === 'kube-proxy' ? { ...record, kind: 'kube-router' } : record];
     });
     const { code, out } = await troupe('replay', copy, '--continue');
-    expect(out).toMatch(/kubelet does something else:\n.*\n +but +this version cannot start it from the record: /);
+    expect(out).toMatch(/kubelet behaves differently:\n.*\n +but +this version cannot start it from the record: /);
     expect(out).toContain('it has no actors of the kind "kube-router"');
     expect(out).toMatch(/^etcd +1 +[1-9]\d+ +[1-9]\d+$/m);
-    expect(out).toMatch(/^DIFFERENT in \d+ things$/m);
+    expect(out).toMatch(/^DIFFERENT in \d+ places$/m);
     expect(code).toBe(1);
     const { err } = await troupe('walk', copy, 'until 9s', 'actor node-1.kubelet');
     expect(err).toContain('the state of c.node.node-1.kubelet is unknown here: this version cannot start it');
@@ -84,7 +84,7 @@ describe('the actors of another version', () => {
   ])('crash no command, however their data has changed since %s', async (name, garble) => {
     copyInSmallBlocks(trace(name), copy, 1_000, (record) => [garble(record)]);
     const { out, err } = await troupe('replay', copy, '--continue');
-    expect(out, err).toMatch(/^DIFFERENT in \d+ things$/m);
+    expect(out, err).toMatch(/^DIFFERENT in \d+ places$/m);
     for (const command of ['get pods', ...lastActors(copy).map((address) => `actor ${address}`)])
       expect((await troupe('walk', copy, 'until 1h', command)).err, command).not.toMatch(/^ +at /m);
   });

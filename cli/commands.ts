@@ -22,28 +22,44 @@ interface ListedGroup {
 export type CommandTable = Readonly<Record<string, ListedCommand | ListedGroup>>;
 
 const cluster: CommandTable = {
-  join: { summary: 'Adds this machine to a cluster on NATS', formerly: 'host', load: () => import('./host.ts') },
-  hosts: { summary: 'Lists the hosts and their health', formerly: 'hosts', load: () => import('./hosts.ts') },
-  actors: { summary: 'Lists the actors and their states', formerly: 'actors', load: () => import('./actors.ts') },
-  pause: { summary: "Stops the cluster's clock", formerly: 'pause', load: () => import('./pause.ts') },
-  resume: { summary: 'Resumes a paused cluster', formerly: 'resume', load: () => import('./resume.ts') },
-  step: { summary: 'Advances by one message or a duration', formerly: 'step', load: () => import('./step.ts') },
-  speed: { summary: 'Changes how fast the clock runs', formerly: 'speed', load: () => import('./speed.ts') },
-  traffic: { summary: 'Sends requests to a Service', formerly: 'traffic', load: () => import('./traffic.ts') },
-  forward: { summary: 'Routes a Service to a local process', formerly: 'forward', load: () => import('./forward.ts') },
+  join: {
+    summary: 'Adds this machine to a cluster on NATS',
+    formerly: 'host',
+    load: () => import('./cluster/join.ts'),
+  },
+  hosts: { summary: 'Lists the hosts and their health', formerly: 'hosts', load: () => import('./cluster/hosts.ts') },
+  actors: {
+    summary: 'Lists the actors and their states',
+    formerly: 'actors',
+    load: () => import('./cluster/actors.ts'),
+  },
+  pause: { summary: "Stops the cluster's clock", formerly: 'pause', load: () => import('./cluster/pause.ts') },
+  resume: { summary: 'Resumes a paused cluster', formerly: 'resume', load: () => import('./cluster/resume.ts') },
+  step: { summary: 'Advances by one message or a duration', formerly: 'step', load: () => import('./cluster/step.ts') },
+  speed: { summary: 'Changes how fast the clock runs', formerly: 'speed', load: () => import('./cluster/speed.ts') },
+  traffic: { summary: 'Sends requests to a Service', formerly: 'traffic', load: () => import('./cluster/traffic.ts') },
+  forward: {
+    summary: 'Routes a Service to a local process',
+    formerly: 'forward',
+    load: () => import('./cluster/forward.ts'),
+  },
 };
 
 const trace: CommandTable = {
-  record: { summary: 'Records a running cluster on NATS', formerly: 'record', load: () => import('./record.ts') },
+  record: { summary: 'Records a running cluster on NATS', formerly: 'record', load: () => import('./trace/record.ts') },
   info: { summary: 'Summarizes a trace', load: () => import('./trace/info.ts') },
   cat: { summary: 'Lists its messages', load: () => import('./trace/cat.ts') },
   grep: { summary: 'Searches its messages', load: () => import('./trace/grep.ts') },
-  walk: { summary: 'Steps through it, forward and back', formerly: 'walk', load: () => import('./walk.ts') },
-  diff: { summary: 'Shows where two traces diverge', formerly: 'diff', load: () => import('./diff.ts') },
-  rerun: { summary: 'Repeats the whole run and compares it', formerly: 'rerun', load: () => import('./rerun.ts') },
-  replay: { summary: 'Replays actors one by one', formerly: 'replay', load: () => import('./replay.ts') },
-  whatif: { summary: 'Repeats the run with one change', formerly: 'whatif', load: () => import('./whatif.ts') },
-  export: { summary: 'Converts a trace for other tools', formerly: 'export', load: () => import('./export.ts') },
+  walk: { summary: 'Steps through it, forward and back', formerly: 'walk', load: () => import('./trace/walk.ts') },
+  diff: { summary: 'Shows where two traces diverge', formerly: 'diff', load: () => import('./trace/diff.ts') },
+  rerun: {
+    summary: 'Repeats the whole run and compares it',
+    formerly: 'rerun',
+    load: () => import('./trace/rerun.ts'),
+  },
+  replay: { summary: 'Replays actors one by one', formerly: 'replay', load: () => import('./trace/replay.ts') },
+  whatif: { summary: 'Repeats the run with one change', formerly: 'whatif', load: () => import('./trace/whatif.ts') },
+  export: { summary: 'Converts a trace for other tools', formerly: 'export', load: () => import('./trace/export.ts') },
 };
 
 const lab: CommandTable = {
@@ -52,7 +68,7 @@ const lab: CommandTable = {
   shrink: { summary: 'Finds the smallest story that fails the same way', load: () => import('./lab/shrink.ts') },
   explore: { summary: 'Searches for failures with random faults', load: () => import('./lab/explore.ts') },
   worker: { summary: 'Runs seeds for labs on other machines', load: () => import('./lab/worker.ts') },
-  outages: { summary: 'Lists and runs published outages', formerly: 'outages', load: () => import('./outages.ts') },
+  outages: { summary: 'Lists and runs published outages', formerly: 'outages', load: () => import('./lab/outages.ts') },
 };
 
 const test: CommandTable = {
@@ -65,12 +81,20 @@ const test: CommandTable = {
 };
 
 const generate: CommandTable = {
-  systemd: { summary: 'A systemd service for a host', formerly: 'systemd', load: () => import('./systemd.ts') },
-  image: { summary: 'A container image of this Troupe', formerly: 'image', load: () => import('./image.ts') },
-  files: { summary: 'Example deployment files', formerly: 'files', load: () => import('./files.ts') },
-  'nats-users': { summary: 'NATS users and keys', formerly: 'nats-users', load: () => import('./nats-users.ts') },
-  site: { summary: 'A static site that runs a cluster', formerly: 'site', load: () => import('./site.ts') },
-  completion: { summary: 'Shell completion', formerly: 'completion', load: () => import('./completion.ts') },
+  systemd: {
+    summary: 'A systemd service for a host',
+    formerly: 'systemd',
+    load: () => import('./generate/systemd.ts'),
+  },
+  image: { summary: 'A container image of this Troupe', formerly: 'image', load: () => import('./generate/image.ts') },
+  files: { summary: 'Example deployment files', formerly: 'files', load: () => import('./generate/files.ts') },
+  'nats-users': {
+    summary: 'NATS users and keys',
+    formerly: 'nats-users',
+    load: () => import('./generate/nats-users.ts'),
+  },
+  site: { summary: 'A static site that runs a cluster', formerly: 'site', load: () => import('./generate/site.ts') },
+  completion: { summary: 'Shell completion', formerly: 'completion', load: () => import('./generate/completion.ts') },
 };
 
 /** The commands after `troupe`, under the headings of its help. */

@@ -1,0 +1,133 @@
+/** `troupe cluster hosts`: lists the hosts of a cluster with their roles and health, and cleans up after lost hosts. */
+
+import { clockOffsetMaxMs, describeOffset } from '../../deploy/hosts/clock-offset.ts';
+import {
+  deleteCluster,
+  forgetEtcdMember,
+  liveHosts,
+  readCluster,
+  releaseHostOf,
+} from '../../deploy/hosts/cluster-admin.ts';
+import { describeNodes, describeRoles } from '../../deploy/hosts/cluster-document.ts';
+import { type HostReport, queryHosts, relativeClocks } from '../../deploy/hosts/query-hosts.ts';
+import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
+import type { NatsClient } from '../../engine/nats/nats-client.ts';
+import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
+import { natsClusterArgs } from '../nats/options.ts';
+import { withCluster } from '../nats/visit.ts';
+import { parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { defineCommand, flag, jsonLines, option, under } from '../shared/cli-command.ts';
+import { formatColumns } from '../shared/columns.ts';
+import { printJson, printLine, printWarning } from '../shared/terminal.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Lists the hosts of a cluster on NATS, what each runs, and its health. Exit code: 0 all are healthy or have left, 1 a host does not answer, or an error, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe cluster hosts --nats nats://10.0.0.1:4222  all hosts
+  troupe cluster hosts --release b                  frees the nodes and roles of host b
+  troupe cluster hosts --cluster c --remove         deletes the cluster from NATS
+
+STATUS
+
+  joined   holds its lease and answers
+  silent   holds its lease but does not answer: check its machine
+  gone     its lease has expired; when restarted, it gets its nodes and roles back
+  left     was stopped on request; when restarted, it gets its nodes and roles back
+`,
+  args: {
+    ...under('repair', {
+      release: option('HOST', 'Releases the nodes and roles of a host that is gone for good'),
+      'forget-etcd': option(
+        'N',
+        'Lets an etcd member that lost its data start empty. Use it only while all other members are running with their data; otherwise acknowledged writes may be lost',
+      ),
+      remove: flag('Removes the cluster named by --cluster, once no host runs it'),
+    }),
+    ...natsClusterArgs,
+    ...under('output', { json: jsonLines }),
+  },
+  async run({ args }) {
+    const member = parseWholeNumber('forget-etcd', args['forget-etcd'], 0);
+    if (args.remove === true && args.cluster === undefined) {
+      throw new UsageError('--remove needs --cluster', 'add --cluster NAME');
+    }
+    return await withCluster(args, 'troupe hosts', async (link, cluster) => {
+      if (args.remove === true) return await removeCluster(link, cluster);
+      if (args.release !== undefined) return await releaseHost(link, cluster, args.release);
+      if (member !== undefined) return await forgetMember(link, cluster, member);
+      return await listHosts(link, cluster, args.json === true);
+    });
+  },
+});
+
+async function removeCluster({ nats }: NatsClient, cluster: string): Promise<number> {
+  await deleteCluster(nats, cluster);
+  printLine(`cluster ${cluster} is removed`);
+  return 0;
+}
+
+async function releaseHost({ nats }: NatsClient, cluster: string, host: string): Promise<number> {
+  const { roles, nodes } = await releaseHostOf(nats, cluster, host);
+  const freed = [describeRoles(roles), describeNodes(nodes)].filter((part) => part !== '').join(', ');
+  printLine(`host ${host} is released${freed === '' ? '' : `: other hosts can claim ${freed}`}`);
+  return 0;
+}
+
+async function forgetMember({ nats }: NatsClient, cluster: string, member: number): Promise<number> {
+  await forgetEtcdMember(nats, cluster, member);
+  printLine(`etcd ${member} will start empty`);
+  return 0;
+}
+
+async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean): Promise<number> {
+  const document = await readCluster(nats, cluster);
+  const living = await liveHosts(nats, document);
+  const reports = await queryHosts(nats, document, living);
+  const clocks = relativeClocks(reports);
+  if (asJson) for (const host of reports) printJson(JSON.stringify(hostJson(cluster, host, clocks.get(host.name))));
+  else if (reports.length === 0) printLine(`cluster ${cluster} has no host`);
+  else {
+    const head = 'NAME STATUS ROLES NODES ACTORS VERSION CPU MEM CLOCK RTT SINCE'.split(' ');
+    for (const line of formatColumns([head, ...reports.map((host) => hostRow(host, clocks.get(host.name)))]))
+      printLine(line);
+  }
+  for (const [name, clock] of clocks) {
+    if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;
+    printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: synchronize it with NTP`);
+  }
+  const upgrade = upgradeProgress(document, living);
+  if (upgrade !== undefined) {
+    const { versions, next } = upgrade;
+    printWarning(`the hosts run Troupe ${versions.join(' and ')}: restart host ${next} with ${versions.at(-1)} next`);
+  }
+  return reports.every(({ status }) => status === 'joined' || status === 'left') ? 0 : 1;
+}
+
+type Clock = ReturnType<typeof relativeClocks> extends Map<string, infer Offset> ? Offset | undefined : never;
+
+function hostJson(cluster: string, { name, status, entry, health }: HostReport, clock: Clock): object {
+  const { roles, nodes, joinedAt, leftAt, starts, machine, pid } = entry;
+  const version = entry.code?.version ?? health?.version;
+  const summary = { cluster, name, status, version, roles, nodes, joinedAt, leftAt, starts, machine, pid };
+  return { ...summary, clock, health };
+}
+
+function hostRow({ name, status, entry, health }: HostReport, clock: Clock): string[] {
+  const { roles, nodes, joinedAt, leftAt } = entry;
+  return [
+    name,
+    status,
+    describeRoles(roles) || '-',
+    describeNodes(nodes) || '-',
+    health === undefined ? '-' : String(health.actors),
+    entry.code?.version ?? health?.version ?? '-',
+    health === undefined ? '-' : health.cpuCores.toFixed(2),
+    health === undefined ? '-' : `${Math.round(health.rssBytes / 1024 / 1024)}Mi`,
+    clock === undefined ? '-' : describeOffset(clock),
+    health === undefined ? '-' : `${health.nats.roundTripMs}ms`,
+    humanDuration(Math.max(0, Date.now() - (leftAt ?? joinedAt))),
+  ];
+}

@@ -1,0 +1,18 @@
+/** `troupe cluster pause`: stops the time of a live cluster. */
+
+import { runArgs } from '../live/find-runs.ts';
+import { requestTime } from '../live/time-request.ts';
+import { defineCommand } from '../shared/cli-command.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description: 'Stops the clock of a live cluster. Exit code: 0 paused, 1 no cluster is running, or it refused.',
+  examples: `EXAMPLES
+
+  troupe cluster pause  requests from kubectl wait
+  troupe cluster step   delivers the next message
+  troupe cluster resume
+`,
+  args: { ...runArgs },
+  run: ({ args }) => requestTime('pause', args, { do: 'pause' }),
+});

@@ -1,0 +1,16 @@
+/** `troupe cluster resume`: resumes a paused cluster. */
+
+import { runArgs } from '../live/find-runs.ts';
+import { requestTime } from '../live/time-request.ts';
+import { defineCommand } from '../shared/cli-command.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description: 'Resumes a paused cluster. Exit code: 0 resumed, 1 no cluster is running, or it refused.',
+  examples: `EXAMPLES
+
+  troupe cluster resume --port 6443  if several are running, the one on this port
+`,
+  args: { ...runArgs },
+  run: ({ args }) => requestTime('resume', args, { do: 'resume' }),
+});

@@ -1,0 +1,96 @@
+/** `troupe cluster traffic`: sends requests to a Service of a live cluster, as its users would, and prints the results. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { InputError } from '../../deploy/input-error.ts';
+import { requestControl } from '../../deploy/live/control.ts';
+import {
+  ratePerSecondMax,
+  type TrafficCommand,
+  type TrafficResults,
+  type TrafficStarted,
+} from '../../deploy/live/live-traffic.ts';
+import { parseRate } from '../../lab/story/value-formats.ts';
+import { findRun, noRunMessage, runArgs } from '../live/find-runs.ts';
+import { untilSignal } from '../live/until-signal.ts';
+import { badValue } from '../shared/arguments.ts';
+import { defineCommand, jsonLines, option, positional } from '../shared/cli-command.ts';
+import { printJson, printLine } from '../shared/terminal.ts';
+import { parsePositiveDuration } from '../trace/units.ts';
+
+const ratePattern = /^(?:\d+(?:\.\d*)?|\.\d+)\/[smh]$/;
+/** How often results are printed, in ms of real time. */
+const reportEveryMs = 5_000;
+/** How long the last results are waited for after Ctrl-C, in ms. */
+const lastAnswerMs = 2_000;
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Sends requests to a Service of a live cluster, and prints how many succeed. Exit code: 0 done, 1 no cluster is running, or it refused, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe cluster traffic http://shop/ --rate 20/s             until Ctrl-C
+  troupe cluster traffic http://shop.prod:8080/cart --for 1m  for a minute
+  troupe cluster traffic http://node-1:30080/ --json          through a node port
+`,
+  args: {
+    url: positional('A Service by its name, or a node with a node port'),
+    rate: option('RATE', 'The request rate (default: 10/s)'),
+    timeout: option('TIME', 'The timeout of each request (default: 1s)'),
+    for: option('TIME', 'How long to send, in real time (default: until Ctrl-C)'),
+    json: jsonLines,
+    ...runArgs,
+  },
+  async run({ args }) {
+    const { url } = args;
+    const rate = args.rate ?? '10/s';
+    if (!ratePattern.test(rate)) throw badValue('rate', 'a rate', rate, 'write, for example, 20/s or 300/m');
+    if (parseRate(rate) > ratePerSecondMax) {
+      const what = 'is more than a live cluster can keep up with';
+      throw new InputError([{ file: `--rate ${rate}`, what, fix: `write at most ${ratePerSecondMax}/s` }]);
+    }
+    const timeoutMs = parsePositiveDuration('timeout', args.timeout);
+    const forMs = parsePositiveDuration('for', args.for) ?? Number.POSITIVE_INFINITY;
+    const run = findRun(args, 'troupe cluster traffic');
+    if (run === undefined) {
+      printLine(noRunMessage(args));
+      return 1;
+    }
+    const ask = <Answer>(command: TrafficCommand) => sendCommand<Answer>(run.control, url, command);
+    const start = { do: 'traffic', to: url, ratePerSecond: parseRate(rate) } as const;
+    const { name } = await ask<TrafficStarted>({ ...start, ...(timeoutMs !== undefined && { timeoutMs }) });
+    const endMs = performance.now() + forMs;
+    return untilSignal(async (signal) => {
+      const tooLate = new Promise<void>((resolve) => {
+        signal.addEventListener('abort', () => setTimeout(resolve, lastAnswerMs).unref(), { once: true });
+      });
+      while (!signal.aborted && performance.now() < endMs) {
+        await pause(Math.min(reportEveryMs, endMs - performance.now()), undefined, { signal }).catch(() => {});
+        const results = await Promise.race([ask<TrafficResults>({ do: 'traffic-results', name }), tooLate]);
+        if (results === undefined) break;
+        if (args.json === true) printJson(JSON.stringify(results));
+        else printLine(describeResults(results));
+      }
+      await ask({ do: 'traffic-stop', name });
+    });
+  },
+});
+
+/** Waits as long as the cluster runs: a busy one answers late. @throws InputError where it refuses, or has ended */
+async function sendCommand<Answer>(control: string, url: string, command: TrafficCommand): Promise<Answer> {
+  const answer = await requestControl(control, command, command.do === 'traffic-stop' ? undefined : 0);
+  const { error } = (answer ?? { error: 'the cluster has stopped, or does not answer' }) as { error?: string };
+  if (error === undefined) return answer as Answer;
+  throw new InputError([
+    { file: `troupe cluster traffic ${url}`, what: error, fix: 'troupe status lists the running clusters' },
+  ]);
+}
+
+function describeResults({ answered, failed, failures, p50Ms, p99Ms }: TrafficResults): string {
+  const all = answered + failed;
+  if (all === 0) return 'no request has finished yet';
+  const share = `${(Math.floor((answered / all) * 1000) / 10).toFixed(1)}% of ${all} answered`;
+  const latency = answered === 0 ? '' : `  p50 ${p50Ms.toFixed(1)} ms  p99 ${p99Ms.toFixed(1)} ms`;
+  const reasons = Object.entries(failures).map(([kind, count]) => `${count} ${kind}`);
+  return `${share}${latency}${reasons.length === 0 ? '' : `  failed: ${reasons.join(', ')}`}`;
+}

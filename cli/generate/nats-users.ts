@@ -1,0 +1,88 @@
+/** `troupe generate nats-users`: writes the users of a cluster for its NATS servers, with a key for each of them. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { nkeys } from 'nats';
+import { YAMLParseError } from 'yaml';
+import { FileError } from '../../deploy/file-error.ts';
+import { InputError } from '../../deploy/input-error.ts';
+import { readTextFile } from '../../deploy/manifests/text-file.ts';
+import { explainParserError } from '../../deploy/manifests/yaml-text.ts';
+import { type NatsUser, parseUsers, UsersError, writeUsers } from '../../deploy/nats/users.ts';
+import { plural } from '../../deploy/text/counts.ts';
+import { refuseExtra } from '../shared/arguments.ts';
+import { defineCommand, flag, positional } from '../shared/cli-command.ts';
+import { printLine } from '../shared/terminal.ts';
+import { writeFiles } from '../shared/write-files.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    "Writes the users of a cluster for its NATS servers, and a key for each. A host's messages can then be sent and received only with its key (docs/reference/nats-permissions.md). Exit code: 0 done, 1 bad input, 2 bad usage.",
+  examples: `EXAMPLES
+
+  troupe generate files  writes deploy/nats/users.yaml: list your hosts there
+  troupe generate nats-users deploy/nats/users.yaml users
+                         writes users/users.conf, and users/NAME.nk for each user
+`,
+  args: {
+    file: positional('The file that lists the users'),
+    folder: positional('The folder to write to'),
+    overwrite: flag('Replaces an existing users.conf; keys are never replaced'),
+  },
+  run({ args }) {
+    const { file, folder } = args;
+    refuseExtra(args._, 2);
+    const users = readUsers(file);
+    const keys = users.map((user) => keyOf(user, folder));
+    const text = writeUsers(users, (name) => keys[users.findIndex((user) => user.name === name)]?.publicKey ?? '');
+    const config = join(folder, 'users.conf');
+    const newKeys = keys.filter(({ isNew }) => isNew);
+    writeFiles(
+      [
+        { path: config, content: Buffer.from(text), mode: 0o644 },
+        ...newKeys.map(({ path, seed }) => ({ path, content: seed, mode: 0o600 })),
+      ],
+      { overwrites: args.overwrite === true, fix: 'replace it with --overwrite; all keys are kept' },
+    );
+    for (const { user, path } of newKeys) printLine(`${path}  the key of ${user}: --nats-nkey ${path}`);
+    printLine(`${config}  for the NATS servers: ${plural(users.length, 'user', 'users')}`);
+    return 0;
+  },
+});
+
+function readUsers(file: string): NatsUser[] {
+  try {
+    return parseUsers(readTextFile(file));
+  } catch (error) {
+    if (error instanceof YAMLParseError) {
+      const { fix } = explainParserError(error);
+      throw new InputError([{ file, what: `is not valid YAML: ${error.message}`, fix }]);
+    }
+    if (!(error instanceof UsersError)) throw error;
+    const { field, what, fix } = error;
+    throw new InputError([{ file, field, what, fix }]);
+  }
+}
+
+/** The key of a user, and the file that it belongs in. */
+interface UserKey {
+  readonly user: string;
+  readonly path: string;
+  readonly publicKey: string;
+  readonly seed: Uint8Array;
+  readonly isNew: boolean;
+}
+
+/** Returns the key that a user has in the folder, or a new one. @throws FileError */
+function keyOf({ name }: NatsUser, folder: string): UserKey {
+  const path = join(folder, `${encodeURIComponent(name)}.nk`);
+  const isNew = !existsSync(path);
+  try {
+    const key = isNew ? nkeys.createUser() : nkeys.fromSeed(Buffer.from(readTextFile(path).trim()));
+    return { user: name, path, publicKey: key.getPublicKey(), seed: key.getSeed(), isNew };
+  } catch (error) {
+    if (error instanceof FileError) throw error;
+    throw new FileError(path, 'is not a user key', 'remove it, and the user gets a new one');
+  }
+}

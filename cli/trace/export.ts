@@ -1,0 +1,138 @@
+/** `troupe trace export`: writes a trace in a format that other tools can read. */
+
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { InputError } from '../../deploy/input-error.ts';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { exportPage } from '../../page/exported/trace-export.ts';
+import { formats as dataFormats, exportTrace } from '../../replay/export/export.ts';
+import type { ExportSelection } from '../../replay/export/export-selection.ts';
+import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
+import { badValue, UsageError } from '../shared/arguments.ts';
+import { defineCommand, option } from '../shared/cli-command.ts';
+import { traceArg } from '../shared/recording.ts';
+import { printFileText, printNote } from '../shared/terminal.ts';
+import { missingLines } from './damage.ts';
+import { originOf, type PlayedTrace, playOtherRun } from './played-trace.ts';
+import { parseCauseId, parseRecordQuery, type SelectionArgs, selectionArgs } from './selection.ts';
+
+/** All formats with what is said of each. */
+const formats: Readonly<Record<FormatName, Pick<ExportFormat, 'about' | 'endings'>>> = {
+  html: {
+    about: 'the page that troupe trace walk --page shows, as one file for any browser',
+    endings: ['.html', '.htm'],
+  },
+  ...dataFormats,
+};
+type FormatName = 'html' | keyof typeof dataFormats;
+const names = Object.keys(formats) as FormatName[];
+const widest = Math.max(...names.map((name) => name.length));
+
+/** Characters that are collected before they are written. */
+const chunkLength = 1 << 20;
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Converts a trace for other tools, or into a web page. Exit code: 0 done, 1 the trace is incomplete or unreadable, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe trace export run.troupe -o run.html                    a self-contained web page
+  troupe trace export run.troupe --format perfetto -o run.json  open it at ui.perfetto.dev
+  troupe trace export run.troupe --format mermaid --start 120s --until 121s --type 'object.*'
+
+FORMATS
+
+${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('\n')}
+`,
+  args: {
+    trace: traceArg,
+    format: option('FORMAT', `One of ${names.join(', ')} (default: by the file extension)`, { formerly: 'as' }),
+    output: option('FILE', 'The file to write (default, or with -: standard output)', { alias: 'o' }),
+    ...selectionArgs,
+  },
+  run({ args, rawArgs }) {
+    const path = args.trace;
+    const output = args.output === '-' ? undefined : args.output;
+    const format = resolveFormat(args.format, output);
+    if (output === path)
+      throw new UsageError(`${path} cannot be read and written at once`, 'name another file with -o');
+    const reader = new TraceReader(path);
+    let played: PlayedTrace | undefined;
+    try {
+      const printProblem = (line: string) => printNote(`${path}: ${line}`);
+      const selection = exportSelection(reader, args, rawArgs);
+      const request = { selection, startMs: reader.beginMs, warn: printProblem };
+      if (format === 'html') played = playOtherRun(reader);
+      const text =
+        format === 'html'
+          ? exportPage(played?.reader ?? reader, { ...request, origin: originOf(reader, played) })
+          : exportTrace(reader, { ...request, format });
+      if (output === undefined) writeInChunks(text, printFileText);
+      else writeFile(output, text);
+      const missing = missingLines(path, reader);
+      for (const line of missing) printNote(line);
+      return missing.length > 0 ? 1 : 0;
+    } catch (error) {
+      if (!(error instanceof ExportError)) throw error;
+      throw new InputError([{ file: path, what: error.message, fix: error.fix }]);
+    } finally {
+      reader.close();
+      played?.remove();
+    }
+  },
+});
+
+function exportSelection(reader: TraceReader, args: SelectionArgs, rawArgs: readonly string[]): ExportSelection {
+  return {
+    ...parseRecordQuery(args, rawArgs, reader),
+    cause: args.cause === undefined ? undefined : parseCauseId('cause', args.cause, reader),
+    why: args.why === undefined ? undefined : parseCauseId('why', args.why, reader),
+  };
+}
+
+function resolveFormat(name: string | undefined, output: string | undefined): FormatName {
+  if (name !== undefined) {
+    const format = names.find((one) => one === name);
+    if (format !== undefined) return format;
+    throw badValue('format', 'an export format', name, `the formats are ${names.join(', ')}`);
+  }
+  const inferred = names.find((one) => formats[one].endings.some((ending) => output?.toLowerCase().endsWith(ending)));
+  if (inferred !== undefined) return inferred;
+  const problem =
+    output === undefined
+      ? 'troupe trace export needs a format'
+      : `the format of ${output} cannot be inferred from its name`;
+  throw new UsageError(problem, `add --format with one of ${names.join(', ')}`);
+}
+
+/** Writes a file. It is created only when there is something to write. */
+function writeFile(path: string, text: Iterable<string>): void {
+  let file: number | undefined;
+  try {
+    writeInChunks(text, (piece) => {
+      file ??= openFile(path);
+      writeFileSync(file, piece);
+    });
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
+function openFile(path: string): number {
+  try {
+    return openSync(path, 'w');
+  } catch (error) {
+    throw new InputError([{ file: path, what: `cannot be written: ${(error as Error).message}` }]);
+  }
+}
+
+function writeInChunks(text: Iterable<string>, write: (piece: string) => void): void {
+  let gathered = '';
+  for (const piece of text) {
+    gathered += piece;
+    if (gathered.length < chunkLength) continue;
+    write(gathered);
+    gathered = '';
+  }
+  write(gathered);
+}

@@ -1,0 +1,70 @@
+/** `troupe trace walk`: steps forward and back through a recorded run, and shows the state of actors and objects. */
+
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { describeVersions, isOwnTrace } from '../../replay/rerun/other-troupe.ts';
+import { headerOf } from '../../replay/rerun/recorded-run.ts';
+import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
+import { pageArgs, parsePageAccess } from '../live/page-access.ts';
+import { defineCommand, option } from '../shared/cli-command.ts';
+import { traceArg } from '../shared/recording.ts';
+import { printNote } from '../shared/terminal.ts';
+import { missingLinesUntil } from './damage.ts';
+import { type PlayedTrace, playOtherRun, playSameRun } from './played-trace.ts';
+import { runWalkScript, startRepl } from './walk/repl.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Steps through a recorded run, forward and back, and shows actors and objects at any moment. Exit code: 0 done, 1 a command failed, the trace is incomplete, or bad input, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe trace walk run.troupe                               interactive; type help
+  troupe trace walk run.troupe 'until 92.3s' 'get pods' why  runs these commands and exits
+  troupe trace walk run.troupe --until 'scheduler enters leading'
+
+COMMANDS
+
+  until GOAL, next, back, list, step   move through the run
+  actor NAME, actors, get pods         inspect actors, and the objects in etcd
+  why, effects                         follow causes
+`,
+  args: {
+    trace: traceArg,
+    command: {
+      type: 'positional',
+      description: 'A command to run, quoted as one argument',
+      required: false,
+      isList: true,
+    },
+    until: option('GOAL', 'First advances to a time, a message or a state: 92.3s, ACTOR#12, "ACTOR enters STATE"'),
+    ...pageArgs,
+  },
+  async run({ args }) {
+    const [path, commands] = [args.trace, args._.slice(1)];
+    const access = parsePageAccess(args);
+    if (access !== undefined) {
+      const { showTrace } = await import('./walk/show-trace.ts');
+      return await showTrace(path, access);
+    }
+    const reader = new TraceReader(path);
+    let played: PlayedTrace | undefined;
+    try {
+      const header = headerOf(reader);
+      const missing = missingLinesUntil(reader);
+      for (const line of missing) printNote(line);
+      // A walk needs messages.
+      if (header.level === 'inputs') played = playOtherRun(reader) ?? playSameRun(path);
+      else if (!isOwnTrace(header)) printNote(`${path} was ${describeVersions(header)}. ${otherVersionNote}`);
+      const cursor = new TraceCursor(played?.reader ?? reader, header);
+      const first = args.until === undefined ? [] : [`until ${args.until}`];
+      if (!(await runWalkScript(cursor, [...first, ...commands]))) return 1;
+      const code = commands.length > 0 ? 0 : await startRepl(cursor);
+      return missing.length > 0 ? 1 : code;
+    } finally {
+      reader.close();
+      played?.remove();
+    }
+  },
+});
+
+const otherVersionNote = 'The messages are as recorded; actor states and objects are reconstructed by this version.';

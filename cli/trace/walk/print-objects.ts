@@ -1,0 +1,72 @@
+/** The command `get` of a walk: prints what `kubectl get` would have printed at that moment. */
+
+import { parseArgs } from 'node:util';
+import { stringify } from 'yaml';
+import { getTable } from '../../../lab/story/tables/get.ts';
+import { formatTable } from '../../../lab/story/tables/table.ts';
+import { findByAnyName, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { closestWord } from '../../../protocol/spelling.ts';
+import { storedObjects } from '../../../replay/walk/stored-objects.ts';
+import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
+import { WalkError } from '../../../replay/walk/walk-error.ts';
+
+const options = {
+  namespace: { type: 'string', short: 'n' },
+  'all-namespaces': { type: 'boolean', short: 'A' },
+  output: { type: 'string', short: 'o' },
+} as const;
+
+/** Returns lines about the objects that the words after `get` select: `pods -A`, `pod web -o yaml`. */
+export function printObjects(cursor: TraceCursor, words: readonly string[]): string[] {
+  const { values, positionals } = parseWords(words);
+  const [names = '', ...objectNames] = positionals;
+  const { 'all-namespaces': isAll = false, namespace = 'default', output = '' } = values;
+  if (!['', 'wide', 'yaml', 'json', 'name'].includes(output)) {
+    throw new WalkError(`-o ${output} is not supported`, 'write -o wide, yaml, json or name');
+  }
+  return names.split(',').flatMap((name, i) => {
+    const { resource, namespaced } = resourceOf(name);
+    const found = storedObjects(cursor, resource, namespaced && !isAll ? namespace : '');
+    const objects =
+      objectNames.length === 0 ? found : found.filter(({ metadata }) => objectNames.includes(metadata.name));
+    if (objects.length === 0) {
+      return [`No resources found${namespaced && !isAll ? ` in ${namespace} namespace.` : ''}`];
+    }
+    if (output === 'name') return objects.map(({ metadata }) => `${resource}/${metadata.name}`);
+    if (output === 'json' || output === 'yaml') return formatObjects(objects, output);
+    const view = { nowMs: cursor.nowMs, wide: output === 'wide', allNamespaces: isAll && namespaced };
+    return [...(i > 0 ? [''] : []), ...formatTable(getTable(resource, objects, view))];
+  });
+}
+
+function parseWords(words: readonly string[]) {
+  try {
+    return parseArgs({ args: [...words], options, allowPositionals: true });
+  } catch (error) {
+    throw new WalkError((error as Error).message.split('. ')[0] as string, 'write it as get pods -n shop -o yaml');
+  }
+}
+
+function resourceOf(name: string): { resource: string; namespaced: boolean } {
+  const kind = findByAnyName(name);
+  if (kind !== undefined) return { resource: groupResource(kind), namespaced: kind.namespaced };
+  // A custom resource is named by its plural and group.
+  if (name.includes('.')) return { resource: name, namespaced: true };
+  const close = closestWord(
+    name,
+    storedKinds.map(({ resource }) => resource),
+  );
+  const fix = close === undefined ? 'write get pods, or get things.example.com' : `did you mean "${close}"?`;
+  throw new WalkError(name === '' ? 'get needs the name of a resource' : `there is no resource "${name}"`, fix);
+}
+
+function formatObjects(objects: readonly KubernetesObject[], output: 'json' | 'yaml'): string[] {
+  const [first, ...rest] = objects;
+  const document = rest.length === 0 ? first : { apiVersion: 'v1', items: objects, kind: 'List' };
+  const text =
+    output === 'json'
+      ? JSON.stringify(document, undefined, 4)
+      : stringify(document, { sortMapEntries: true, version: '1.1' });
+  return text.trimEnd().split('\n');
+}

@@ -1,0 +1,28 @@
+/** Prints a step of a walk: what an actor received, and what it did then. */
+
+import type { TraceRecord } from '../../../protocol/trace/records.ts';
+import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
+import { describeRecord, formatRecordLine, formatRecordTime, recordData, recordVerb } from '../record-line.ts';
+import { shortValue } from '../short-value.ts';
+
+/** Kinds of records that are not part of the run itself. */
+const hiddenKinds = new Set<TraceRecord['what']>(['actor.saved', 'run.marked']);
+
+/** Returns lines about the last step: the received event first, and below it what the actor did. */
+export function printStep(cursor: TraceCursor): string[] {
+  const [first, ...others] = cursor.step.map(({ record }) => record).filter(({ what }) => !hiddenKinds.has(what));
+  if (first === undefined)
+    return [`${formatRecordTime({ clockMs: cursor.nowMs }, cursor.beginMs)}  nothing has happened yet`];
+  return [printReceived(first, cursor.beginMs), ...others.map((one) => printEffect(one))];
+}
+
+/** Returns a line about an event that an actor received, with the body of a message. */
+export function printReceived(record: TraceRecord, beginMs: number): string {
+  const body = record.what === 'message.delivered' ? shortValue(record.message.body) : '';
+  return `${formatRecordLine(record, beginMs, false)}${body === '' ? '' : `  ${body}`}`;
+}
+
+function printEffect(record: TraceRecord): string {
+  const gist = shortValue(recordData(record));
+  return `${' '.repeat(14)}    ${recordVerb(record).padEnd(8)}${describeRecord(record)}${gist === '' ? '' : `  ${gist}`}`;
+}

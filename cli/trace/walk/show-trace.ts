@@ -1,0 +1,53 @@
+/** `troupe trace walk --page`: serves the page of a trace until Ctrl-C. */
+
+import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import { runOnce } from '../../../lab/trial/run-once.ts';
+import { StoryPage } from '../../../page/recorded/story-page.ts';
+import { storyOfTrace, TracePage } from '../../../page/recorded/trace-page.ts';
+import { isOwnTrace } from '../../../replay/rerun/other-troupe.ts';
+import { headerOf } from '../../../replay/rerun/recorded-run.ts';
+import { openPage, type PageAccess } from '../../live/page-access.ts';
+import { whenAborted } from '../../live/start-up.ts';
+import { untilSignal } from '../../live/until-signal.ts';
+import { printLine, printNote } from '../../shared/terminal.ts';
+import { missingLinesUntil } from '../damage.ts';
+import { originOf, playOtherRun } from '../played-trace.ts';
+
+/** Serves the page. Returns the exit code. @throws InputError, TraceError */
+export async function showTrace(path: string, access: PageAccess): Promise<number> {
+  const recorded = new TraceReader(path);
+  const missing = missingLinesUntil(recorded);
+  for (const line of missing) printNote(line);
+  const played = playOtherRun(recorded);
+  try {
+    const reader = played?.reader ?? recorded;
+    const header = headerOf(reader);
+    const recording = { path: reader.path, file: path };
+    // Another Troupe's story may be another run here.
+    const story = isOwnTrace(header) ? storyOfTrace(header) : undefined;
+    const { close, url } = await openPage(access.port, async () => {
+      if (story === undefined) {
+        const { page, url } = await TracePage.start(
+          reader,
+          header,
+          { ...access, recording },
+          originOf(recorded, played),
+        );
+        return { close: () => page.close(), url };
+      }
+      const { page, url } = await StoryPage.start(story, header.version, { ...access, recording });
+      // The story's own sentences are not in the trace. The same story with the same seed is the same run.
+      runOnce(story, page.reportingTo(silentReporter), { observers: [page], isWatched: false });
+      return { close: () => page.close(), url };
+    });
+    printLine(`page  ${url}\nCtrl-C ends it.`);
+    await untilSignal((signal) => whenAborted(signal));
+    await close();
+    return missing.length > 0 ? 1 : 0;
+  } finally {
+    recorded.close();
+    played?.remove();
+  }
+}
+
+const silentReporter = { begin() {}, line() {}, table() {}, end() {} };

@@ -1,0 +1,147 @@
+/** `troupe trace whatif`: plays a recorded run with one change at a given time, and prints what differs. */
+
+import { rmSync } from 'node:fs';
+import { InputError } from '../../deploy/input-error.ts';
+import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { formatElapsed } from '../../deploy/text/text-output.ts';
+import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { version } from '../../deploy/version.ts';
+import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { StoryError } from '../../lab/story/play/story-error.ts';
+import { checkChangeable, explainRerunError } from '../../replay/rerun/other-troupe.ts';
+import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import type { RunChange } from '../../replay/whatif/change.ts';
+import { type ChangedPeriod, runWithChange } from '../../replay/whatif/what-if.ts';
+import { explainError } from '../live/expected-errors.ts';
+import { refuseExtra, UsageError } from '../shared/arguments.ts';
+import { defineCommand, flag, option } from '../shared/cli-command.ts';
+import { parseRecordingOptions, recordingArgs, traceArg } from '../shared/recording.ts';
+import { printLine, printNote } from '../shared/terminal.ts';
+import { missingLinesUntil } from './damage.ts';
+import { beforeLossMs, printComparison } from './diff/print-comparison.ts';
+import { type PlayedTrace, playSameRun, temporaryTracePath } from './played-trace.ts';
+import { parseDurationOption } from './units.ts';
+import { parseWhatIfChange } from './whatif/parse-change.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Repeats a recorded run up to a given time, makes one change, continues, and shows the difference. Recorded outside inputs arrive at the same times as before. Exit code: 0 done, 1 the run cannot continue, the trace is incomplete, or bad input, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe trace whatif run.troupe --at 60s --fault 'cut: { node: node-2 }' --for 2m
+  troupe trace whatif run.troupe --at 60s --set kube-controller-manager.node-monitor-period=20s
+  troupe trace whatif run.troupe --at 2m --without-fault
+  troupe trace whatif run.troupe --drop-message 'c.master.scheduler.0#1' --record other.troupe
+`,
+  args: {
+    trace: traceArg,
+    at: option('TIME', 'When to make the change, such as 92.3s or 2m into the trace'),
+    fault: option('STEP', "An action, written as a step of a story: 'crash: { node: node-2 }'"),
+    set: option('PATH=VALUE', 'Sets a component flag, as COMPONENT.FLAG=VALUE, and restarts the component'),
+    'without-fault': flag('Omits the faults that began at the time of --at'),
+    'drop-message': option('ID', 'Drops the message with this id from troupe trace cat; needs no --at'),
+    for: option('TIME', 'How long the run continues (default: to the end of the trace)'),
+    ...recordingArgs,
+    json: flag('Prints the difference as one JSON object, as troupe trace diff does'),
+  },
+  run({ args }) {
+    const path = args.trace;
+    refuseExtra(args._, 1);
+    const recording = recordingFor(args, path);
+    const changedRun = recording ?? { path: temporaryTracePath(), level: 'messages' };
+    let played: PlayedTrace | undefined;
+    let run: RecordedRun | undefined;
+    try {
+      run = readRecordedRun(path);
+      checkChangeable(run);
+      const { header } = run;
+      const withMessages = () => {
+        if (header.level === 'inputs') played ??= playSameRun(path);
+        return played?.reader.path ?? path;
+      };
+      const { change, atMs } = parseWhatIfChange(args, run, withMessages);
+      const { missing, ...span } = comparedPeriod(withMessages(), run, atMs, args.for);
+      const isJson = args.json === true;
+      runChanged(run, change, span, changedRun, isJson);
+      const names = ['recorded', 'what if'] as const;
+      printComparison([withMessages(), changedRun.path], { names, toMs: span.untilMs, isJson, missing });
+      return missing.length > 0 ? 1 : 0;
+    } catch (error) {
+      throw explainWhatIfError(error, run);
+    } finally {
+      played?.remove();
+      if (recording === undefined) rmSync(changedRun.path, { force: true });
+    }
+  },
+});
+
+/** Returns where to keep the changed run; undefined without `--record`. @throws UsageError */
+function recordingFor(args: Parameters<typeof parseRecordingOptions>[0], path: string): RecordingOptions | undefined {
+  const recording = parseRecordingOptions(args);
+  if (recording?.path === path) {
+    throw new UsageError(`${path} cannot be read and written at once`, 'record to another file');
+  }
+  if (recording?.level === 'inputs') {
+    const fix = `omit it; then: troupe trace rerun ${shellQuote(recording.path)} --record smaller.troupe --level inputs`;
+    throw new UsageError('--level inputs records no messages, which the comparison needs', fix);
+  }
+  return recording;
+}
+
+function runChanged(
+  run: RecordedRun,
+  change: RunChange,
+  span: ChangedPeriod,
+  recording: RecordingOptions,
+  isQuiet: boolean,
+): void {
+  const { descriptions, hasTouched, failure } = runWithChange(
+    run,
+    change,
+    span,
+    (header) => new RunRecorder(recording, { ...header, version: version() }),
+  );
+  if (!hasTouched) {
+    const what = 'has no effect: messages within one process cannot be lost';
+    throw new InputError([{ file: change.option, what }]);
+  }
+  if (failure !== undefined) printNote(`it ends early: ${failure.message.split('\n')[0]}`);
+  if (isQuiet) return;
+  printLine(`at ${formatElapsed(span.atMs)}  ${descriptions.length === 0 ? change.option : descriptions.join('; ')}`);
+}
+
+/**
+ * Returns the period to compare: up to the end of the recorded run, or shorter with `--for`. Where records are missing
+ * before that, it ends there, and `missing` names them.
+ *
+ * @throws InputError
+ */
+function comparedPeriod(
+  withMessages: string,
+  { path }: RecordedRun,
+  atMs: number,
+  duration: string | undefined,
+): ChangedPeriod & { readonly missing: readonly string[] } {
+  const wantedMs = duration === undefined ? Number.POSITIVE_INFINITY : atMs + parseDurationOption('for', duration);
+  const [given, played] = [new TraceReader(path), new TraceReader(withMessages)];
+  try {
+    const missing = missingLinesUntil(given, wantedMs);
+    const lastedMs = Math.min((played.span?.toMs ?? played.beginMs) - played.beginMs, given.wholeForMs - beforeLossMs);
+    if (atMs < lastedMs) return { atMs, untilMs: Math.min(lastedMs, wantedMs), missing };
+    const what = `${missing.length > 0 ? 'is cut off or damaged before' : 'has ended by'} ${formatElapsed(atMs)}`;
+    const fix = lastedMs > 0 ? `choose a time before ${(lastedMs / 1000).toFixed(1)}s` : 'record the run again';
+    throw new InputError([{ file: path, what, fix }]);
+  } finally {
+    given.close();
+    played.close();
+  }
+}
+
+function explainWhatIfError(error: unknown, run: RecordedRun | undefined): unknown {
+  if (error instanceof StoryError) return new InputError([{ file: '--fault', what: error.message }]);
+  return explainError(
+    run !== undefined && error instanceof ReplayDivergedError ? explainRerunError(error, run) : error,
+  );
+}

@@ -1,0 +1,77 @@
+/** Parses the change of `troupe trace whatif` and its time. */
+
+import { InputError } from '../../../deploy/input-error.ts';
+import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { causeChainOf } from '../../../deploy/trace/causality.ts';
+import { messageOf } from '../../../deploy/trace/record-filter.ts';
+import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import type { RecordedRun } from '../../../replay/rerun/recorded-run.ts';
+import { lossChange, type RunChange, settingChange, stepChange } from '../../../replay/whatif/change.ts';
+import { nodeNames } from '../../../replay/whatif/names.ts';
+import { readSetting, readStep } from '../../../replay/whatif/requested-change.ts';
+import { withoutFault } from '../../../replay/whatif/without-fault.ts';
+import { UsageError } from '../../shared/arguments.ts';
+import { parseCauseId } from '../selection.ts';
+import { parseDurationOption } from '../units.ts';
+
+/** The options that describe the change. */
+export interface WhatIfOptions {
+  readonly at?: string | undefined;
+  readonly fault?: string | undefined;
+  readonly set?: string | undefined;
+  readonly 'without-fault'?: boolean | undefined;
+  readonly 'drop-message'?: string | undefined;
+}
+
+/** A change and its time, in ms after the beginning of the run. */
+export interface TimedChange {
+  readonly change: RunChange;
+  readonly atMs: number;
+}
+
+/**
+ * Parses the options. `recorded` returns the path of a trace of the run with messages.
+ *
+ * @throws UsageError, InputError
+ */
+export function parseWhatIfChange(options: WhatIfOptions, run: RecordedRun, recorded: () => string): TimedChange {
+  const { fault, set, 'drop-message': lost, 'without-fault': without } = options;
+  if ([fault, set, lost, without || undefined].filter((one) => one !== undefined).length !== 1) {
+    throw new UsageError(
+      'troupe trace whatif needs exactly one change',
+      'write one of --fault, --without-fault, --set and --drop-message',
+    );
+  }
+  if (lost !== undefined) return parseMessageLoss(lost, run, recorded());
+  if (options.at === undefined)
+    throw new UsageError('troupe trace whatif needs --at', 'write, for example, --at 92.3s');
+  const atMs = parseDurationOption('at', options.at);
+  if (without === true) {
+    const found = withoutFault('--without-fault', run, atMs);
+    if (found !== undefined) return found;
+    const fix = `see when they begin: troupe trace info ${shellQuote(run.path)}`;
+    throw new InputError([{ file: `--at ${options.at}`, what: 'no fault begins at that time', fix }]);
+  }
+  const { cluster } = run.header;
+  if (set !== undefined) {
+    return { atMs, change: settingChange(`--set ${set}`, readSetting(set, cluster), cluster.settings) };
+  }
+  const step = readStep(fault ?? '', cluster, nodeNames(run, atMs));
+  return { atMs, change: stepChange(`--fault ${fault}`, step) };
+}
+
+/** Returns the loss of a message, at the time at which it was sent. @throws UsageError, InputError */
+function parseMessageLoss(id: string, { header, path }: RecordedRun, recorded: string): TimedChange {
+  const words = `--drop-message ${id}`;
+  const lost = parseCauseId('drop-message', id, { header, beginMs: header.epochMs });
+  const reader = new TraceReader(recorded);
+  try {
+    const record = causeChainOf(reader, lost).records.at(-1);
+    const message = record && messageOf(record);
+    if (message !== undefined) return { atMs: message.sentAt - header.epochMs, change: lossChange(words, lost) };
+    const what = record === undefined ? 'was not sent in this run' : 'is not a message id';
+    throw new InputError([{ file: words, what, fix: `copy an id from troupe trace cat ${shellQuote(path)}` }]);
+  } finally {
+    reader.close();
+  }
+}

@@ -1,25 +1,6 @@
 /** The table of all commands. Dispatch, help, completion and the reference are made from it. */
 
-import type { CliCommand, CommandGroup } from './shared/cli-command.ts';
-
-/** A command in the table. Its file is loaded only when it is needed. */
-interface ListedCommand {
-  /** Its line in the help of its group. */
-  readonly summary: string;
-  /** The word after `troupe` that ran it in earlier releases. It still works, and the help does not show it. */
-  readonly formerly?: string;
-  readonly load: () => Promise<{ readonly command: CliCommand | CommandGroup }>;
-}
-
-/** A group in the table. */
-interface ListedGroup {
-  readonly summary: string;
-  readonly description: string;
-  readonly parts: CommandTable;
-}
-
-/** Commands and groups by name. */
-export type CommandTable = Readonly<Record<string, ListedCommand | ListedGroup>>;
+import { type CommandTable, type FoundCommand, rootOf } from './dispatch/command-tree.ts';
 
 const cluster: CommandTable = {
   join: {
@@ -47,7 +28,7 @@ const cluster: CommandTable = {
 
 const trace: CommandTable = {
   record: { summary: 'Records a running cluster on NATS', formerly: 'record', load: () => import('./trace/record.ts') },
-  info: { summary: 'Summarizes a trace', load: () => import('./trace/info.ts') },
+  info: { summary: 'Summarizes a trace', load: () => import('./trace/summary.ts') },
   cat: { summary: 'Lists its messages', load: () => import('./trace/cat.ts') },
   grep: { summary: 'Searches its messages', load: () => import('./trace/grep.ts') },
   walk: { summary: 'Steps through it, forward and back', formerly: 'walk', load: () => import('./trace/walk.ts') },
@@ -84,7 +65,9 @@ const generate: CommandTable = {
   systemd: {
     summary: 'A systemd service for a host',
     formerly: 'systemd',
-    load: () => import('./generate/systemd.ts'),
+    load: async () => ({
+      command: (await import('./generate/systemd.ts')).servicesOf((await import('./up.ts')).command),
+    }),
   },
   image: { summary: 'A container image of this Troupe', formerly: 'image', load: () => import('./generate/image.ts') },
   files: { summary: 'Example deployment files', formerly: 'files', load: () => import('./generate/files.ts') },
@@ -94,11 +77,15 @@ const generate: CommandTable = {
     load: () => import('./generate/nats-users.ts'),
   },
   site: { summary: 'A static site that runs a cluster', formerly: 'site', load: () => import('./generate/site.ts') },
-  completion: { summary: 'Shell completion', formerly: 'completion', load: () => import('./generate/completion.ts') },
+  completion: {
+    summary: 'Shell completion',
+    formerly: 'completion',
+    load: async () => ({ command: (await import('./generate/completion.ts')).completionOf(rootCommand) }),
+  },
 };
 
-/** The commands after `troupe`, under the headings of its help. */
-export const commandsByJob: Readonly<Record<string, CommandTable>> = {
+/** `troupe` itself, with its commands under the headings of its help. */
+export const rootCommand: FoundCommand = rootOf({
   'launch a cluster': {
     run: { summary: 'Runs a story or manifests in virtual time and checks the result', load: () => import('./run.ts') },
     up: { summary: 'Starts a live cluster for kubectl', load: () => import('./up.ts') },
@@ -138,4 +125,4 @@ export const commandsByJob: Readonly<Record<string, CommandTable>> = {
       parts: generate,
     },
   },
-};
+});

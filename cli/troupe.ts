@@ -8,6 +8,7 @@ import { InputError } from '../deploy/input-error.ts';
 import { shellQuote } from '../deploy/text/shell-quote.ts';
 import { version } from '../deploy/version.ts';
 import { packageFolder, pathFromHere } from '../lab/story/shipped-experiments.ts';
+import { rootCommand } from './commands.ts';
 import { parseCommandLine } from './dispatch/command-line.ts';
 import { findCommand } from './dispatch/command-tree.ts';
 import { helpOf } from './dispatch/help.ts';
@@ -35,13 +36,13 @@ export async function runTroupe(args: readonly string[]): Promise<number> {
 
 async function dispatch(words: readonly string[]): Promise<number> {
   if (words[0] === '--version' || words[0] === '-v') return printHelp(describeCode(currentCode(version())));
-  const { path, command, rest } = await findCommand(words);
+  const { path, command, rest } = await findCommand(rootCommand, words);
   const isHelp = (word: string) => word === '--help' || word === '-h';
   if ('table' in command) {
     const [word = '--help', ...below] = rest;
     if (word === 'help') return dispatch([...(path === '' ? [] : path.split(' ')), ...below, '--help']);
-    if (!isHelp(word)) throw await unknownCommand(path, word);
-  } else if (!rest.some(isHelp)) return command.run(await parseCommandLine(path, command, rest));
+    if (!isHelp(word)) throw await unknownCommand(rootCommand, path, word);
+  } else if (!rest.some(isHelp)) return command.run(await parseCommandLine(rootCommand, path, command, rest));
   return printHelp(helpOf({ path, command }));
 }
 

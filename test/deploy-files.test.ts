@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { nkeys } from 'nats';
 import { afterAll, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { rootCommand } from '../cli/commands.ts';
 import { parseCommandLine } from '../cli/dispatch/command-line.ts';
 import { findCommand } from '../cli/dispatch/command-tree.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
@@ -162,7 +163,7 @@ test('the files have command lines of each kind', () => {
 });
 
 test.each(commandLines())('%s has only options that troupe knows', async (_where, commandLine) => {
-  const { path, command, rest } = await findCommand(commandLine);
+  const { path, command, rest } = await findCommand(rootCommand, commandLine);
   expect(['up', 'cluster join', 'lab worker']).toContain(path);
-  if ('args' in command) await parseCommandLine(path, command, rest);
+  if ('args' in command) await parseCommandLine(rootCommand, path, command, rest);
 });

@@ -3,15 +3,21 @@
 import { parseArgs } from 'citty';
 import { checkArguments, UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { CliCommand, CommandLine } from '../shared/cli-command.ts';
+import type { FoundCommand } from './command-tree.ts';
 import { usageOf } from './help.ts';
 import { explainOption } from './suggestions.ts';
 
 /** Parses the words after the name of a command. @throws UsageError */
-export async function parseCommandLine(path: string, command: CliCommand, words: string[]): Promise<CommandLine> {
+export async function parseCommandLine(
+  root: FoundCommand,
+  path: string,
+  command: CliCommand,
+  words: string[],
+): Promise<CommandLine> {
   try {
     return { rawArgs: words, args: parseArgs(checkArguments(path, command.args, words), command.args) };
   } catch (error) {
-    if (error instanceof UnknownOptionError) throw await explainOption(path, command.args, error);
+    if (error instanceof UnknownOptionError) throw await explainOption(root, path, command.args, error);
     const [, missing] = /^Missing required positional argument: (.*)/.exec((error as Error).message) ?? [];
     if (missing === undefined) throw error;
     throw new UsageError(`troupe ${path} needs ${missing}`, `write ${usageOf({ path, command })}`);

@@ -1,11 +1,31 @@
 /** Finds commands in the table by their words, and loads them. */
 
-import { type CommandTable, commandsByJob } from '../commands.ts';
 import type { CliCommand, CommandGroup } from '../shared/cli-command.ts';
+
+/** A command in the table. Its file is loaded only when it is needed. */
+interface ListedCommand {
+  /** Its line in the help of its group. */
+  readonly summary: string;
+  /** The word after `troupe` that ran it in earlier releases. It still works, and the help does not show it. */
+  readonly formerly?: string;
+  readonly load: () => Promise<{ readonly command: CliCommand | CommandGroup }>;
+}
+
+/** A group in the table. */
+interface ListedGroup {
+  readonly summary: string;
+  readonly description: string;
+  readonly parts: CommandTable;
+}
+
+/** Commands and groups by name. */
+export type CommandTable = Readonly<Record<string, ListedCommand | ListedGroup>>;
 
 /** A group whose commands are not loaded yet. */
 export interface OpenGroup extends Pick<CommandGroup, 'description' | 'examples'> {
   readonly table: CommandTable;
+  /** For `troupe` itself: the same commands, under the headings of its help. */
+  readonly byJob?: Readonly<Record<string, CommandTable>>;
 }
 
 /** A command or group, and its words after `troupe`: `lab run`; empty for `troupe` itself. */
@@ -14,21 +34,29 @@ export interface FoundCommand {
   readonly command: CliCommand | OpenGroup;
 }
 
-const commands: CommandTable = Object.assign({}, ...Object.values(commandsByJob));
-const root: FoundCommand = { path: '', command: { description: '', examples: '', table: commands } };
+/** Returns the group of all commands. */
+export function rootOf(byJob: Readonly<Record<string, CommandTable>>): FoundCommand {
+  return {
+    path: '',
+    command: { description: '', examples: '', table: Object.assign({}, ...Object.values(byJob)), byJob },
+  };
+}
 
-/** The present words of the commands that have moved into a group, by their former word. */
-export const movedCommands: ReadonlyMap<string, string> = new Map(
-  Object.entries(commands).flatMap(([group, listed]) =>
-    Object.entries('parts' in listed ? listed.parts : {}).flatMap(([name, part]) =>
-      'formerly' in part && part.formerly !== undefined ? [[part.formerly, `${group} ${name}`] as const] : [],
-    ),
-  ),
-);
+/** Returns the present words of the commands that have moved into a group, by their former word. */
+export function movedCommands({ command }: FoundCommand): Map<string, string> {
+  const moved = new Map<string, string>();
+  for (const [group, listed] of Object.entries('table' in command ? command.table : {}))
+    for (const [name, part] of Object.entries('parts' in listed ? listed.parts : {}))
+      if ('formerly' in part && part.formerly !== undefined) moved.set(part.formerly, `${group} ${name}`);
+  return moved;
+}
 
 /** Follows the words as far as they name commands. Returns where they lead, and the other words. */
-export async function findCommand(words: readonly string[]): Promise<FoundCommand & { readonly rest: string[] }> {
-  const moved = movedCommands.get(words[0] ?? '');
+export async function findCommand(
+  root: FoundCommand,
+  words: readonly string[],
+): Promise<FoundCommand & { readonly rest: string[] }> {
+  const moved = movedCommands(root).get(words[0] ?? '');
   const rest = moved === undefined ? [...words] : [...moved.split(' '), ...words.slice(1)];
   let found = root;
   while ('table' in found.command && Object.hasOwn(found.command.table, rest[0] ?? ''))
@@ -37,7 +65,7 @@ export async function findCommand(words: readonly string[]): Promise<FoundComman
 }
 
 /** Loads all commands and groups, each after the group that it belongs to. */
-export async function allCommands({ path, command } = root): Promise<FoundCommand[]> {
+export async function allCommands({ path, command }: FoundCommand): Promise<FoundCommand[]> {
   const all = [{ path, command }];
   if (!('table' in command)) return all;
   // One after the other: from a checkout, the TypeScript loader would hand out modules that have not run to their end.

@@ -1,6 +1,7 @@
 /** Tests the help, the rules for options over all commands, and the suggestions for mistyped words. */
 
 import { describe, expect, test } from 'vitest';
+import { rootCommand } from '../commands.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 import { parseCommandLine } from './command-line.ts';
@@ -8,7 +9,7 @@ import { allCommands, findCommand } from './command-tree.ts';
 import { helpOf, plainOptionsMax, sectionsOf } from './help.ts';
 
 const output = captureOutput();
-const all = await allCommands();
+const all = await allCommands(rootCommand);
 const commands = all.flatMap(({ path, command }) => ('args' in command ? [{ path, command }] : []));
 const options = commands.flatMap(({ path, command }) =>
   Object.entries(command.args).flatMap(([name, option]) =>
@@ -59,10 +60,10 @@ describe('the help', () => {
     expect(examples.length).toBeGreaterThan(200);
     for (const [, line = ''] of examples.filter(([line]) => !/ (\[|COMMAND)/.test(line))) {
       const words = line.match(/'[^']*'|"[^"]*"|\S+/g) ?? [];
-      const { path, command, rest } = await findCommand(words);
+      const { path, command, rest } = await findCommand(rootCommand, words);
       if ('table' in command) throw new Error(`troupe ${line} is not a command`);
       expect(`${line} `.startsWith(`${path} `), line).toBe(true);
-      await parseCommandLine(path, command, rest);
+      await parseCommandLine(rootCommand, path, command, rest);
       for (const { formerly } of Object.values(command.args)) expect(rest, line).not.toContain(`--${formerly}`);
     }
   });

@@ -1,9 +1,8 @@
 /** Writes the help of `troupe`, of its groups and of its commands. */
 
 import { wrap } from '../../deploy/text/text-output.ts';
-import { type CommandTable, commandsByJob } from '../commands.ts';
 import type { Argument, Arguments } from '../shared/cli-command.ts';
-import type { FoundCommand } from './command-tree.ts';
+import type { CommandTable, FoundCommand } from './command-tree.ts';
 
 const width = 100;
 /** A command with more options than this has them under headings. */
@@ -18,7 +17,7 @@ export type HelpSection = readonly [heading: string, rows: readonly HelpRow[]];
 /** Returns the help of a command or group. */
 export function helpOf(found: FoundCommand): string {
   const { path, command } = found;
-  if (path === '') return overview();
+  if ('table' in command && command.byJob !== undefined) return overview(command.byJob);
   const paragraphs = command.description.split(/ (?=Exit code)/).map((text) => wrap(text, width).join('\n'));
   const [description, ...exitCodes] = paragraphs;
   const sections = formatSections(sectionsOf(found));
@@ -28,8 +27,8 @@ export function helpOf(found: FoundCommand): string {
   return parts.filter((part) => part !== '').join('\n\n');
 }
 
-function overview(): string {
-  const sections = Object.entries(commandsByJob).map(([job, table]): HelpSection => [job, commandRows(table)]);
+function overview(byJob: Readonly<Record<string, CommandTable>>): string {
+  const sections = Object.entries(byJob).map(([job, table]): HelpSection => [job, commandRows(table)]);
   return [
     'Troupe runs Kubernetes clusters as statechart actors: live for kubectl, or in virtual time.',
     ...formatSections(sections),

@@ -3,10 +3,11 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
+import { rootCommand } from '../commands.ts';
 import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
 import { type HelpRow, type HelpSection, helpOf, sectionsOf, usageOf } from './help.ts';
 
-const [root, ...all] = (await allCommands()) as [FoundCommand, ...FoundCommand[]];
+const [root, ...all] = (await allCommands(rootCommand)) as [FoundCommand, ...FoundCommand[]];
 
 /** Returns the first command that has the same options under the same heading. They are listed only there. */
 function firstWith(section: HelpSection): FoundCommand | undefined {
@@ -53,7 +54,7 @@ function formerNames(): HelpRow[] {
     ),
   );
   return [
-    ...[...movedCommands].map(([former, path]): HelpRow => [`troupe ${former}`, `\`troupe ${path}\``]),
+    ...[...movedCommands(rootCommand)].map(([former, path]): HelpRow => [`troupe ${former}`, `\`troupe ${path}\``]),
     ['troupe up --cluster FILE', '--config'],
     ...options,
   ];

@@ -3,18 +3,18 @@
 import { closestWord } from '../../protocol/spelling.ts';
 import { type UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { Arguments } from '../shared/cli-command.ts';
-import { allCommands, movedCommands } from './command-tree.ts';
+import { allCommands, type FoundCommand, movedCommands } from './command-tree.ts';
 
 /** The most commands that a fix names. */
 const namedMax = 3;
 
 /** Returns the error for a word that is no command of a group. */
-export async function unknownCommand(group: string, word: string): Promise<UsageError> {
-  const paths = (await allCommands()).map(({ path }) => path).filter((path) => path !== '');
+export async function unknownCommand(root: FoundCommand, group: string, word: string): Promise<UsageError> {
+  const paths = (await allCommands(root)).map(({ path }) => path).filter((path) => path !== '');
   // Of commands with the same name, the one in this group comes first, and then the one with the fewest words.
   const rank = (path: string) => (groupOf(path) === group ? 0 : path.split(' ').length);
   const named = paths.sort((a, b) => rank(a) - rank(b)).map((path) => [nameOf(path), path] as const);
-  const known = [...named.filter(([, path]) => rank(path) < 2), ...movedCommands, ...named];
+  const known = [...named.filter(([, path]) => rank(path) < 2), ...movedCommands(root), ...named];
   const close = closestWord(
     word,
     known.map(([name]) => name),
@@ -27,11 +27,16 @@ export async function unknownCommand(group: string, word: string): Promise<Usage
 }
 
 /** Adds to the error for an unknown option which one is spelled alike, and which commands have it. */
-export async function explainOption(path: string, args: Arguments, error: UnknownOptionError): Promise<UsageError> {
+export async function explainOption(
+  root: FoundCommand,
+  path: string,
+  args: Arguments,
+  error: UnknownOptionError,
+): Promise<UsageError> {
   const name = error.typed.replace(/^-+/, '').replace(/=.*/s, '');
   const names = optionNames(args);
   const close = names.get(closestWord(name, names.keys()) ?? '');
-  const owners = names.has(name) ? [] : await ownersOf(name, path);
+  const owners = names.has(name) ? [] : await ownersOf(root, name, path);
   const fixes = [
     ...(owners.length === 0 ? [] : [`--${name} is an option of ${owners.join(', ')}`]),
     close === undefined ? error.fix : `did you mean "--${close}"?`,
@@ -40,8 +45,8 @@ export async function explainOption(path: string, args: Arguments, error: Unknow
 }
 
 /** Returns the relatives of a command that have an option: those of the same name, or else those of its group. */
-async function ownersOf(option: string, path: string): Promise<string[]> {
-  const owners = (await allCommands()).flatMap((one) =>
+async function ownersOf(root: FoundCommand, option: string, path: string): Promise<string[]> {
+  const owners = (await allCommands(root)).flatMap((one) =>
     'args' in one.command && optionNames(one.command.args).get(option) === option ? [one.path] : [],
   );
   const relatives = [nameOf, groupOf].map((partOf) => owners.filter((owner) => partOf(owner) === partOf(path)));

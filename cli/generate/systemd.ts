@@ -3,14 +3,11 @@
 import { hostname } from 'node:os';
 import { readCredentials } from '../../engine/nats/credentials.ts';
 import { command as join } from '../cluster/join.ts';
-import { movedCommands } from '../dispatch/command-tree.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
-import type { CliCommand, CommandGroup } from '../shared/cli-command.ts';
-import { flag, option, under } from '../shared/cli-command.ts';
+import { type CliCommand, type CommandGroup, flag, option, under } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';
 import { writeFiles } from '../shared/write-files.ts';
-import { command as up } from '../up.ts';
 import { checkValues } from './systemd/check-values.ts';
 import { serviceFiles } from './systemd/service-files.ts';
 import { typedOptions } from './systemd/typed-options.ts';
@@ -30,18 +27,20 @@ const ownArgs = under('service', {
   overwrite: flag('Replaces existing files that differ'),
 });
 
-/** The command. */
-export const command: CommandGroup = {
-  description: 'Writes the systemd unit, options and keys that run a host as a service on this machine.',
-  examples,
-  parts: { up: serviceCommand('up', up), host: serviceCommand('host', join) },
-};
+/** Returns the command, given `troupe up`. */
+export function servicesOf(up: CliCommand): CommandGroup {
+  return {
+    description: 'Writes the systemd unit, options and keys that run a host as a service on this machine.',
+    examples,
+    parts: { up: serviceCommand('up', up), host: serviceCommand('host', join) },
+  };
+}
 
 /** Returns the command that makes a service of another command. */
 function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
   const definitions = { ...ownArgs, ...command.args };
   return {
-    description: `Writes a systemd service that runs troupe ${movedCommands.get(name) ?? name}, with the same options. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
+    description: `Writes a systemd service that runs troupe ${name === 'up' ? name : 'cluster join'}, with the same options. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
     examples,
     args: definitions,
     run({ args, rawArgs }) {

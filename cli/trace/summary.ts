@@ -3,16 +3,39 @@
 import type { BlockDamage } from '../../deploy/trace/block-scan.ts';
 import { type FaultSpan, FaultSpans, faultKinds } from '../../deploy/trace/fault-spans.ts';
 import { lifecycleKinds, type RestartCount, RestartCounter } from '../../deploy/trace/restarts.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
+import { refuseExtra } from '../shared/arguments.ts';
+import { defineCommand, flag } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
+import { traceArg } from '../shared/recording.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
 import { formatSeconds, missingLines } from './damage.ts';
+
+/** The command. */
+export const command = defineCommand({
+  description:
+    'Summarizes a trace: its run, duration, messages by type, faults, restarts and outside inputs. Exit code: 0 done, 1 the trace is incomplete or unreadable, 2 bad usage.',
+  examples: `EXAMPLES
+
+  troupe trace info run.troupe --json | jq .faults
+`,
+  args: { trace: traceArg, json: flag('Prints JSON') },
+  run({ args }) {
+    refuseExtra(args._, 1);
+    const reader = new TraceReader(args.trace);
+    try {
+      return printTraceSummary(reader, args.json === true);
+    } finally {
+      reader.close();
+    }
+  },
+});
 
 /** The most rows of a table. */
 const rowsMax = 20;
@@ -30,7 +53,7 @@ interface TraceFindings {
 }
 
 /** Prints the summary of a trace. Returns the exit code: 1 if a part of the trace is missing. */
-export function printTraceSummary(reader: TraceReader, isJson: boolean): number {
+function printTraceSummary(reader: TraceReader, isJson: boolean): number {
   const found = readFindings(reader);
   const missing = missingLines(reader.path, reader);
   if (isJson) printJson(asJson(summaryJson(reader, found)));

@@ -11,6 +11,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
+import { rootCommand } from '../../cli/commands.ts';
 import { completedCommands } from '../../cli/generate/completion/completed-commands.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
@@ -118,7 +119,7 @@ const otherCommands =
   /^(up|down|status|init|(cluster|fault) .*|trace record|lab worker|test envtest|generate (systemd .*|image|files|site|completion))$/;
 
 test('every command is listed here', async () => {
-  const paths = (await completedCommands()).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
+  const paths = (await completedCommands(rootCommand)).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
   expect(paths.filter((path) => !otherCommands.test(path)).sort()).toEqual(Object.keys(fileUses).sort());
 });
 

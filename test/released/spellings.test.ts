@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { rootCommand } from '../../cli/commands.ts';
 import { parseCommandLine } from '../../cli/dispatch/command-line.ts';
 import { findCommand } from '../../cli/dispatch/command-tree.ts';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
@@ -65,9 +66,9 @@ function presentPath(path: string): string {
 
 /** Returns the command that a line reaches, and its parsed arguments. */
 async function parse(line: string) {
-  const { path, command, rest } = await findCommand(line.split(' '));
+  const { path, command, rest } = await findCommand(rootCommand, line.split(' '));
   if ('table' in command) throw new Error(`troupe ${line} reaches only the group "${path}"`);
-  const { args } = await parseCommandLine(path, command, ['first', 'second', ...rest]);
+  const { args } = await parseCommandLine(rootCommand, path, command, ['first', 'second', ...rest]);
   return { path, args: { ...args } };
 }
 

@@ -21,6 +21,8 @@ export interface CompletedOption {
 export interface CompletedCommand {
   /** The words after `troupe`: `lab run`; empty for `troupe` itself. */
   readonly path: string;
+  /** The one word that ran it in earlier releases. It is not offered, but what follows it is completed. */
+  readonly formerly: string | undefined;
   readonly description: string;
   readonly options: readonly CompletedOption[];
   /** Whether these words go on with the name of a subcommand. */
@@ -31,8 +33,9 @@ export interface CompletedCommand {
 }
 
 /** Returns all commands and their parts, each after the one that it belongs to. */
-export async function completedCommands(): Promise<CompletedCommand[]> {
-  return (await allCommands()).map(completedCommand);
+export async function completedCommands(root: FoundCommand): Promise<CompletedCommand[]> {
+  const formerWords = new Map([...movedCommands(root)].map(([former, path]) => [path, former]));
+  return (await allCommands(root)).map((found) => completedCommand(found, formerWords.get(found.path)));
 }
 
 /** Returns the commands that come directly after a path, with their last words. */
@@ -47,7 +50,7 @@ export function nextCommands(commands: readonly CompletedCommand[], path: string
 /** Returns lines for bash and zsh that set `command` to the words typed so far, and `depth` to the index after them. */
 export function findCommandLines(commands: readonly CompletedCommand[], word: string, cursor: string): string {
   const groups = commands.filter(({ hasParts }) => hasParts).map(({ path }) => `'${path}'`);
-  const moved = [...movedCommands].map(([former, path]) => `      ${former}) command='${path}' ;;`);
+  const moved = commands.flatMap(({ formerly, path }) => (formerly ? `      ${formerly}) command='${path}' ;;` : []));
   return `  while ((depth < ${cursor})); do
     case $command in
       ${groups.join(' | ')}) command=\${command:+$command }${word} depth=$((depth + 1)) ;;
@@ -62,7 +65,7 @@ ${moved.join('\n')}
 /** The names that an argument can have, by what it is called. */
 const shippedNames: Readonly<Record<string, () => string[]>> = { story: experimentNames, outage: outageNames };
 
-function completedCommand({ path, command }: FoundCommand): CompletedCommand {
+function completedCommand({ path, command }: FoundCommand, formerly: string | undefined): CompletedCommand {
   const hasParts = 'table' in command;
   const args = Object.entries(hasParts ? {} : command.args);
   const positionals = args.filter(([, { type }]) => type === 'positional');
@@ -71,6 +74,7 @@ function completedCommand({ path, command }: FoundCommand): CompletedCommand {
   );
   return {
     path,
+    formerly,
     description: firstSentence(command.description),
     options: [
       ...args.filter((arg) => !positionals.includes(arg)).map(completedOption),

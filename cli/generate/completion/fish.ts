@@ -1,7 +1,6 @@
 /** The completion script for fish. */
 
 import { shellQuote } from '../../../deploy/text/shell-quote.ts';
-import { movedCommands } from '../../dispatch/command-tree.ts';
 import { type CompletedCommand, type CompletedOption, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. */
@@ -11,7 +10,7 @@ function __troupe_words --description 'The words after troupe, with the present 
     set -l words (commandline -opc)
     set -e words[1]
     switch "$words[1]"
-${[...movedCommands].map(([former, path]) => `        case ${former}; set words[1] '${path}'`).join('\n')}
+${commands.flatMap(({ formerly, path }) => (formerly ? `        case ${formerly}; set words[1] '${path}'` : [])).join('\n')}
     end
     echo "$words"
 end

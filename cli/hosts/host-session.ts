@@ -110,7 +110,7 @@ export class HostSession extends LiveSession<HostOptions> {
       gateway,
       this.#ending(),
     );
-    print('stopping: flushing writes and notifying the other hosts');
+    print('ending: flushing writes and notifying the other hosts');
   }
 
   /** Returns how many nodes may run here: a host that founds the cluster may get the machines of its groups, too. */

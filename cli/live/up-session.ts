@@ -144,7 +144,7 @@ export class UpSession extends LiveSession<UpOptions> {
       { server, servers, kubeconfig },
       this.#ending(),
     );
-    this.output.print('stopping: finishing requests and flushing writes');
+    this.output.print('ending: finishing requests and flushing writes');
   }
 
   #claimData(): { state: RunFile; folder: DataFolder<StoryCluster> | undefined } {

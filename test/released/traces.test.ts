@@ -104,7 +104,7 @@ describe('the inputs of a run that this version does not repeat', () => {
     const words = [join(builtProgram(), 'cli', 'main.js'), 'export', trace('inputs'), '--as', 'html'];
     const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 1e8 });
     expect(stderr).toMatch(note);
-    expect(stdout).toMatch(/<title>inputs\.troupe \(may be another run\)/);
+    expect(stdout).toMatch(/<title>inputs\.troupe \(may be a different run\)/);
     const data = /<script type="text\/plain" data-run="0">([^<]*)</.exec(stdout)?.[1] ?? '';
     expect(inflateRawSync(Buffer.from(data, 'base64')).toString()).toMatch(note);
   });

@@ -29,7 +29,7 @@ test('troupe init overwrites no file, and then writes nothing at all', async () 
   const story = join(folder, 'story.yaml');
   writeFileSync(story, 'name: ours\n');
   expect(await runTroupe(['init', folder])).toBe(2);
-  expect(output.err).toMatch(/story\.yaml exists already\n {4}fix: name an empty folder/);
+  expect(output.err).toMatch(/story\.yaml already exists\n {4}fix: name an empty folder/);
   expect(readFileSync(story, 'utf8')).toBe('name: ours\n');
   expect(() => readFileSync(join(folder, 'manifests', 'web.yaml'))).toThrow('ENOENT');
 });
@@ -82,7 +82,7 @@ test('troupe init refuses manifests without a Service to visit', async () => {
   const manifests = join(folder, 'settings.yaml');
   writeFileSync(manifests, '{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}');
   expect(await runTroupe(['init', join(folder, 'none'), '--manifests', manifests])).toBe(1);
-  expect(output.err).toContain('settings.yaml: has no Service that leads to a Deployment, StatefulSet or DaemonSet');
+  expect(output.err).toContain('settings.yaml: has no Service that selects a Deployment, StatefulSet or DaemonSet');
   expect(() => readFileSync(join(folder, 'none', 'story.yaml'))).toThrow('ENOENT');
 });
 
@@ -118,13 +118,13 @@ test('a wrong answer is asked for again, with what is right', async () => {
   const answers = ['power', 'node', '', 'many', '12', '2026-02-30 10:00', '2026-02-28 10:00', '10:00', '10:30'];
   const facts = await askForFacts({}, async () => answers.shift());
   expect(facts).toMatchObject({ trigger: 'node', manifests: undefined, nodes: 12 });
-  expect(facts.mendedAt - facts.beganAt).toBe(30 * 60_000);
+  expect(facts.resolvedAt - facts.beganAt).toBe(30 * 60_000);
   expect(output.err.match(/^Please write/gm)).toHaveLength(4);
 });
 
 test('without a terminal, a missing answer names its option, and nothing is written', async () => {
   const own = join(folder, 'unanswered');
   expect(await runTroupe(['init', 'outage', own, '--trigger', 'dns'])).toBe(2);
-  expect(output.err).toMatch(/needs --began\n {4}fix: write a day and a time/);
+  expect(output.err).toMatch(/needs --began\n {4}fix: write a date and a time/);
   expect(existsSync(own)).toBe(false);
 });

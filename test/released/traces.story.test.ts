@@ -43,7 +43,7 @@ describe('the actors of another version', () => {
   test.each(['messages', '0.1.0-hosts', '0.2.0-full', '0.2.0-hosts'])('all have a state in %s', async (name) => {
     const actors = lastActors(trace(name));
     const { code, out, err } = await troupe('walk', trace(name), 'until 1h', ...actors.map((one) => `actor ${one}`));
-    expect(err).toMatch(/^\S+ was recorded by Troupe 0\.\d\.0\+\w+; this is .* what this version makes of them\.\n$/);
+    expect(err).toMatch(/^\S+ was recorded by Troupe 0\.\d\.0\+\w+; this is .* reconstructed by this version\.\n$/);
     expect(out.match(/^state +\S/gm)).toHaveLength(actors.length);
     expect(out).toMatch(/kubelet on [\w-]+\nstate +runtime\.connected registration\.registered /);
     expect(code).toBe(0);
@@ -61,10 +61,10 @@ describe('the actors of another version', () => {
       return [record.kind === 'kube-proxy' ? { ...record, kind: 'kube-router' } : record];
     });
     const { code, out } = await troupe('replay', copy, '--continue');
-    expect(out).toMatch(/kubelet does something else:\n.*\n +but +this version cannot start it from the record: /);
+    expect(out).toMatch(/kubelet behaves differently:\n.*\n +but +this version cannot start it from the record: /);
     expect(out).toContain('it has no actors of the kind "kube-router"');
     expect(out).toMatch(/^etcd +1 +[1-9]\d+ +[1-9]\d+$/m);
-    expect(out).toMatch(/^DIFFERENT in \d+ things$/m);
+    expect(out).toMatch(/^DIFFERENT in \d+ places$/m);
     expect(code).toBe(1);
     const { err } = await troupe('walk', copy, 'until 9s', 'actor node-1.kubelet');
     expect(err).toContain('the state of c.node.node-1.kubelet is unknown here: this version cannot start it');
@@ -84,7 +84,7 @@ describe('the actors of another version', () => {
   ])('crash no command, however their data has changed since %s', async (name, garble) => {
     copyInSmallBlocks(trace(name), copy, 1_000, (record) => [garble(record)]);
     const { out, err } = await troupe('replay', copy, '--continue');
-    expect(out, err).toMatch(/^DIFFERENT in \d+ things$/m);
+    expect(out, err).toMatch(/^DIFFERENT in \d+ places$/m);
     for (const command of ['get pods', ...lastActors(copy).map((address) => `actor ${address}`)])
       expect((await troupe('walk', copy, 'until 1h', command)).err, command).not.toMatch(/^ +at /m);
   });
@@ -104,7 +104,7 @@ describe('the inputs of a run that this version does not repeat', () => {
     await runBuiltTroupe(['export', trace('inputs'), '--as', 'html']);
     const { out, err } = output;
     expect(err).toMatch(note);
-    expect(out).toMatch(/<title>inputs\.troupe \(may be another run\)/);
+    expect(out).toMatch(/<title>inputs\.troupe \(may be a different run\)/);
     const data = /<script type="text\/plain" data-run="0">([^<]*)</.exec(out)?.[1] ?? '';
     expect(inflateRawSync(Buffer.from(data, 'base64')).toString()).toMatch(note);
   });
@@ -127,7 +127,7 @@ describe('the inputs of a run that this version does not repeat', () => {
   test('are played to their end by a rerun that records, into a trace that names them', async () => {
     const { code, out } = await troupe('rerun', trace('inputs'), '--record', more);
     expect(out).toMatch(note);
-    expect(out).toMatch(/\nTroupe 0\.1\.0\+aafc4a0eb5f0 plays it as it was\nwrote .*\nANOTHER RUN\n$/);
+    expect(out).toMatch(/\nTroupe 0\.1\.0\+aafc4a0eb5f0 runs it as recorded\nwrote .*\nANOTHER RUN\n$/);
     expect(code).toBe(1);
     expect((await troupe('trace', 'info', more)).out).toMatch(
       /the inputs of a run of Troupe 0\.1\.0.*lasts +20\.000 s/s,

@@ -122,7 +122,7 @@ describe('troupe run', () => {
 test('troupe run exits with 1 when the path does not exist', async () => {
   expect(await runTroupe(['run', 'nowhere.yaml'])).toBe(1);
   expect(output.err).toBe(
-    'nowhere.yaml: there is no such file or folder\n    fix: name a story, or files and folders with manifests\n',
+    'nowhere.yaml: there is no such file or folder\n    fix: pass a story, or files and folders with manifests\n',
   );
 });
 
@@ -148,7 +148,7 @@ test.each([
   ],
   [['up', '--nodes', '-1'], 2, '--nodes -1'],
   [['up', '--apply', 'nowhere.yaml'], 1, 'nowhere.yaml'],
-  [['rerun', story], 1, `${story}: is no trace, or one whose first bytes are damaged\n    fix: `],
+  [['rerun', story], 1, `${story}: is not a trace, or its first bytes are damaged\n    fix: `],
 ])('troupe %j is refused with a clear message', async (args, code, message) => {
   expect(await runTroupe(args)).toBe(code);
   expect(output.err).toContain(message);

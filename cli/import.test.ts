@@ -114,12 +114,12 @@ describe('troupe import of a SimKube trace', () => {
 
   test.each([
     ['of another version', trace(3), 'is a SimKube trace of version 3', 'export it again with SimKube 2'],
-    ['that is cut off', trace().subarray(0, 700), 'is cut off after 700 bytes', 'copy the trace again, whole'],
+    ['that is cut off', trace().subarray(0, 700), 'is truncated after 700 bytes', 'copy the complete trace again'],
     [
       'without events',
       new Packr({ useRecords: false }).pack(new Map([['version', 2]])),
       'events: ',
-      'name another file',
+      'pass another file',
     ],
   ])('refuses a trace %s', async (_what, bytes, what, fix) => {
     expect((await importFile('bad.sktrace', bytes)).code).toBe(1);
@@ -163,8 +163,8 @@ describe('troupe import of an audit log of kube-apiserver', () => {
     const { code, story } = await importFile('audit.log', `${log.join('\n')}\n`);
     expect(code).toBe(0);
     expect(output.out).toContain('changes   2 created, 1 changed, 1 deleted');
-    expect(output.out).toContain('left out  1 create deployments: as the API server refused them');
-    expect(output.out).toContain('left out  1 delete deployments: as the log does not say what they were before');
+    expect(output.out).toContain('left out  1 create deployments: because the API server rejected them');
+    expect(output.out).toContain('left out  1 delete deployments: because the log does not show their previous state');
     expectPods(await run(story), [
       [0, 2],
       [30, 4],
@@ -224,7 +224,7 @@ describe('troupe import of an audit log of kube-apiserver', () => {
     const { code } = await importFile('google.json', lines.join('\n'));
     expect(code, output.err).toBe(0);
     expect(output.out).toContain('changes   2 created, 1 changed, 1 deleted');
-    expect(output.out).toContain('left out  1 patch deployments: as the API server refused them');
+    expect(output.out).toContain('left out  1 patch deployments: because the API server rejected them');
   });
 
   test('deletes of a collection only what both selectors choose', async () => {
@@ -239,7 +239,7 @@ describe('troupe import of an audit log of kube-apiserver', () => {
     const all = event(60, 'deletecollection', '', { requestURI: `${deployments}?labelSelector=a%20in%20(` });
     const { code } = await importFile('selector.log', [log[0], all, event(70, 'list', '')].join('\n'));
     expect(code).toBe(0);
-    expect(output.out).toContain('left out  1 deletecollection deployments: as their selector is not valid');
+    expect(output.out).toContain('left out  1 deletecollection deployments: because their selector is invalid');
   });
 
   test('runs pods for as long as recorded if the log has the status updates of kubelets', async () => {
@@ -276,14 +276,14 @@ describe('troupe import of an audit log of kube-apiserver', () => {
   test('refuses a log without the written objects, as nothing of it can be played', async () => {
     expect((await importFile('meta.log', event(0, 'create', 'web'))).code).toBe(1);
     expect(output.err).toContain(
-      'meta.log: has nothing that can be played\n    left out: 1 create deployments: as the log',
+      'meta.log: has nothing that can be played\n    left out: 1 create deployments: because the log',
     );
-    expect(output.err).toContain('(level Request, or RequestResponse, would)');
+    expect(output.err).toContain('(the Request or RequestResponse level would)');
   });
 
   test('refuses a log with an incomplete line, and names the line', async () => {
     expect((await importFile('cut.log', `${log[0]}\n${log[1]?.slice(0, 90)}\n`)).code).toBe(1);
-    expect(output.err).toContain('cut.log:2: the line is no whole JSON\n    fix: it may be cut off');
+    expect(output.err).toContain('cut.log:2: the line is not valid JSON\n    fix: it may be truncated');
   });
 });
 
@@ -321,7 +321,7 @@ ${patch(60, 'create', 'widgets', 'w', '{}')}`;
     expect(code).toBe(0);
     expect(output.out).toContain('changes   2 created, 0 changed, 1 deleted');
     expect(output.out).toContain('nodes     1 with 32 CPUs and 256Gi: as recorded');
-    expect(output.out).toContain('left out  1 widgets: as Troupe does not have such kinds');
+    expect(output.out).toContain('left out  1 widgets: because Troupe does not support these kinds');
     expectPods(await run(story), [
       [2, 1],
       [11, 2],
@@ -334,7 +334,7 @@ ${patch(60, 'create', 'widgets', 'w', '{}')}`;
     expect((await importFile('bad.yaml', recording.replace('method: create', 'method: [create'))).code).toBe(1);
     expect(output.err).toMatch(/bad\.yaml:\d+: not valid YAML: /);
     expect((await importFile('half.yaml', recording.replace('method: create', 'method: creat'))).code).toBe(1);
-    expect(output.err).toMatch(/half\.yaml:\d+: method: is none of create, patch, delete/);
+    expect(output.err).toMatch(/half\.yaml:\d+: method: is not one of create, patch, delete/);
   });
 });
 
@@ -361,7 +361,7 @@ test('troupe import repeats the pods of a kube-scheduler-simulator record', asyn
 describe('troupe import', () => {
   test('refuses an unknown format with a fix', async () => {
     expect((await importFile('letter.txt', 'Dear all,')).code).toBe(1);
-    expect(output.err).toContain('letter.txt: is in no format that is known here\n    fix: name one of simkube, audit');
+    expect(output.err).toContain('letter.txt: is not in a known format\n    fix: name one of simkube, audit');
     expect(await runTroupe(['import', join(folder, 'nowhere')])).toBe(1);
     expect(output.err).toContain('nowhere: there is no such file');
   });

@@ -243,7 +243,7 @@ export class Engine extends FaultInjector {
    */
   start(behindMs = 0): Promise<void> {
     if (this.wallClock === undefined)
-      throw new Error('this engine runs in virtual time: make it with the option "wall"');
+      throw new Error('this engine runs in virtual time: create it with the option "wall"');
     return this.wallClock.start(behindMs);
   }
 
@@ -254,7 +254,7 @@ export class Engine extends FaultInjector {
 
   /** Controls the time of a run along the wall clock. @throws Error in virtual time */
   get time(): Pick<WallClock, 'pace' | 'setSpeed' | 'pause' | 'resume' | 'step'> {
-    if (this.wallClock === undefined) throw new Error('this run is in virtual time: make it with the option "wall"');
+    if (this.wallClock === undefined) throw new Error('this run is in virtual time: create it with the option "wall"');
     return this.wallClock;
   }
 

@@ -74,7 +74,7 @@ test('a run that differs is reported with the last moment at which it was the sa
       .replay(entries.filter((_, i) => i !== later))
       .play();
   expect(replay).toThrow(ReplayDivergedError);
-  expect(replay).toThrow(/^the run parts from the recorded one after 2026-01-01T00:00:00\.\d+Z: recorded is/);
+  expect(replay).toThrow(/^the run diverges from the recording after 2026-01-01T00:00:00\.\d+Z: expected/);
 });
 
 test('the run’s own set-up is not recorded as an input, and happens at its time', () => {

@@ -240,7 +240,7 @@ export class InputReplay {
 
   #callEngine({ do: verb, args }: EngineCommand): void {
     if (verb === 'cut' || verb === 'fault') this.faults.push(this.engine.faultCount);
-    if (verb === 'unrepeatable') throw new ReplayDivergedError(`${args[0]}: no record can say how`, this.sameUntilMs);
+    if (verb === 'unrepeatable') throw new ReplayDivergedError(`${args[0]}: this cannot be recorded`, this.sameUntilMs);
     if (verb === 'puppet') {
       const [address, machine] = args;
       const options = machine === undefined ? {} : { machine };
@@ -272,7 +272,7 @@ export class InputReplay {
     const recorded = `${entryName} after ${entry.events} events at ${formatTime(core.toMs(entry.atUs))}`;
     const found = `${core.eventCount} events by ${formatTime(core.nowMs)}, fingerprint ${this.engine.fingerprint()}`;
     return new ReplayDivergedError(
-      `the run parts from the recorded one after ${formatTime(this.sameUntilMs)}: recorded is ${recorded}; here are ${found}`,
+      `the run diverges from the recording after ${formatTime(this.sameUntilMs)}: expected ${recorded}; got ${found}`,
       this.sameUntilMs,
     );
   }

@@ -1,8 +1,8 @@
 name: the API servers restart one after the other
 about: >-
-  A control plane with three API servers is upgraded during the day. Each API server is down for 20 seconds. Meanwhile every
-  change to a Deployment is carried out, no component loses its Lease, no node becomes NotReady, no container restarts, and
-  visitors notice nothing.
+  A control plane with three API servers is upgraded during the day. Each API server is down for 20 seconds. Meanwhile
+  every change to a Deployment takes effect, no component loses its Lease, no node becomes NotReady, no container
+  restarts, and visitors notice nothing.
 theme: The control plane
 question: Three API servers restart one after the other. Do visitors or controllers notice?
 

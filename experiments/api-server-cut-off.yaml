@@ -1,15 +1,15 @@
 name: one of two API servers is unreachable
 about: >-
-  A network failure cuts one API server off from everything else. The process still runs, so no connection is closed. Its
-  clients time out and switch to the other API server. No component loses its Lease, no node becomes NotReady, and every
-  change is carried out.
+  A network failure cuts one API server off from everything else. The process still runs, so no connection is closed.
+  Its clients time out and switch to the other API server. No component loses its Lease, no node becomes NotReady, and
+  every change takes effect.
 theme: The control plane
 question: One of two API servers is unreachable. Why do all nodes become NotReady (kubernetes#121793)?
 
 cluster:
   nodes: 3
   controlPlane: { kube-apiserver: 2, kube-scheduler: 2, kube-controller-manager: 2 }
-  # A client notices a dead connection after 45 s. The last Lease that it has seen can be 10 s old by then, and nodes are
+  # A client notices a dead connection after 45 s. The last Lease it saw can be 10 s old by then, and nodes are
   # checked every 5 s. With the default of 50 s, some nodes become NotReady.
   settings: { kube-controller-manager: { node-monitor-grace-period: 60s } }
 

@@ -1,8 +1,8 @@
 name: 200 pods at once, with a slow scheduler
 about: >-
-  A Job creates 200 pods while each message to and from the scheduler takes half a second. The scheduler does not wait for one
-  binding before it decides the next. So the Job completes within 25 seconds, and an urgent pod that is created later runs
-  within 3 seconds.
+  A Job creates 200 pods while each message to and from the scheduler takes half a second. The scheduler does not wait
+  for one binding before it schedules the next pod, so the Job completes within 25 seconds, and an urgent pod that is
+  created later runs within 3 seconds.
 theme: The control plane
 question: 200 pods are created at once, and the scheduler has a slow connection. When do they run?
 
@@ -56,7 +56,7 @@ story:
 
 expect:
   - event: { reason: FailedScheduling, count: 0 }
-    say: every pod was scheduled at the first attempt
+    say: every pod was scheduled on the first attempt
   - pods: { matching: job-name=render, status: Completed, count: 200 }
     say: exactly 200 pods ran to completion
 

@@ -1,8 +1,8 @@
 name: the clocks jump an hour ahead
 about: >-
-  One of two schedulers leads while it renews its Lease. One renewal is lost, which is harmless because the Lease is valid for
-  15 seconds. Then the clocks of both schedulers are set an hour ahead. The standby must not take the Lease for expired and
-  lead as well (kubernetes#125761).
+  One of two schedulers leads while it renews its Lease. One renewal is lost, which is harmless because the Lease is
+  valid for 15 seconds. Then the clocks of both schedulers are set an hour ahead. The standby must not treat the Lease
+  as expired and become a second leader (kubernetes#125761).
 theme: Reported bugs of Kubernetes
 question: The clocks jump an hour ahead (kubernetes#125761). Do two schedulers lead?
 
@@ -27,7 +27,7 @@ story:
   - after: 2s
     skew: { component: kube-scheduler, replica: all, ahead: 1h }
   - after: 3s
-    say: New pods give the leader work.
+    say: New pods give the leader something to schedule.
     scale: { rc/web: 4 }
   - after: 2s
     scale: { rc/web: 8 }

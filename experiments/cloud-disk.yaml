@@ -1,9 +1,9 @@
 name: the node of a database on a cloud disk dies
 about: >-
-  A database has its data on a cloud disk, which can move to another node. Its node loses power for good. The pod is only
-  replaced when somebody deletes it by force, and the disk follows 6 minutes later.
+  A database has its data on a cloud disk, which can move to another node. Its node loses power for good. The pod is
+  only replaced when someone force-deletes it, and the disk follows 6 minutes later.
 theme: Nodes and zones
-question: How long is a database on a cloud disk away when its node dies?
+question: How long is a database on a cloud disk down when its node dies?
 
 cluster: { nodes: 3 }
 
@@ -46,14 +46,14 @@ story:
     say: The node of the database loses power.
     crash: { node: { most: app=db } }
   - at: 10m
-    say: Nobody has replaced the pod.
+    say: The pod has not been replaced.
     show: pods
   - after: 1s
-    say: Somebody deletes it by force.
+    say: Someone force-deletes it.
     delete: { pod: db-0, force: true }
   - when: { endpoints: { db: 1 } }
     within: 10m
-    say: The disk was taken from the dead node, and the database runs again.
+    say: The disk was detached from the dead node, and the database is running again.
     show: pods
 
 expect:

@@ -1,9 +1,9 @@
 name: the control plane is cut off from all nodes
 about: >-
-  The control plane hears from no node for seven minutes. It cannot tell whether all machines failed or its own network did.
-  So it evicts nothing (kubernetes#24597).
+  The control plane loses contact with all nodes for seven minutes. It cannot tell whether all machines failed or its
+  own network did, so it evicts nothing (kubernetes#24597).
 theme: The control plane
-question: The control plane hears from no node. Does it evict all pods (kubernetes#24597)?
+question: The control plane loses contact with all nodes. Does it evict all pods (kubernetes#24597)?
 
 cluster: { nodes: 3 }
 manifests: manifests/guestbook

@@ -1,7 +1,7 @@
 name: the components of the control plane crash in turn
 about: >-
   Each component of the control plane crashes and recovers from its durable state. Meanwhile the pods on the nodes keep
-  serving, and every change is complete in the end.
+  serving, and every change eventually completes.
 theme: The control plane
 question: Each component is killed in turn. What stops while it is down?
 
@@ -34,12 +34,12 @@ story:
     within: 1m
     restart: { component: kube-controller-manager }
   - after: 20s
-    say: etcd crashes, which stores all objects.
+    say: etcd, which stores all objects, crashes.
     crash: { component: etcd }
   - after: 20s
     restart: { component: etcd }
   - after: 10s
-    say: etcd still has all objects, and new changes are carried out.
+    say: etcd still has all objects, and new changes take effect.
     scale: { rc/frontend: 3 }
 
 expect:

@@ -1,7 +1,8 @@
 name: the node of a StatefulSet pod loses power
 about: >-
-  A database is a StatefulSet with three pods, each with its own volume. The node of one pod has no power for 15 minutes. Two
-  pods with the same name must never run, so no replacement starts. The pod returns with its data when its node does.
+  A database is a StatefulSet with three pods, each with its own volume. The node of one pod has no power for 15
+  minutes. Two pods with the same name must never run at once, so no replacement starts. The pod returns with its data
+  when its node does.
 theme: Nodes and zones
 question: The node of a StatefulSet pod loses power. Is the pod replaced?
 

@@ -1,8 +1,8 @@
 name: the disk of an etcd member stalls
 about: >-
-  The etcd leader must write to its disk before it can answer. If the disk stalls for longer than the election timeout (1 s),
-  another member becomes leader. Until then requests wait, and an API server that asks the stalled member times out. All
-  changes are complete in the end.
+  The etcd leader must write to its disk before it can answer. If the disk stalls for longer than the election timeout
+  (1 s), another member becomes leader. Until then requests wait, and an API server that calls the stalled member times
+  out. All changes eventually complete.
 theme: The control plane
 question: The disk of an etcd member stalls, or is slow. Which is worse?
 

@@ -1,10 +1,10 @@
 name: etcd loses its leader again and again
 about: >-
-  Two of three etcd members must agree on each write, so one member may fail. The leader crashes every 20 seconds, and another
-  one leads within 3 seconds. Every change is still carried out, exactly once. When two of the three members are down, nothing
-  can be written until one returns.
+  Two of three etcd members must agree on each write, so one member may fail. The leader crashes every 20 seconds, and
+  another one takes over within 3 seconds. Every change is still applied, exactly once. When two of the three members
+  are down, nothing can be written until one returns.
 theme: The control plane
-question: etcd loses its leader every 20 seconds. Does the API still carry out every change?
+question: etcd loses its leader every 20 seconds. Does the API still apply every change?
 
 cluster:
   nodes: 3

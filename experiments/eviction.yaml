@@ -1,7 +1,7 @@
 name: the kubelet evicts a pod
 about: >-
-  A report uses a little more memory every second, until the node has none left to give. The kubelet is in time: it evicts
-  the report, which uses more than it has requested. The ledger uses more memory, but has requested it, and stays.
+  A report uses a little more memory every second, until the node runs low. The kubelet acts in time: it evicts the
+  report, which uses more than it requested. The ledger uses more memory, but requested it, and stays.
 theme: Your own programs
 question: A node slowly runs out of memory. Which pod has to go?
 
@@ -42,10 +42,10 @@ end: 4m
 
 expect:
   - event: { reason: Evicted }
-    say: the node gets rid of a pod
+    say: the kubelet evicts a pod
   - event: { reason: SystemOOM, count: 0 }
-    say: the kernel has to kill nobody
+    say: the kernel OOM-kills nothing
   - pods: { matching: app=ledger, status: Running, restarts: 0, count: 1 }
     say: the ledger stays
   - ready: all
-    say: a new pod of the report runs
+    say: a new report pod runs

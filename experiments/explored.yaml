@@ -1,9 +1,9 @@
 name: the guestbook, explored
 about: >-
-  troupe lab explore uses this cluster if it gets no other story. Each part of the control plane has a replica, and pods leave
-  a silent node after 20 s instead of 5 minutes. So faults show their effects in a short run.
+  troupe lab explore uses this cluster when given no other story. Every control plane component is replicated, and pods
+  are evicted from a silent node after 20 s instead of 5 minutes, so faults show their effects in a short run.
 theme: To break by hand
-question: Nothing goes wrong by itself in this guestbook. What do random faults find?
+question: This guestbook has no scripted faults. What do random faults find?
 
 cluster:
   nodes: [{ count: 3, zones: [a, b] }]

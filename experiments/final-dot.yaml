@@ -1,9 +1,9 @@
 name: a final dot saves most of the lost look-ups
 about: >-
-  Two programs call the same server outside of the cluster for each request, with a new connection each time. One writes
-  its name as usual, the other with a final dot. The network loses one DNS packet in a hundred.
+  Two programs call the same server outside the cluster for each request, with a new connection each time. One uses its
+  usual name, the other adds a trailing dot. The network loses one DNS packet in a hundred.
 theme: Your own programs
-question: One DNS packet in a hundred is lost. How many visitors notice, and what does a final dot change?
+question: One DNS packet in a hundred is lost. How many visitors notice, and what does a trailing dot change?
 
 cluster:
   nodes: 2
@@ -50,6 +50,6 @@ expect:
   - traffic: { of: usual, success: "< 90%" }
     say: the usual name fails for more than a tenth of the visitors
   - traffic: { of: dotted, success: "> 92%" }
-    say: the name with a final dot fails for few
+    say: the name with a trailing dot rarely fails
 
 assume: [outside-servers]

@@ -1,7 +1,7 @@
 name: a GPU breaks under a model server
 about: >-
   Four model servers claim a GPU each, and the autoscaler orders two machines for them. A GPU breaks, and its pod stays.
-  Only a NoExecute taint removes the pod. Its successor needs a third machine.
+  Only a NoExecute taint removes the pod. Its replacement needs a third machine.
 theme: Nodes and zones
 question: A GPU breaks under a pod. Is the pod replaced?
 
@@ -42,7 +42,7 @@ manifests:
 
 story:
   - when: { ready: all }
-    say: Two machines have come, and each pod has a GPU.
+    say: Two machines have joined, and each pod has a GPU.
     show: pods
   - at: 5m
     say: A GPU breaks. Its driver gives it a NoSchedule taint.
@@ -56,7 +56,7 @@ story:
   - after: 10s
     show: pods
   - when: { ready: all }
-    say: A third machine has come for the new pod.
+    say: A third machine has joined for the new pod.
     show: pods
 
 expect:

@@ -1,7 +1,7 @@
 name: guestbook
 about: >-
-  The node with most frontends loses power. The Service drops its pods when the node has been silent for 50 s; until then some
-  visitors get no answer. The pods are replaced on other nodes 5 minutes later.
+  The node with the most frontends loses power. The Service drops its pods when the node has been silent for 50 s; until
+  then some visitors get no answer. The pods are replaced on other nodes 5 minutes later.
 theme: Nodes and zones
 question: A node loses power. When are its pods replaced, and what do visitors see until then?
 
@@ -33,14 +33,14 @@ story:
   - when: { ready: all }
     show: pods
   - at: 2m
-    say: The node with most frontends loses power.
+    say: The node with the most frontends loses power.
     crash: { node: { most: "tier=frontend", as: victim } }
   - when: { nodes: { status: NotReady } }
     within: 1m
     say: The control plane marks the node NotReady.
   - when: { pods: { status: Terminating } }
     within: 10m
-    say: The pods of the node are evicted.
+    say: The pods on the node are evicted.
   - when: { ready: all }
     within: 10m
     show: pods

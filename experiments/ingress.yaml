@@ -1,7 +1,7 @@
 name: an Ingress leads to nobody
 about: >-
   Visitors reach a shop through ingress-nginx, and the shop has no pod for a while. The ingress controller still accepts
-  every connection, so visitors are not refused: they get the status 503.
+  every connection, so visitors are not refused: they get a 503.
 theme: Your own programs
 question: A shop behind an Ingress has no pod. What do its visitors get?
 
@@ -34,7 +34,7 @@ manifests:
       rules:
         - http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: shop, port: { number: 80 } } } }] }
 
-  # The ingress controller, with its class and its rights.
+  # The ingress controller, with its class and its RBAC rules.
   - apiVersion: networking.k8s.io/v1
     kind: IngressClass
     metadata: { name: nginx }
@@ -85,7 +85,7 @@ story:
   - after: 40s
     when: { traffic: { of: visitors, success: "0%" }, over: 30s }
     within: 1s
-    say: Nobody is served.
+    say: No request is served.
   - scale: { deployment/shop: 2 }
   - when: { ready: all }
 

@@ -1,7 +1,8 @@
 name: Jobs and a CronJob, while their controller is down
 about: >-
-  A Job runs pods until enough of them succeed. It counts each pod once, although its controller crashes meanwhile. A Job that
-  keeps failing is given up after its backoffLimit. A CronJob starts a Job each minute, and finished Jobs are deleted.
+  A Job runs pods until enough of them succeed. It counts each pod once, even though its controller crashes midway. A
+  Job that keeps failing gives up after its backoffLimit. A CronJob starts a Job each minute, and finished Jobs are
+  deleted.
 theme: Your own programs
 question: The controller of a Job crashes. Is work lost, or done twice?
 
@@ -68,10 +69,10 @@ expect:
     say: all frames were rendered exactly once
   - event: { reason: BackoffLimitExceeded, about: job/migration }
     pods: { matching: job-name=migration, status: Error, count: 3 }
-    say: the migration failed three times and was given up
+    say: the migration failed three times and gave up
   - event: { reason: Completed, about: job/report-*, count: 2 }
     within: 30s
     say: two reports were written
   - pods: { matching: "job-name notin (render, migration)", count: 0 }
     within: 1m
-    say: the Jobs of the reports were deleted
+    say: the report Jobs were deleted

@@ -30,6 +30,6 @@ expect:
   - answers: all
     say: every Service answers again
   - pods: { restarts: 0, status: Running, count: 6 }
-    say: the pods ran all the time
+    say: the pods ran the whole time
 
 assume: [uncalled-services, unknown-images]

@@ -1,7 +1,7 @@
 name: all nodes are drained, one after the other
 about: >-
-  All machines get a new kernel during the day. Each node is drained first. A PodDisruptionBudget lets one pod of the shop go
-  at a time, and only while all others are ready. So visitors notice nothing.
+  All machines get a new kernel during the day. Each node is drained first. A PodDisruptionBudget allows only one shop
+  pod to be evicted at a time, and only while all others are ready, so visitors notice nothing.
 theme: Nodes and zones
 question: All nodes are drained, one after the other. Do visitors notice?
 

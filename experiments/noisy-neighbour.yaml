@@ -1,9 +1,9 @@
 name: a noisy neighbour
 about: >-
-  A report is computed on the node of a shop. It wants all cores, and its CPU request gives it more weight than the shop
-  has. What do visitors notice, and does a limit help?
+  A report runs on the same node as a shop. It wants all cores, and its CPU request gives it more weight than the shop.
+  What do visitors notice, and does a limit help?
 theme: Your own programs
-question: A report takes all the CPU of a node. Does a limit help the shop beside it?
+question: A report takes all the CPU of a node. Does a limit help the shop next to it?
 
 cluster:
   nodes: [{ count: 1, capacity: { cpu: 4, memory: 8Gi } }]
@@ -38,7 +38,7 @@ traffic:
 
 story:
   - at: 1m45s
-    say: The report begins.
+    say: The report starts.
     apply:
       - apiVersion: apps/v1
         kind: Deployment
@@ -76,6 +76,6 @@ expect:
   - traffic: { of: alone, success: ">= 99%" }
     say: alone on its node, the shop answers
   - traffic: { of: beside, success: "< 90%" }
-    say: beside the report, it does not
+    say: next to the report, it does not
   - traffic: { of: limited, success: ">= 99%" }
-    say: the limit of the report helps the shop
+    say: the limit on the report helps the shop

@@ -1,7 +1,7 @@
 name: old connections outlive a rollout
 about: >-
-  A release of a price service fails a third of its requests. The next one mends that. Its rollout is done within seconds,
-  but the clients speak gRPC: they keep their connections to the old pods, and the old pods never let them go.
+  A release of a price service fails a third of its requests. The next one fixes that. Its rollout is done within
+  seconds, but the clients speak gRPC: they keep their connections to the old pods, and the old pods never close them.
 theme: Your own programs
 question: A rollout is done, but clients keep their connections. When do they get the new release?
 

@@ -1,7 +1,7 @@
 name: a memory leak
 about: >-
-  A container that exceeds its memory limit is killed and restarted, with a back-off that doubles each time. Visitors notice
-  little while the replicas do not leak at the same time, and other pods on the node notice nothing.
+  A container that exceeds its memory limit is killed and restarted, with a back-off that doubles each time. Visitors
+  notice little as long as the replicas do not leak at the same time, and other pods on the node notice nothing.
 theme: Your own programs
 question: A program leaks memory. Do limits protect its visitors, and the other pods on the node?
 
@@ -52,7 +52,7 @@ traffic:
 story:
   - when: { ready: all }
   - after: 10s
-    say: Every 20 seconds one pod begins to leak 20 MiB a second.
+    say: Every 20 seconds one pod starts leaking 20 MiB per second.
     leak: { pod: { matching: app=shop, pick: random }, rate: 20Mi/s }
     every: 20s
     times: 12

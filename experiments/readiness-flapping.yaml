@@ -3,7 +3,7 @@ about: >-
   A Service sends no requests to a pod that is not ready. A probe that fails although the pod works does no harm while other
   pods are ready. A pod that hangs loses its requests until its probe has failed failureThreshold times.
 theme: Your own programs
-question: A readiness probe fails now and then. Does it matter?
+question: A readiness probe fails intermittently. Does it matter?
 
 cluster:
   nodes: 3

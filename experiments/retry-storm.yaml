@@ -1,9 +1,9 @@
 name: a retry storm outlives its cause
 about: >-
-  A shop uses three fifths of what its payments can do. Payments hang for 20 seconds, and then they work again. But by now
-  every request comes three times, because the clients try again.
+  A shop uses 60 % of the capacity of its payment service. The service hangs for 20 seconds, then works again. But by
+  now every request arrives three times, because the clients retry.
 theme: Your own programs
-question: A service hangs for 20 seconds, and its clients try again. Does it recover?
+question: A service hangs for 20 seconds, and its clients retry. Does it recover?
 
 cluster:
   nodes: 3
@@ -47,4 +47,4 @@ expect:
   - traffic: { of: shop, during: before, success: ">= 99%" }
     say: before the fault all is well
   - traffic: { of: shop, during: after, success: "< 10%" }
-    say: the payments never recover
+    say: the payment service never recovers

@@ -1,10 +1,9 @@
 name: a shop, to break by hand
 about: >-
-  Visitors buy in a small shop, and nothing goes wrong by itself. Each node has room for one pod of the shop. Pods leave a
-  silent node after a minute instead of five. The image shop:2 works, shop:3 crashes, and shop:4
-  is missing.
+  A small shop serves visitors, with no scripted faults. Each node has room for one shop pod. Pods are evicted from a
+  silent node after a minute instead of five. The image shop:2 works, shop:3 crashes, and shop:4 is missing.
 theme: To break by hand
-question: Nothing goes wrong by itself in this small shop. What do its visitors notice of what you break?
+question: This small shop has no scripted faults. What do its visitors notice when you break something?
 
 cluster:
   nodes: 5

@@ -12,7 +12,7 @@ manifests: manifests/guestbook
 
 story:
   - at: 1m
-    say: The network of the node with most frontends fails for 30 seconds.
+    say: The network of the node with the most frontends fails for 30 seconds.
     cut: { node: { most: tier=frontend, as: victim } }
   - after: 30s
     heal: all

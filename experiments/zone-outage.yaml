@@ -1,6 +1,6 @@
 name: a zone loses power
 about: >-
-  One of three zones loses power: a third of the nodes, and one machine of the control plane. The Service drops the pods of
+  One of three zones loses power: a third of the nodes, and one control plane machine. The Service drops the pods of
   that zone within two minutes. Five minutes later these pods are replaced in the other two zones.
 theme: Nodes and zones
 question: One of three zones loses power. How long do visitors notice it?
@@ -54,7 +54,7 @@ story:
     within: 2m
   - when: { pods: { matching: app=shop, status: Terminating, count: 2 } }
     within: 6m
-    say: The pods of the zone are evicted.
+    say: The pods in the zone are evicted.
   - when: { ready: all }
     within: 30s
     show: pods

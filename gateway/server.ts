@@ -182,7 +182,7 @@ function readBody(exchange: HttpExchange): Promise<Uint8Array | undefined> {
     });
     // Creating an error is expensive, and every request is closed.
     const ended = () => {
-      if (!exchange.isRequestComplete()) reject(new Error('the request broke off'));
+      if (!exchange.isRequestComplete()) reject(new Error('the request was interrupted'));
       else resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
     };
     incoming.on('end', ended);

@@ -123,7 +123,7 @@ describe('the shipped story', () => {
       /^node-controller node-\d NotReady$/,
       /^taint-eviction-controller evicts /,
       /^replication-controller created frontend-\w+.* for rc\/frontend$/,
-      /^story all that was applied is ready again$/,
+      /^story everything applied is ready again$/,
     ];
     const indexes = expectedEvents.map((pattern) =>
       lines.findIndex((line, i) => i > firstLineMatching(expectedEvents[0] as RegExp) - 1 && pattern.test(line)),

@@ -74,7 +74,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     const url = writePage();
     await browser.goTo(`${url}#&at=14500&node=node-1`, 'document.querySelector(".events") !== null');
     await expect.poll(() => text('[data-place="node/node-1"]')).toContain('No kubelet');
-    await expect.poll(() => text('.details')).toContain('Last transitions');
+    await expect.poll(() => text('.details')).toContain('Recent transitions');
     await browser.waitFor('document.querySelector(".statechart") !== null');
     await press('ArrowRight');
     await browser.waitFor('document.querySelector("output").textContent === "0:15.5"');
@@ -96,7 +96,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     await browser.waitFor('location.hash.includes("&message=c.client.user%23")');
     await press('e');
     await browser.waitFor('document.querySelector(".details h2").textContent !== "object.create"');
-    await expect.poll(() => text('.details')).toMatch(/What it came of.*object\.create pods default\/web/);
+    await expect.poll(() => text('.details')).toMatch(/Causes.*object\.create pods default\/web/);
     await press('c');
     await browser.waitFor('document.querySelector(".details h2").textContent === "object.create"');
   });

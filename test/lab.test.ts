@@ -108,7 +108,7 @@ describe('troupe lab run', () => {
 
     const otherStory = troupe('lab', 'run', 'either.yaml', '--set', 'cluster.nodes=3', '--out', 'some.jsonl');
     expect(otherStory.status).toBe(1);
-    expect(otherStory.stderr).toMatch(/^some.jsonl: has the results of another story, .*\n {4}fix: name another file/);
+    expect(otherStory.stderr).toMatch(/^some.jsonl: has results of another story, .*\n {4}fix: choose another file/);
   });
 
   test('stops at the first failure with the option for it', () => {
@@ -132,13 +132,13 @@ describe('troupe lab run', () => {
     // The first failure of the story itself shows that seeds are being played.
     await untilPrinted(/it was not me/);
     for (const worker of childrenOf(lab)) process.kill(worker, 'SIGKILL');
-    await untilPrinted(/✗ seed \d+: the process that played it ended \(SIGKILL\)/);
+    await untilPrinted(/✗ seed \d+: the process that ran it exited \(SIGKILL\)/);
     lab.kill('SIGINT');
     const [code] = await once(lab, 'close');
     expect(code).toBe(1);
     const played = trialsIn('cut.jsonl').length;
     expect(output.stdout).toContain(`of ${played} seeds; ${100_000 - played} were not played\n`);
-    expect(output.stdout).toContain('✗ 1 seed: the process that played it ended (SIGKILL)');
+    expect(output.stdout).toContain('✗ 1 seed: the process that ran it exited (SIGKILL)');
   });
 });
 

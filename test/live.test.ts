@@ -156,7 +156,7 @@ test('status says that etcd has no quorum, and nobody promises to restart what i
   expect(await readiness()).toContain('[-]apiserver failed: ');
   expect(stdout).toMatch(/^faults +crash master-1; crash master-2$/m);
   expect(JSON.parse(troupe('status', '--json').stdout)).toMatchObject({ isReady: false });
-  expect(said()).not.toContain('it is started again');
+  expect(said()).not.toContain('restarting it in');
   expect(troupe('fault', 'heal', '--all')).toMatchObject({ status: 0 });
   let shown = troupe('status');
   while (!/^state +ready$/m.test(shown.stdout)) {
@@ -221,7 +221,7 @@ test('after kill -9 a restart keeps the files of a claimed volume, and the trace
 
   const { said } = await startUp(...options);
   expect(await runPod('reader', 'grep kept /data/note')).toBe('Succeeded');
-  const [, kept = ''] = /the earlier trace in \S+ is now (\S+)/.exec(said()) ?? [];
+  const [, kept = ''] = /the previous trace in \S+ was moved to (\S+)/.exec(said()) ?? [];
   expect(readFileSync(kept).equals(crash)).toBe(true);
 
   // A start that fails leaves the trace of the running cluster where it is.

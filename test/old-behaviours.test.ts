@@ -21,17 +21,17 @@ const expectedFailures: Readonly<
   'kubernetes#48638': [
     'outages/dead-connections',
     'kubelet',
-    /^nine of ten pods get requests: Service shop has \d+ addresses$/,
+    /^nine out of ten pods get requests: Service shop has \d+ addresses$/,
   ],
   'kubernetes#50813': ['node-replaced', 'kube-scheduler', /^the third pod runs on the new node: /],
   'kubernetes#56261': [
     'missed-deletion',
     'kube-scheduler',
-    /^every informer's cache .* has node-3, which is not there$/,
+    /^every informer's cache .* has node-3, which does not exist$/,
   ],
   'kubernetes#59848': ['stale-api-server', 'kubelet', /^the old db-0 was not started again: 3 such Events$/],
   'kubernetes#65013': ['outages/cordoned-ingress', 'kube-controller-manager', /^visitors notice nothing/],
-  'kubernetes#125467': ['outages/dns-pod-gone', 'kube-proxy', /^no event of the visitors is lost/],
+  'kubernetes#125467': ['outages/dns-pod-gone', 'kube-proxy', /^no visitor event is lost/],
   'kubernetes#125761': ['clock-jump', 'kube-scheduler', /^at most one leader acts: /],
 };
 

@@ -168,7 +168,7 @@ test('the tests on the page compile and pass, and one that fails prints what the
   const [, file = ''] = /npx troupe run (\S+)/.exec(printed) ?? [];
   const again = run(process.execPath, troupe, 'run', file, '--quiet', '--no-invariants');
   expect(again.status).toBe(1);
-  expect(again.printed).toContain('waited 4m in vain for this: everything applied is ready');
+  expect(again.printed).toContain('waited 4m for this and timed out: everything applied is ready');
 });
 
 test('the test for another test runner passes there', () => {

@@ -285,7 +285,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await browser.waitFor('document.querySelector(".command code") !== null');
     const command = await text('.command code');
     expect(command).toContain("--fault 'crash: { node: node-2 }'");
-    await browser.clickOn(button('Play it'));
+    await browser.clickOn(button('Run it'));
     await browser.waitFor('document.querySelector(".changed") !== null');
     const fingerprint = /[0-9a-f]{16}/.exec(await text('.moved small'))?.[0];
 
@@ -295,7 +295,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     const { stdout } = spawnSync(process.execPath, [main, 'rerun', other], { encoding: 'utf8' });
     expect(stdout).toContain(`SAME   fingerprint ${fingerprint}`);
 
-    await browser.clickOn(button('Back to the run as it was'));
+    await browser.clickOn(button('Back to the original run'));
     await browser.waitFor('document.querySelector(".changed") === null');
   });
 
@@ -326,7 +326,7 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await says('is dead and still counts as Ready');
     await browser.clickOn('document.querySelector(".node.dead .node-head")');
     await expect.poll(() => text('.break-it .command code')).toMatch(/^troupe fault heal crash-/);
-    await browser.clickOn(button('End it now'));
+    await browser.clickOn(button('Heal it now'));
     await says('nodes and');
   });
 
@@ -347,6 +347,6 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await browser.clickOn('document.querySelector(".api-servers button")');
     await browser.waitFor('/ms$/m.test(document.querySelector(".activities li")?.innerText)');
     await browser.clickOn(`document.querySelector('button[aria-label="Pause"]')`);
-    await browser.waitFor('document.querySelector(".next span").textContent.includes("keeps real time")');
+    await browser.waitFor('document.querySelector(".next span").textContent.includes("runs in real time")');
   });
 });

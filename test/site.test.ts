@@ -88,7 +88,7 @@ function fingerprintInNode(name: string): string | undefined {
 }
 
 /** Whether the start page has a shop with visitors. */
-const isOpen = 'document.querySelector(".start-state").textContent.startsWith("This is it")';
+const isOpen = 'document.querySelector(".start-state").textContent.startsWith("Up and running")';
 
 describe.skipIf(!hasChromium)('in Chromium', () => {
   let browser: Browser;
@@ -122,7 +122,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     expect(await browser.evaluate('document.activeElement.textContent')).toContain('Cut a machine’s power');
     await browser.press('Enter');
     await expect.poll(() => text('.stage')).toContain('No power');
-    await expect.poll(() => text('.stage')).toContain('Without a node');
+    await expect.poll(() => text('.stage')).toContain('Unscheduled');
     expect(await browser.evaluate('document.activeElement.className')).toBe('stage');
     // The first thing on the stage says how many pods are ready, and leads to the reasons.
     await browser.press('Tab');
@@ -135,7 +135,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     const link = await browser.evaluate<string>('document.querySelector(".share input").value');
     const shown = await browser.evaluate<string>('document.querySelector(".share li:nth-child(2)").textContent');
     await browser.newPage();
-    await browser.goTo(link, `document.querySelector(".stage").textContent.includes("Without a node")`);
+    await browser.goTo(link, `document.querySelector(".stage").textContent.includes("Unscheduled")`);
     await expect.poll(async () => shown.includes(await text('output'))).toBe(true);
   });
 
@@ -217,7 +217,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
 
   test('a new address in an open tab works, and a broken one says what is wrong', async () => {
     await browser.goTo(`${server.url}#own=broken`, 'document.querySelector("[role=alert]")');
-    expect(await text('[role=alert]')).toMatch(/^The story in this link cannot be read\. It was cut off/);
+    expect(await text('[role=alert]')).toMatch(/^The story in this link cannot be read\. It was truncated/);
     await browser.evaluate('void (location.hash = "#story=no-room&seed=2")');
     await expect.poll(() => text('.name')).toBe('a pod fits on no node live cluster, seed 2');
   });
@@ -259,7 +259,7 @@ test.skipIf(!hasFirefox)('Firefox shows the start page, and plays a cluster to t
     await firefox.goTo(server.url);
     await expect
       .poll(() => firefox.evaluate('document.querySelector(".start-state")?.textContent'))
-      .toContain('This is it');
+      .toContain('Up and running');
     expect(await firefox.evaluate(fingerprintIn('no-room'))).toBe(fingerprintInNode('no-room'));
   } finally {
     await firefox.close();

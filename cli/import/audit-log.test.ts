@@ -63,12 +63,12 @@ test('plays no dry run, and names what it does not play', async () => {
   ];
   expect(await importLog(...events)).toBe(0);
   expect(output.out).toContain('changes   2 created, 1 changed, 0 deleted');
-  expect(output.out).toContain('left out  2 delete deployments, 1 patch deployments: as dry runs change nothing');
-  expect(output.out).toContain('left out  1 patch pods/resize: as stories have no such requests');
+  expect(output.out).toContain('left out  2 delete deployments, 1 patch deployments: because dry runs change nothing');
+  expect(output.out).toContain('left out  1 patch pods/resize: because stories do not support these requests');
   expect(output.out).toContain(
-    'left out  1 delete deployments --cascade=orphan: as their pods would end with them here',
+    'left out  1 delete deployments --cascade=orphan: because their pods would be deleted with them here',
   );
-  expect(output.out).toContain('left out  1 fields "colour": as this importer does not know them');
+  expect(output.out).toContain('left out  1 fields "colour": because this importer does not know them');
 });
 
 test('plays what programs in kube-system did, if they are no controllers of Kubernetes', async () => {
@@ -81,7 +81,7 @@ test('plays what programs in kube-system did, if they are no controllers of Kube
 test('refuses a log without the last stage of requests, or with times that are none, and says so', async () => {
   const created = { requestObject: web(2) };
   await importLog(event(0, 'create', 'web', { ...created, stage: 'RequestReceived' }));
-  expect(output.err).toContain('1 stage RequestReceived: as only the stage ResponseComplete tells what happened');
+  expect(output.err).toContain('1 stage RequestReceived: because only the ResponseComplete stage shows what happened');
   await importLog(event(0, 'create', 'web', { ...created, stageTimestamp: '2026-05-01 08:00' }));
-  expect(output.err).toContain('1 create events: as their stageTimestamp is no time');
+  expect(output.err).toContain('1 create events: because their stageTimestamp is not a time');
 });

@@ -121,7 +121,7 @@ describe('an experiment of Chaos Mesh', () => {
       { disk: { node: { most: 'app=back' }, fsync: '100ms' }, for: '1m' },
       { skew: { node: { most: 'app=back' }, behind: '10m' }, for: '1m' },
     ]);
-    expect(report).toContain('left out   HTTPChaos it: there is no such fault here');
+    expect(report).toContain('left out   HTTPChaos it: this fault is not supported');
     expect(report).toContain('different  TimeChaos it: the clock of the whole node');
   });
 
@@ -169,7 +169,7 @@ describe('an experiment of Chaos Mesh', () => {
       }),
     );
     expect(steps.map((step) => step.for)).toEqual(['20s']);
-    expect(report).toContain('late of workflow it: it never begins: the deadline after 20s comes first');
+    expect(report).toContain('late of workflow it: it never starts: the deadline expires first, after 20s');
   });
 
   test('reorders the packets that are late, and not those that are sent at once', async () => {
@@ -190,13 +190,13 @@ describe('an experiment of Chaos Mesh', () => {
   });
 
   test.each([
-    ['a field that nobody knows', { device: 'eth0', burst: 3 }, 'burst has no counterpart here'],
-    ['a mode that does not exist', { mode: 'some' }, 'there is no mode some'],
-    ['a duration that cannot be read', { duration: '5min' }, '5min is no duration'],
+    ['a field that nobody knows', { device: 'eth0', burst: 3 }, 'burst has no equivalent here'],
+    ['a mode that does not exist', { mode: 'some' }, 'unknown mode some'],
+    ['a duration that cannot be read', { duration: '5min' }, '5min is not a duration'],
     [
       'an operator that does not exist',
       { selector: { expressionSelectors: [{ key: 'a', operator: 'Gt', values: ['1'] }] } },
-      'there is no operator Gt',
+      'unknown operator Gt',
     ],
   ])('is left out for %s', async (name, spec, reason) => {
     const good = chaos('PodChaos', { action: 'pod-kill', ...podsOf('front', 'one') });
@@ -212,7 +212,7 @@ describe('an experiment of Chaos Mesh', () => {
     writeFileSync(path, JSON.stringify(chaos('PodChaos', spec), undefined, 1));
     output.err = '';
     expect(await runTroupe(['import', path, '-o', join(folder, 'no.yaml')])).not.toBe(0);
-    expect(output.err).toContain('selector.annotationSelectors has no counterpart here');
+    expect(output.err).toContain('selector.annotationSelectors has no equivalent here');
   });
 });
 
@@ -248,7 +248,7 @@ describe('an experiment of Litmus', () => {
         for: '20s',
       },
     ]);
-    expect(report).toContain('left out   pod-cpu-hog of ChaosEngine engine: there is no such fault here');
+    expect(report).toContain('left out   pod-cpu-hog of ChaosEngine engine: this fault is not supported');
     output.out = '';
     expect(await runTroupe(['run', story]), output.out + output.err).toBe(0);
     expect(output.out).toContain('kubectl delete pod/front-');
@@ -266,13 +266,13 @@ describe('an experiment of Litmus', () => {
     );
     const comments = readFileSync(story, 'utf8').match(/^#.*/gm)?.join('\n');
     for (const text of [report, comments]) {
-      expect(text).toContain('every 10s, 12 times in all, while Litmus also waits each time until all pods');
+      expect(text).toContain('every 10s, 12 times in total, whereas Litmus also waits each time until all pods');
       expect(text).toContain('Litmus also waits each time until the container has restarted');
-      expect(text).toContain('Litmus keeps to those that it chose first');
+      expect(text).toContain('Litmus keeps the ones it picked first');
       expect(text).toContain('PodChaos it: a liveness probe restarts the container and so ends the fault early');
-      expect(text).toContain('pod-cpu-hog of ChaosEngine engine: there is no such fault here');
+      expect(text).toContain('pod-cpu-hog of ChaosEngine engine: this fault is not supported');
     }
-    expect(loadStory([story]).story.about).toContain('The comments in this story say where it differs');
+    expect(loadStory([story]).story.about).toContain('The comments in this story list the differences');
   });
 
   test('breaks only workloads of its kind', async () => {
@@ -313,7 +313,7 @@ describe('an experiment of Litmus', () => {
       'settings',
       engine(['pod-delete', { NODE_LABEL: 'disk=ssd' }], ['pod-network-loss', { DESTINATION_PORTS: '80' }]),
     );
-    expect(report).toContain('pod-network-loss of ChaosEngine engine: DESTINATION_PORTS has no counterpart here');
+    expect(report).toContain('pod-network-loss of ChaosEngine engine: DESTINATION_PORTS has no equivalent here');
     expect(steps).toEqual([
       expect.objectContaining({ delete: { force: true, pod: expect.objectContaining({ node: 'disk=ssd' }) } }),
     ]);
@@ -355,8 +355,8 @@ describe('an experiment of Litmus', () => {
       ['10s', expect.objectContaining({ matching: 'app=front' })],
       ['30s', expect.objectContaining({ matching: 'app=back' })],
     ]);
-    expect(report).toContain('install of workflow all: its container does not run here');
-    expect(report).toContain('three of workflow all: when cannot be followed here');
+    expect(report).toContain('install of workflow all: its container is not run');
+    expect(report).toContain('three of workflow all: when is not supported');
   });
 });
 
@@ -377,7 +377,7 @@ test.each([
     output.err = '';
     expect(await runTroupe(command)).toBe(1);
     expect(output.err).toMatch(
-      new RegExp(`^\\S+foreign.yaml: is an? .*${tool}, which Troupe cannot play\n.*as steps of a story`),
+      new RegExp(`^\\S+foreign.yaml: is an? .*${tool}, which Troupe cannot run\n.*as steps of a story`),
     );
   }
 });

@@ -53,8 +53,8 @@ test('fails where pods find no room, and names the nodes that take no part', asy
   const down = { conditions: [{ type: 'Ready', status: 'Unknown' }] };
   const nodes = [master, node('a', {}), node('b', { status: down })];
   const story = await importPlan('plan.yaml', ...nodes, web(6), workload('DaemonSet', 'agent'));
-  expect(output.out).toContain('left out  1 Node master: as the control plane runs on machines of its own here');
-  expect(output.out).toContain('left out  1 Node b: as it was not ready');
+  expect(output.out).toContain('left out  1 Node master: because the control plane runs on separate machines here');
+  expect(output.out).toContain('left out  1 Node b: because it was not ready');
   output.out = '';
   expect(await runTroupe(['run', story])).toBe(1);
   expect(output.out).toMatch(/✗ .*every pod finds a node: 2 such pods/);
@@ -194,7 +194,7 @@ describe('a real cluster, from what kubectl get prints', () => {
     const classes = ['gp3', 'standard'].map((name) => ({ ...disk, metadata: { name } }));
     const db = workload('StatefulSet', 'db', { serviceName: 'db', volumeClaimTemplates: [storage] });
     const story = await importPlan('load.yaml', node('a', {}), ...objects, agent, done, db, ...classes);
-    expect(output.out).toContain('left out  1 Job: as they had ended');
+    expect(output.out).toContain('left out  1 Job: because they had terminated');
     expect(output.out).toContain('left out  1 Secret values: as they are secret');
     const changes = readFileSync(story.replace(/yaml$/, 'changes.jsonl'), 'utf8');
     expect(changes).not.toContain('aHVudGVyMg');
@@ -330,10 +330,10 @@ describe('an incomplete dump', () => {
     expect(cpuMilli).toBe(0);
     expect(output.out).toContain('no measurement matches a workload');
     for (const text of [output.out, story]) {
-      expect(text).toContain('1 measurements of pods: as they match no imported workload');
-      expect(text).toContain('1 measurements of pods: as they match workloads in several namespaces');
-      expect(text).toContain(`${nodes}: as it is neither an API object nor the output of kubectl top pods`);
-      expect(text).toContain('empty: as it is empty');
+      expect(text).toContain('1 pod measurements: because they match no imported workload');
+      expect(text).toContain('1 pod measurements: because they match workloads in several namespaces');
+      expect(text).toContain(`${nodes}: because it is neither an API object nor the output of kubectl top pods`);
+      expect(text).toContain('empty: because it is empty');
     }
   });
 

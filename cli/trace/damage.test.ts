@@ -137,7 +137,11 @@ describe('troupe trace', () => {
       err: expect.stringMatching(/3 records are lost/),
     });
     const isTwice = Buffer.concat([bytes.subarray(0, second.from), bytes.subarray(first.from)]);
-    expect(await list(isTwice)).toMatchObject({ code: 1, out: shown(lines), err: expect.stringMatching(/no block/) });
+    expect(await list(isTwice)).toMatchObject({
+      code: 1,
+      out: shown(lines),
+      err: expect.stringMatching(/not a block/),
+    });
     const isEmptied = Buffer.from(bytes).fill(0, second.from);
     expect(await list(isEmptied)).toMatchObject({
       code: 1,

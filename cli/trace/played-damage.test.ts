@@ -118,7 +118,7 @@ function withLosses(): Record<string, Buffer> {
   const damaged = flipBit(bytes, block.at + headBytes + 20);
   return {
     'missing: 100 records after': readFileSync(broken),
-    'its checksum does not hold': damaged,
+    'its checksum does not match': damaged,
     'has no end': bytes.subarray(0, block.end - 1),
     // Without the index at the end, readers do not know the place of the damaged block.
     'records are lost': damaged.subarray(0, blocks.at(-1)?.end),
@@ -196,5 +196,5 @@ test('a rerun that fails where the recorded run went on is another run', () => {
     throw new Error('a new bug');
   });
   const run = readRecordedRun(join(folder, 'inputs'));
-  expect(() => rerunAndCompare(run, { definitions })).toThrow(/the recorded run went on, but here .* a new bug/);
+  expect(() => rerunAndCompare(run, { definitions })).toThrow(/the recorded run continued, but here .* a new bug/);
 });

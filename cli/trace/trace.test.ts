@@ -96,7 +96,7 @@ describe('troupe trace', () => {
     bytes[second + 60] = (bytes[second + 60] as number) ^ 1;
     writeFileSync(broken, bytes);
     expect(await runTroupe(['trace', 'info', broken])).toBe(1);
-    expect(output.out).toContain('damaged: block 2: its checksum does not hold; 10 records are lost');
+    expect(output.out).toContain('damaged: block 2: its checksum does not match; 10 records are lost');
     expect(await runTroupe(['trace', 'cat', broken])).toBe(1);
     expect(output.err).toContain('damaged: block 2');
   });

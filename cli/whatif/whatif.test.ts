@@ -91,7 +91,7 @@ describe('troupe whatif', () => {
     );
     recordShortRun(path, 'messages', { cast });
     expect(await runTroupe(['whatif', path, '--at', '10s', '--fault', 'registry: silent'])).toBe(1);
-    expect(output.err).toContain('does not give the same run again\n    fix: see where: troupe rerun');
+    expect(output.err).toContain('cannot be reproduced\n    fix: see where: troupe trace rerun');
   });
 
   test('checks all options before it plays anything', async () => {

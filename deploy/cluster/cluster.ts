@@ -125,7 +125,7 @@ export class Cluster {
    * @throws Error when a node of that name was started before
    */
   addNode(node: NodeConfig, version = this.version): void {
-    if (this.nodesByName.has(node.name)) throw new Error(`a node named "${node.name}" is in the cluster already`);
+    if (this.nodesByName.has(node.name)) throw new Error(`a node named "${node.name}" is already in the cluster`);
     this.nodesByName.set(node.name, node);
     const cores = cpuMilli(node.capacity.cpu) / 1000;
     this.#placeMachine(node.name, node.zone, cores);

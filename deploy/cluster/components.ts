@@ -130,7 +130,7 @@ function parseComponent(name: ComponentName, settings: Readonly<Record<string, u
     const [signal] = withoutGracePeriod(values);
     if (signal === undefined) return values;
     throw new FlagError(
-      `--eviction-soft has ${signal}: write how long in --eviction-soft-grace-period=${signal}=1m30s`,
+      `--eviction-soft sets ${signal} without a grace period: add --eviction-soft-grace-period=${signal}=1m30s`,
     );
   } catch (error) {
     if (error instanceof FlagError) throw new FlagError(`${name}: ${error.message}`);
@@ -140,5 +140,5 @@ function parseComponent(name: ComponentName, settings: Readonly<Record<string, u
 
 function suggestion(name: string, names: readonly string[]): string {
   const close = closestWord(name, names);
-  return close === undefined ? '' : ` (do you mean "${close}"?)`;
+  return close === undefined ? '' : ` (did you mean "${close}"?)`;
 }

@@ -1,18 +1,18 @@
 # Three NATS servers, three control-plane hosts, and two hosts with nodes.
 #
-#   troupe image                                                  builds the image
+#   troupe generate image                                         builds the image
 #   docker compose up --detach --wait
 #   docker compose exec -T control-1 cat /data/kubeconfig > kubeconfig
 #   kubectl --kubeconfig kubeconfig get nodes
 #   docker compose up --detach --scale nodes=4                    more nodes
 #   docker compose down                                           with --volumes to delete the data too
 #
-# The environment, or a file .env beside this one, can set:
+# The environment, or a .env file next to this one, can set:
 #
 #   TROUPE_IMAGE     by default troupe:latest
-#   NATS_IMAGE       by default nats:2.15; troupe-nats, which troupe image builds, needs no registry
+#   NATS_IMAGE       by default nats:2.15; troupe-nats, from troupe generate image, needs no registry
 #   NODES_PER_HOST   by default 50
-#   API_PORT_1, API_PORT_2, API_PORT_3 and NATS_PORT, where the usual ports are in use
+#   API_PORT_1, API_PORT_2, API_PORT_3 and NATS_PORT, if the usual ports are in use
 
 x-nats: &nats
   image: ${NATS_IMAGE:-nats:2.15}

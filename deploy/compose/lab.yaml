@@ -1,19 +1,19 @@
 # Workers for labs, one core each, and a NATS server for them.
 #
-#   troupe image                                                  builds the image
+#   troupe generate image                                         builds the image
 #   docker compose -p lab -f lab.yaml up --detach --scale worker=4
 #   troupe lab run guestbook --nats nats://127.0.0.1:4222
 #   docker compose -p lab -f lab.yaml down --volumes
 #
-# The environment, or a file .env beside this one, can set:
+# The environment, or a .env file next to this one, can set:
 #
 #   TROUPE_IMAGE     by default troupe:latest
-#   NATS_IMAGE       by default nats:2.15; troupe-nats, which troupe image builds, needs no registry
+#   NATS_IMAGE       by default nats:2.15; troupe-nats, from troupe generate image, needs no registry
 #   WORKER_MEMORY    by default 2g
-#   NATS_PORT, where 4222 is in use
+#   NATS_PORT, if 4222 is in use
 #
-# Whoever can connect to this NATS server can run programs in the workers. docs/reference/nats-permissions.md shows how to give it
-# users before it listens on more than this machine.
+# Anyone who can connect to this NATS server can run programs in the workers. Before you expose it beyond this
+# machine, set up users as in docs/reference/nats-permissions.md.
 
 services:
   nats:

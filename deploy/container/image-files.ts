@@ -55,7 +55,7 @@ export function findProgram(name: string): string {
   // Debian keeps servers in sbin, which only root has on its PATH.
   const folders = [...(process.env.PATH ?? '').split(':'), '/usr/local/sbin', '/usr/sbin'];
   const program = folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
-  if (program === undefined) throw new Error(`there is no ${name} here`);
+  if (program === undefined) throw new Error(`${name} is not installed`);
   return program;
 }
 
@@ -70,7 +70,7 @@ function librariesOf(source: string): ImageFile[] {
     return []; // ldd fails with "not a dynamic executable"
   }
   const missing = /^[ \t]*(\S+) => not found/m.exec(output);
-  if (missing !== null) throw new Error(`${source} needs ${missing[1]}, which is not here`);
+  if (missing !== null) throw new Error(`${source} needs ${missing[1]}, which is missing`);
   const paths = [...output.matchAll(/(?:^[ \t]*|=> )(\/\S+) \(0x/gm)].map((match) => match[1] ?? '');
   return paths.map((path) => copyOf(path, path.slice(1)));
 }

@@ -111,5 +111,5 @@ function docker(args: string[]): SpawnSyncReturns<string> {
 
 function outputOf({ status, stdout, stderr, error }: SpawnSyncReturns<string>): string {
   if (status === 0) return stdout.trim();
-  throw new ImageError(error === undefined ? stderr.trim() : `docker does not run: ${error.message}`);
+  throw new ImageError(error === undefined ? stderr.trim() : `cannot run docker: ${error.message}`);
 }

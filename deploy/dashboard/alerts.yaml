@@ -1,4 +1,4 @@
-# Alerts for Prometheus: each is about a state that somebody has to look at. `rule_files: [alerts.yaml]` loads them.
+# Prometheus alerts for states that need attention. Load them with `rule_files: [alerts.yaml]`.
 groups:
   - name: troupe
     rules:
@@ -6,12 +6,12 @@ groups:
         expr: up{job="troupe"} == 0
         for: 2m
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is down"
       - alert: TroupeHostMissing
         expr: max by (cluster) (troupe_hosts * on (job, instance) group_left (cluster) troupe_host_info) > count by (cluster) (troupe_host_info)
         for: 5m
         annotations:
-          summary: "cluster {{ $labels.cluster }} has hosts that do not answer, or that Prometheus does not know"
+          summary: "cluster {{ $labels.cluster }} has hosts that are down, or that Prometheus does not scrape"
       - alert: TroupeHostCutOff
         expr: troupe_lease_valid == 0
         for: 1m
@@ -31,13 +31,13 @@ groups:
         expr: troupe_unwritable_folders > 0
         for: 1m
         annotations:
-          summary: "{{ $labels.instance }} cannot write its data: its cluster refuses changes"
+          summary: "{{ $labels.instance }} cannot write its data: its cluster is read-only"
       - alert: TroupeHeapFull
         expr: nodejs_heap_size_used_bytes / nodejs_heap_size_limit_bytes > 0.9
         for: 5m
         annotations:
-          summary: "{{ $labels.instance }} has used nearly all memory that it may have"
+          summary: "{{ $labels.instance }} is close to its heap limit"
       - alert: TroupeActorFailed
         expr: increase(troupe_actor_failures_total[10m]) > 0
         annotations:
-          summary: "an actor of {{ $labels.instance }} has failed: its log has the error"
+          summary: "an actor on {{ $labels.instance }} has crashed: see its log for the error"

@@ -34,7 +34,7 @@ function orRefuse<T>(path: string, task: () => T): T {
     return task();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const fix = code === 'ENOENT' ? 'check its name and folder' : 'look who may read it';
+    const fix = code === 'ENOENT' ? 'check the path' : 'check its permissions';
     throw new FileError(path, `cannot be read: ${message}`, fix);
   }
 }

@@ -35,7 +35,7 @@ export function filesInMemory(contents: Readonly<Record<string, string | Uint8Ar
     },
     *read(path) {
       const content = files.get(normalize(path));
-      if (content === undefined) throw new FileError(path, 'cannot be read: there is no such file', 'check its name');
+      if (content === undefined) throw new FileError(path, 'cannot be read: there is no such file', 'check the path');
       yield typeof content === 'string' ? new TextEncoder().encode(content) : content;
     },
     list(folder) {

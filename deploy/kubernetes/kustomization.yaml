@@ -3,7 +3,7 @@
 #   --from-literal=NATS_USER=troupe --from-literal=NATS_PASSWORD="$(openssl rand -hex 16)"
 # kubectl -n troupe rollout status statefulset troupe-control
 #
-# With NATS servers of your own, leave nats.yaml out, and name them and their user in troupe.yaml and the secret.
+# To use your own NATS servers, remove nats.yaml, and set their URLs and user in troupe.yaml and the secret.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: troupe
@@ -12,7 +12,8 @@ resources:
   - nats.yaml
   - troupe.yaml
 images:
-  # Change newName to where your cluster pulls the image from: troupe image --tag NAME:0.3.0 && docker push NAME:0.3.0
+  # Change newName to where your cluster pulls the image from:
+  # troupe generate image --tag NAME:0.3.0 && docker push NAME:0.3.0
   - name: troupe
     newName: troupe
     newTag: 0.3.0

@@ -66,7 +66,7 @@ spec:
           args:
             - --config=/etc/nats/nats-server.conf
             - --server_name=$(POD_NAME)
-            # docs/reference/nats-permissions.md has users with fewer rights, and TLS.
+            # docs/reference/nats-permissions.md shows how to set up restricted users and TLS.
             - --user=$(NATS_USER)
             - --pass=$(NATS_PASSWORD)
           env:

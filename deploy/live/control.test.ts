@@ -46,7 +46,7 @@ test('the socket answers with the status, and passes other requests on', async (
 test('several requests on one connection are answered in order, however they are split', async () => {
   server = await serveControl(path, { status: () => status, answer: (request) => request });
   expect(await exchange('{"do":"a"}\n{"do":"b"}\n', 2)).toEqual(['{"do":"a"}', '{"do":"b"}']);
-  expect(await exchange('no json\n{"do":"c"}\n', 2)).toEqual(['{"error":"this is no JSON"}', '{"do":"c"}']);
+  expect(await exchange('no json\n{"do":"c"}\n', 2)).toEqual(['{"error":"invalid JSON"}', '{"do":"c"}']);
 });
 
 test('a request that fails is answered with the error, and the next one is answered too', async () => {

@@ -66,10 +66,10 @@ function answerTo(line: string, { status, answer }: ControlHandler): string {
   try {
     request = JSON.parse(line);
   } catch {
-    return JSON.stringify({ error: 'this is no JSON' });
+    return JSON.stringify({ error: 'invalid JSON' });
   }
   const isStatus = (request as { do?: unknown } | null)?.do === 'status';
-  if (!isStatus && answer === undefined) return JSON.stringify({ error: 'only {"do":"status"} can be asked here' });
+  if (!isStatus && answer === undefined) return JSON.stringify({ error: 'only {"do":"status"} is allowed here' });
   try {
     return JSON.stringify(isStatus ? status() : answer?.(request));
   } catch (error) {

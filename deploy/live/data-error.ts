@@ -16,12 +16,12 @@ export function writeBelow<Result>(path: string, write: () => Result): Result {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     if (!isFullDiskError(error)) {
-      throw new DataError(path, `cannot be written: ${message}`, 'name a folder that you may write');
+      throw new DataError(path, `cannot be written: ${message}`, 'choose a folder that you can write to');
     }
     throw new DataError(
       path,
       'cannot be written: its disk is full',
-      'free some room there, or name a folder elsewhere',
+      'free up disk space, or choose a folder on another disk',
     );
   }
 }

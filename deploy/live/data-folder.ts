@@ -32,7 +32,7 @@ export { DataError };
 const format = 1;
 const descriptionFile = 'cluster.json';
 const syncSamples = 9;
-const lossFix = 'restore the folder from a copy, or go on with what is left: --accept-data-loss';
+const lossFix = 'restore the folder from a backup, or continue with what is left: --accept-data-loss';
 
 /** The description of a folder's cluster. `Requested` is the type of the cluster's options. */
 export interface ClusterDescription<Requested> {
@@ -63,8 +63,8 @@ export class DataFolder<Requested> {
       if (names.length > 0 && !names.includes(descriptionFile)) {
         throw new DataError(
           path,
-          `holds something else than a cluster: ${names.slice(0, 3).join(', ')}`,
-          'name a folder that is empty, or not there yet',
+          `is not the data folder of a cluster; it contains ${names.slice(0, 3).join(', ')}`,
+          'choose an empty folder, or one that does not exist yet',
         );
       }
       return RunFile.create(join(path, 'up.json'), state);
@@ -75,8 +75,12 @@ export class DataFolder<Requested> {
   readDescription(): ClusterDescription<Requested> | undefined {
     const content = this.readJson(descriptionFile) as ClusterDescription<Requested> | undefined;
     if (content !== undefined && content.format !== format) {
-      const what = `is of format ${content.format}, and this Troupe reads format ${format}`;
-      throw new DataError(join(this.path, descriptionFile), what, `use the Troupe that wrote it (${content.version})`);
+      const what = `has format ${content.format}, but this version of Troupe reads format ${format}`;
+      throw new DataError(
+        join(this.path, descriptionFile),
+        what,
+        `use the version of Troupe that wrote it (${content.version})`,
+      );
     }
     return content;
   }
@@ -148,7 +152,7 @@ export class DataFolder<Requested> {
     const disk = this.#openDisk(join(this.path, 'volumes'), { acceptsLoss });
     const [damage] = disk.damaged();
     if (damage === undefined || acceptsLoss) return disk;
-    throw new DataError(damage.path, `is damaged: files in the volumes of ${damage.file} have decayed`, lossFix);
+    throw new DataError(damage.path, `is damaged: files in the volumes of ${damage.file} are corrupted`, lossFix);
   }
 
   #openDisk(path: string, expectations: FolderExpectations): DiskFolder {
@@ -166,7 +170,7 @@ export class DataFolder<Requested> {
       return readFileSync(join(this.path, 'pki', name), 'utf8');
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw new DataError(join(this.path, 'pki', name), 'cannot be read', 'look who may read it');
+      throw new DataError(join(this.path, 'pki', name), 'cannot be read', 'check its permissions');
     }
   }
 
@@ -186,15 +190,15 @@ export class DataFolder<Requested> {
       text = readFileSync(path, 'utf8');
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw new DataError(path, `cannot be read: ${(error as Error).message}`, 'look who may read it');
+      throw new DataError(path, `cannot be read: ${(error as Error).message}`, 'check its permissions');
     }
     try {
       return JSON.parse(text);
     } catch {
       throw new DataError(
         path,
-        'is damaged: it is no JSON',
-        'restore the folder from a copy, or begin with another one',
+        'is damaged: it is not valid JSON',
+        'restore the folder from a backup, or start with a new one',
       );
     }
   }

@@ -126,8 +126,8 @@ test('a crashed component is reported and restarted after its back-off, and the 
     if (round === 22 || round === 30) engine.crash('c.master.scheduler.0');
   });
   expect(warnings).toEqual([
-    'c.master.scheduler.0 has crashed; it is started again in 1 s',
-    'c.master.scheduler.0 has crashed; it is started again in 10 s',
+    'c.master.scheduler.0 has crashed; restarting it in 1 s',
+    'c.master.scheduler.0 has crashed; restarting it in 10 s',
   ]);
   expect(restarts).toMatchObject({ isAlive: true, incarnation: 3 });
   expect(new Rerun(readRecordedRun(record)).play().fingerprint).toBe(fingerprint);

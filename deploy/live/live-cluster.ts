@@ -131,7 +131,7 @@ export class LiveCluster {
       { cluster: spec, part: hostPart?.part, isSupervised: true },
       (address, event, inMs) => {
         reportFailures();
-        warn(`${address} ${event}; it is started again in ${inMs / 1000} s`);
+        warn(`${address} ${event}; restarting it in ${inMs / 1000} s`);
       },
     );
     // In the run, a sync takes as long as a real one. Otherwise the run would have to wait for each of them.
@@ -202,7 +202,7 @@ function beginRecording(
   };
   return new RunRecorder(recording, header, (error) => {
     const problem = isFullDiskError(error) ? 'its disk is full' : error.message;
-    options.warn(`${recording.path} cannot be written: ${problem}. It has the run up to here; the cluster goes on`);
+    options.warn(`${recording.path} cannot be written: ${problem}. The trace ends here; the cluster keeps running`);
   });
 }
 
@@ -211,17 +211,17 @@ function contentsOf(disk: StoredDisk = new Map()): ReadonlyMap<string, readonly 
 }
 
 function describeSyncHealth(path: string, error: Error | undefined): string {
-  if (error === undefined) return `${path} can be written again: the cluster accepts changes`;
-  return `${describeFailure(path, error)}. Until then the cluster can be read, and refuses changes`;
+  if (error === undefined) return `${path} is writable again: the cluster accepts changes`;
+  return `${describeFailure(path, error)}. Until then the cluster is read-only`;
 }
 
 function describeVolumesHealth(path: string, error: Error | undefined): string {
-  if (error === undefined) return `${path} can be written again`;
-  return `${describeFailure(path, error)}. A restart would lose what pods write to volumes meanwhile`;
+  if (error === undefined) return `${path} is writable again`;
+  return `${describeFailure(path, error)}. A restart would lose what pods write to volumes in the meantime`;
 }
 
 function describeFailure(path: string, error: Error): string {
-  return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free some room there' : error.message}`;
+  return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free up some space' : error.message}`;
 }
 
 function describeLag(behindMs: number): string {

@@ -62,10 +62,10 @@ export class LiveTraffic {
 
   #start({ to, ratePerSecond, timeoutMs }: TrafficCommand & { do: 'traffic' }): TrafficStarted {
     if (!(ratePerSecond > 0 && ratePerSecond <= ratePerSecondMax)) {
-      throw new Error(`${ratePerSecond} requests a second are not possible: give up to ${ratePerSecondMax}`);
+      throw new Error(`cannot send ${ratePerSecond} requests per second: the maximum is ${ratePerSecondMax}`);
     }
     if (parseTarget(to) === undefined)
-      throw new Error(`${to} is no URL: write one such as http://shop/ or shop.default:8080`);
+      throw new Error(`${to} is not a URL: use one such as http://shop/ or shop.default:8080`);
     const { engine, spec, nodes } = this.#cluster;
     const name = `traffic-${++this.#count}`;
     const input: TrafficInput = {

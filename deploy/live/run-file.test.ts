@@ -66,7 +66,7 @@ test("a data folder stores the cluster's description, clock and keys, and names 
   expect(again.readDescription()).toMatchObject({ seed: 7, cluster: { nodes: 3 }, starts: 1 });
   expect([again.readClock(), again.readKey('ca.key')]).toEqual([1234.5, 'secret']);
   writeFileSync(join(path, 'clock.json'), '{"before"');
-  expect(() => again.readClock()).toThrow(`${join(path, 'clock.json')} is damaged: it is no JSON`);
+  expect(() => again.readClock()).toThrow(`${join(path, 'clock.json')} is damaged: it is not valid JSON`);
   writeFileSync(join(path, 'cluster.json'), '{"format": 99, "version": "9"}');
   expect(() => again.readDescription()).toThrow(DataError);
   again.lock.release();
@@ -76,5 +76,5 @@ test('a folder with other content is left alone', () => {
   const path = join(folder, 'other');
   new DataFolder(path, state).lock.release();
   writeFileSync(join(path, 'thesis.txt'), 'x');
-  expect(() => new DataFolder(path, state)).toThrow('holds something else than a cluster: thesis.txt');
+  expect(() => new DataFolder(path, state)).toThrow('is not the data folder of a cluster; it contains thesis.txt');
 });

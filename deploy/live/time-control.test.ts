@@ -63,7 +63,7 @@ test('the speed changes from now on', () => {
   pass(100);
   expect(engine.now() - now).toBeGreaterThan(900);
   expect(() => controlTime(engine, { do: 'speed', speed: 0 })).toThrow(
-    '0 is no speed: give a number up to 1000, or "max"',
+    '0 is not a valid speed: use a number up to 1000, or "max"',
   );
 });
 

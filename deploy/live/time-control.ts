@@ -45,7 +45,7 @@ export function controlTime(engine: Engine, request: TimeRequest): TimeAnswer {
 /** Returns a speed that a run can have. @throws Error for another one */
 export function checkedSpeed(speed: unknown): number | 'max' {
   if (speed === 'max' || (typeof speed === 'number' && speed > 0 && speed <= speedMax)) return speed;
-  throw new Error(`${JSON.stringify(speed)} is no speed: give a number up to ${speedMax}, or "max"`);
+  throw new Error(`${JSON.stringify(speed)} is not a valid speed: use a number up to ${speedMax}, or "max"`);
 }
 
 function step(engine: Engine, goal: StepGoal): Pick<TimeAnswer, 'message' | 'isCutShort'> {

@@ -107,7 +107,7 @@ test('a folder with damaged volumes is refused, unless the loss is accepted', as
   const disk = join(root, 'damaged', 'volumes');
   const journal = join(disk, readdirSync(disk).find((name) => name.startsWith('journal')) ?? '');
   writeFileSync(journal, readFileSync(journal, 'latin1').replace('the first file', 'the First file'), 'latin1');
-  expect(() => openFolder('damaged').volumes()).toThrow(/files in the volumes of c.node.node-1.runtime have decayed/);
+  expect(() => openFolder('damaged').volumes()).toThrow(/files in the volumes of c.node.node-1.runtime are corrupted/);
   expect(openFolder('damaged').volumes({ acceptsLoss: true }).contents().size).toBe(1);
 });
 

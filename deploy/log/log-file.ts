@@ -27,7 +27,7 @@ export class LogFile {
     try {
       this.#file = destination({ dest: path, append: true, sync: true, mode: fileMode, maxLength: waitingMax });
     } catch (error) {
-      throw new FileError(path, `cannot be written: ${(error as Error).message}`, 'name another file for --log');
+      throw new FileError(path, `cannot be written: ${(error as Error).message}`, 'choose another file for --log');
     }
     this.#file.on('error', (error: Error) => this.#handleFailure(error));
     this.#file.on('drop', () => {
@@ -54,7 +54,7 @@ export class LogFile {
       closeSync(openSync(this.#path, 'a', fileMode));
       this.#file.reopen();
     } catch (error) {
-      this.#report(`the log ${this.#path} cannot be opened again: ${(error as Error).message}`);
+      this.#report(`the log ${this.#path} cannot be reopened: ${(error as Error).message}`);
     }
   }
 
@@ -65,7 +65,7 @@ export class LogFile {
   #handleFailure(error: Error): void {
     if (this.#isFailing) return;
     this.#isFailing = true;
-    this.#report(`the log ${this.#path} cannot be written: ${error.message}. The process goes on`);
+    this.#report(`the log ${this.#path} cannot be written: ${error.message}. The process keeps running`);
   }
 
   #handleSuccess(): void {
@@ -73,6 +73,6 @@ export class LogFile {
     this.#isFailing = false;
     const lost = this.#lost;
     this.#lost = 0;
-    this.#report(`the log ${this.#path} can be written again${lost === 0 ? '' : `; ${lost} lines of it are lost`}`);
+    this.#report(`the log ${this.#path} is writable again${lost === 0 ? '' : `; ${lost} lines were lost`}`);
   }
 }

@@ -45,7 +45,7 @@ function report(address: string, slow: readonly SeenRequest[], log: Log): void {
     .map(({ about, ms, stage }) => `${about} (${(ms / 1000).toFixed(1)} s, last ${stage})`);
   const more = slow.length > namedMax ? ` and ${slow.length - namedMax} more` : '';
   const { name, ...actor } = nameActor(address);
-  log.write('warn', `${name}: took long for ${named.join(', ')}${more}`, {
+  log.write('warn', `${name}: slow for ${named.join(', ')}${more}`, {
     ...actor,
     actor: address,
     requests: slow.length,

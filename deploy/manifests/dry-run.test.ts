@@ -71,7 +71,7 @@ test.each([
     'a text that YAML reads as another type',
     ['labels: {app: web}', 'labels: {app: yes}'],
     'web.yaml:10:16: ReplicationController "web": spec.template.metadata.labels.app: json: cannot unmarshal bool into Go struct field ObjectMeta.spec.template.metadata.labels of type string',
-    'quote it: without quotes, yes, no, on, off, true and false are no texts',
+    'quote it: unquoted yes, no, on, off, true and false are booleans',
   ],
   [
     'a bad quantity',
@@ -89,7 +89,7 @@ test.each([
     'a selector that the template does not match',
     ['selector: {app: web}\n  template', 'selector: {app: www}\n  template'],
     'web.yaml:10:7: ReplicationController "web": spec.template.metadata.labels: Invalid value: {"app":"web"}: `selector` does not match template `labels`',
-    'give the template every label that the selector asks for',
+    'add every label in the selector to the template',
   ],
   [
     'a bad label',
@@ -119,7 +119,7 @@ test.each([
     'a port out of range',
     ['nodePort: 30080', 'nodePort: 8080'],
     'web.yaml:29:5: Service "web": spec.ports[0].nodePort: Invalid value: 8080: provided port is not in the valid range. The range of valid ports is 30000-32767',
-    'choose one in that range, or leave it out to be given a free one',
+    'choose one in that range, or omit it to have one allocated',
   ],
 ])('reports this problem: %s', (_, [from = '', to = ''], what, fix) => {
   expect(web).toContain(from);
@@ -148,9 +148,9 @@ test('an item of a list with the wrong type is reported like a field of a map, a
     .replace('- containerPort: 80', "- '80'\n        - containerPort: 0");
   expect(refusals(bad)).toEqual([
     'web.yaml:15:24: ReplicationController "web": spec.template.spec.containers[0].args[1]: json: cannot unmarshal number into Go struct field Container.spec.template.spec.containers.args of type string\n    fix: quote it, as in \'8080\'',
-    'web.yaml:15:30: ReplicationController "web": spec.template.spec.containers[0].args[2]: json: cannot unmarshal bool into Go struct field Container.spec.template.spec.containers.args of type string\n    fix: quote it: without quotes, yes, no, on, off, true and false are no texts',
+    'web.yaml:15:30: ReplicationController "web": spec.template.spec.containers[0].args[2]: json: cannot unmarshal bool into Go struct field Container.spec.template.spec.containers.args of type string\n    fix: quote it: unquoted yes, no, on, off, true and false are booleans',
     'web.yaml:17:11: ReplicationController "web": spec.template.spec.containers[0].ports[0]: json: cannot unmarshal string into Go struct field Container.spec.template.spec.containers.ports of type v1.ContainerPort\n    fix: write a map: each field on a line as "name: value"',
-    'web.yaml:18:11: ReplicationController "web": spec.template.spec.containers[0].ports[1].containerPort: Required value\n    fix: complete it as the message says',
+    'web.yaml:18:11: ReplicationController "web": spec.template.spec.containers[0].ports[1].containerPort: Required value\n    fix: add what the message asks for',
   ]);
 });
 
@@ -159,7 +159,7 @@ test('a namespace must exist before the objects in it', () => {
   const inShop = web.replace('name: web\nspec:\n  replicas', 'name: web\n  namespace: shop\nspec:\n  replicas');
   expect(refusals(`${namespace}---\n${inShop}`)).toEqual([]);
   expect(refusals(inShop)).toEqual([
-    'web.yaml:5:3: ReplicationController "web": metadata.namespace: namespaces "shop" not found\n    fix: add a manifest of the Namespace "shop" before this one',
+    'web.yaml:5:3: ReplicationController "web": metadata.namespace: namespaces "shop" not found\n    fix: add a manifest for the Namespace "shop" before this one',
   ]);
   expect(refusals(`${inShop}---\n${namespace}`)).toEqual([
     'web.yaml:5:3: ReplicationController "web": metadata.namespace: namespaces "shop" not found\n    fix: apply the Namespace at web.yaml:32:1 before this one',
@@ -169,7 +169,7 @@ test('a namespace must exist before the objects in it', () => {
 test('two Services cannot have the same node port', () => {
   const other = web.slice(web.indexOf('---')).replace('name: web', 'name: other');
   expect(refusals(web + other)).toEqual([
-    'web.yaml:40:5: Service "other": spec.ports[0].nodePort: Invalid value: 30080: provided port is already allocated\n    fix: choose another one, or leave it out to be given a free one',
+    'web.yaml:40:5: Service "other": spec.ports[0].nodePort: Invalid value: 30080: provided port is already allocated\n    fix: choose another one, or omit it to have one allocated',
   ]);
 });
 

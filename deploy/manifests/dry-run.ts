@@ -51,7 +51,7 @@ function startServer(settings: Settings): Kubectl {
   const admin = new Kubectl(cluster);
   const end = engine.now() + startTimeoutMs;
   while (!admin.isServed()) {
-    if (engine.now() > end) throw new Error('the API server of the rehearsal did not come up');
+    if (engine.now() > end) throw new Error('the API server for the dry run did not start');
     engine.runFor(100);
   }
   return admin;
@@ -224,7 +224,7 @@ function withNamespaceFix(problem: ManifestProblem, manifest: Manifest, all: rea
   const later = all.find(({ kind, object }) => kind.kind === 'Namespace' && object.metadata.name === name);
   const fix =
     later === undefined
-      ? `add a manifest of the Namespace "${name}" before this one`
+      ? `add a manifest for the Namespace "${name}" before this one`
       : `apply the Namespace at ${formatPosition(later.position)} before this one`;
   return { ...problem, ...manifest.locate('metadata.namespace'), field: 'metadata.namespace', fix };
 }

@@ -27,11 +27,11 @@ export function filesOf(path: string, from: string, files = disk): { files: stri
     if (found.length > 0) return { files: found, problems: [] };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    return refuse(`the path cannot be read: ${code}`, 'name a file or a folder that you may read');
+    return refuse(`the path cannot be read: ${code}`, 'choose a file or folder that you can read');
   }
   return refuse(
-    'the folder holds no manifests: recognized file extensions are [.json .yaml .yml]',
-    'name the files themselves, or another folder',
+    'the folder contains no manifests: recognized file extensions are [.json .yaml .yml]',
+    'pass the files themselves, or another folder',
   );
 }
 
@@ -50,5 +50,7 @@ function suggestionFor(file: string, files: Files): string {
     files.kindOf(folder) === 'folder'
       ? closestWord(file.slice(folder === '.' ? 0 : folder.length + 1), files.list(folder))
       : undefined;
-  return close === undefined ? 'paths count from the file that names them' : `do you mean "${join(folder, close)}"?`;
+  return close === undefined
+    ? 'paths are relative to the file that contains them'
+    : `did you mean "${join(folder, close)}"?`;
 }

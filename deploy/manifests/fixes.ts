@@ -28,8 +28,8 @@ export function fixForUnknownField({ apiVersion, kind }: KubernetesObject, field
     return { fix: `write "${close}" instead of "${name}"`, intendedField: pathOf([...path, close]) };
   const otherPath = findNearby(name, path, nodes);
   if (otherPath !== undefined) return { fix: `write it as "${otherPath}"`, intendedField: otherPath };
-  const known = siblings.length <= listedFieldsMax ? `: the fields here are ${siblings.sort().join(', ')}` : '';
-  return { fix: `take it out${known}` };
+  const known = siblings.length <= listedFieldsMax ? `: valid fields are ${siblings.sort().join(', ')}` : '';
+  return { fix: `remove it${known}` };
 }
 
 function fieldsOf(node: SchemaNode | undefined): string[] {
@@ -71,39 +71,36 @@ function isObject(node: SchemaNode, field: string): boolean {
 
 /** Fixes by a pattern of the message. The first that matches counts. */
 const fixes: readonly [pattern: RegExp, fix: (...groups: string[]) => string][] = [
-  [/`selector` does not match template `labels`/, () => 'give the template every label that the selector asks for'],
+  [/`selector` does not match template `labels`/, () => 'add every label in the selector to the template'],
   [/quantities must|quantity's suffix/, () => 'write a quantity such as 250m, 2, 64Mi or 1Gi'],
   [/cannot unmarshal number.* of type string/, () => "quote it, as in '8080'"],
-  [
-    /cannot unmarshal bool.* of type string/,
-    () => 'quote it: without quotes, yes, no, on, off, true and false are no texts',
-  ],
+  [/cannot unmarshal bool.* of type string/, () => 'quote it: unquoted yes, no, on, off, true and false are booleans'],
   [/cannot unmarshal .* of type int/, () => 'write a whole number, without quotes'],
   [/cannot unmarshal .* of type bool/, () => 'write true or false, without quotes'],
   [/cannot unmarshal .* of type \[\]/, () => 'write a list: each item on a line that begins with "- "'],
   [/cannot unmarshal .* of type (map|v1\.)/, () => 'write a map: each field on a line as "name: value"'],
-  [/cannot unmarshal .* of type string/, () => 'write a text'],
+  [/cannot unmarshal .* of type string/, () => 'write a string'],
   [/cannot parse .* as "2006"/, () => 'write a time such as 2024-05-01T12:00:00Z'],
   [/^Invalid value: "([^"]*)".*lowercase RFC 1123/, (name) => fixForName(name)],
   [/\(e\.g\. '([^']*)'/, (example) => `write it like "${example}"`],
   [/^Unsupported value: "([^"]*)": supported values: (.*)$/, (value, allowed) => fixForValue(value, allowed)],
-  [/field is immutable/, () => 'leave it as it was applied first, or delete the object before'],
-  [/already allocated/, () => 'choose another one, or leave it out to be given a free one'],
-  [/not in the valid range/, () => 'choose one in that range, or leave it out to be given a free one'],
-  [/must specify a handler type/, () => 'give it one of exec, grpc, httpGet and tcpSocket'],
+  [/field is immutable/, () => 'keep the original value, or delete the object first'],
+  [/already allocated/, () => 'choose another one, or omit it to have one allocated'],
+  [/not in the valid range/, () => 'choose one in that range, or omit it to have one allocated'],
+  [/must specify a handler type/, () => 'add one of exec, grpc, httpGet or tcpSocket'],
   [/must be (greater than or equal to 0|non-negative(?! and))/, () => 'write 0 or more'],
   [/must be between (\d+) and (\d+)/, (low, high) => `write a number from ${low} to ${high}`],
   [/must be no more than (\d+) characters/, (most) => `shorten it to ${most} characters`],
-  [/must be less than or equal to (\w+) limit/, () => 'ask for no more than the limit, or raise the limit'],
+  [/must be less than or equal to (\w+) limit/, () => 'request no more than the limit, or raise the limit'],
 ];
 
 const fixOfReason: Readonly<Record<string, string>> = {
-  FieldValueRequired: 'complete it as the message says',
-  FieldValueDuplicate: 'give each its own',
-  FieldValueForbidden: 'take it out',
+  FieldValueRequired: 'add what the message asks for',
+  FieldValueDuplicate: 'make each one unique',
+  FieldValueForbidden: 'remove it',
   FieldValueTooLong: 'shorten it',
-  FieldValueTooMany: 'take some out',
-  FieldValueNotFound: 'name one that is there',
+  FieldValueTooMany: 'remove some',
+  FieldValueNotFound: 'refer to one that exists',
   FieldValueNotSupported: 'use one of the supported values',
 };
 
@@ -121,7 +118,7 @@ export function fixFor(object: KubernetesObject, { message = '', reason = '', fi
 function fixForName(name = ''): string {
   const plain = name.toLowerCase().replace(/[^a-z0-9.]+/g, '-');
   const allowed = withoutTrailing(plain.replace(/^[-.]+/, ''), '-.');
-  return allowed === '' ? 'use lower case letters, digits and "-"' : `write it as "${allowed}"`;
+  return allowed === '' ? 'use lowercase letters, digits and "-"' : `write it as "${allowed}"`;
 }
 
 function isAbsent(value: unknown): boolean {

@@ -167,28 +167,28 @@ describe('YAML', () => {
   });
 
   test.each([
-    [pod('a', 'spec: {a: .nan}'), 'a.yaml:4:11: .nan is no number of JSON', 'quote it if it is a text'],
+    [pod('a', 'spec: {a: .nan}'), 'a.yaml:4:11: .nan is not a valid JSON number', 'quote it if it is a string'],
     [
       pod('a', 'spec: {a: 9007199254740993}'),
-      'a.yaml:4:11: 9007199254740993 has more digits than a number can keep here (9007199254740991 at most)',
-      'quote it if it is a text',
+      'a.yaml:4:11: 9007199254740993 is too large to be stored exactly (the maximum is 9007199254740991)',
+      'quote it if it is a string',
     ],
     [
       'apiVersion: v1\nmetadata:\n\tname: a',
       'a.yaml:3:1: not valid YAML: a tab is used for indentation',
-      'indent with blanks',
+      'indent with spaces',
     ],
     [
       'metadata:\n   name: a\n  labels: {}',
-      'a.yaml:3:1: not valid YAML: this line is indented by another amount than its neighbours',
-      'indent all fields of one map alike',
+      'a.yaml:3:1: not valid YAML: this line is indented differently from the lines around it',
+      'indent all fields of a map equally',
     ],
     [
       'kind: Pod: x',
       'a.yaml:1:7: not valid YAML: a map begins in the middle of a line',
-      'quote a text that holds ": ", or begin a new line',
+      'quote a string that contains ": ", or start a new line',
     ],
-    ['spec: {}\nspec: {}', 'a.yaml:2:1: not valid YAML: this key is in the map already', 'take one of the two away'],
+    ['spec: {}\nspec: {}', 'a.yaml:2:1: not valid YAML: duplicate key', 'remove one of the two'],
   ])('%j is refused', (text, what, fix) => {
     expect(problemsOf(text)).toEqual([`${what}\n    fix: ${fix}`]);
   });
@@ -196,7 +196,7 @@ describe('YAML', () => {
 
 describe('a value that is not an API object is refused:', () => {
   test.each([
-    ['- a', 'a.yaml:1:1: an object is a map, not a list', 'write its apiVersion, kind and metadata'],
+    ['- a', 'a.yaml:1:1: an object must be a map, not a list', 'add apiVersion, kind and metadata'],
     [
       'kind: Deployment\nmetadata: {name: a}',
       'a.yaml:1:1: Deployment "a": apiVersion not set',
@@ -210,12 +210,12 @@ describe('a value that is not an API object is refused:', () => {
     ],
     [
       'apiVersion: v1\nkind: Pod\nmetadata: {name: 3}',
-      'a.yaml:3:12: Pod: metadata.name: must be a text, not a number',
+      'a.yaml:3:12: Pod: metadata.name: must be a string, not a number',
       "quote it: name: '3'",
     ],
     [
       'apiVersion: v1\nkind: Pod\nmetadata: {name: {a: b}}',
-      'a.yaml:3:12: Pod: metadata.name: must be a text, not a map',
+      'a.yaml:3:12: Pod: metadata.name: must be a string, not a map',
       'give it a name under "metadata:"',
     ],
     [
@@ -231,7 +231,7 @@ describe('a value that is not an API object is refused:', () => {
     [
       'apiVersion: v1\nkind: Deploymnt\nmetadata: {name: a}',
       'a.yaml:2:1: Deploymnt "a": no matches for kind "Deploymnt" in version "v1"',
-      'do you mean "Deployment" of "apiVersion: apps/v1"?',
+      'did you mean "Deployment" in "apiVersion: apps/v1"?',
     ],
     [
       'apiVersion: extensions/v1beta1\nkind: Deployment\nmetadata: {name: a}',
@@ -241,12 +241,12 @@ describe('a value that is not an API object is refused:', () => {
     [
       'apiVersion: example.com/v1\nkind: Unicorn\nmetadata: {name: a}',
       'a.yaml:2:1: Unicorn "a": no matches for kind "Unicorn" in version "example.com/v1"',
-      'add the CustomResourceDefinition of the kind, before it',
+      'add the CustomResourceDefinition for this kind before it',
     ],
     [
       'apiVersion: chaos-mesh.org/v1alpha1\nkind: PodChaos\nmetadata: {name: a}',
       'a.yaml:2:1: PodChaos "a": no matches for kind "PodChaos" in version "chaos-mesh.org/v1alpha1"',
-      'make a story of the file with "troupe import"',
+      'convert the file to a story with "troupe import"',
     ],
   ])('%j', (text, what, fix) => {
     expect(problemsOf(text)).toEqual([`${what}\n    fix: ${fix}`]);
@@ -258,13 +258,13 @@ describe('a value that is not an API object is refused:', () => {
     expect(problems.map(({ line, what }) => `${line} ${what}`)).toEqual([
       '1 apiVersion not set',
       '1 Required value: name or generateName is required',
-      '10 not valid YAML: this line is indented by another amount than its neighbours',
+      '10 not valid YAML: this line is indented differently from the lines around it',
     ]);
   });
 
   test('the same object twice is reported', () => {
     expect(problemsOf(`${pod('a')}---\n${pod('b')}---\n${pod('a')}`)).toEqual([
-      'a.yaml:9:1: Pod "a": metadata.name: the same object is at a.yaml:1:1 already\n    fix: take one of the two away, or give it another name or namespace',
+      'a.yaml:9:1: Pod "a": metadata.name: the same object is already defined at a.yaml:1:1\n    fix: remove one of the two, or change its name or namespace',
     ]);
   });
 });
@@ -339,7 +339,7 @@ describe('manifests from paths', () => {
     const file = join(folder, 'latin1.txt');
     writeFileSync(file, Buffer.from(pod('grüße'), 'latin1'));
     expect(readManifests([file]).problems.map(formatProblem)).toEqual([
-      `${file}: the file is no UTF-8 text: look at line 3\n    fix: save it as UTF-8`,
+      `${file}: the file is not valid UTF-8: see line 3\n    fix: save it as UTF-8`,
     ]);
   });
 
@@ -347,8 +347,8 @@ describe('manifests from paths', () => {
     const file = (name: string) => join(folder, name);
     expect(readManifests(['al', 'none', 'quite-another'], { from: folder }).problems.map(formatProblem)).toEqual([
       `${file('al')}: the path "al" does not exist\n    fix: do you mean "${file('all')}"?`,
-      `${file('none')}: the folder holds no manifests: recognized file extensions are [.json .yaml .yml]\n    fix: name the files themselves, or another folder`,
-      `${file('quite-another')}: the path "quite-another" does not exist\n    fix: paths count from the file that names them`,
+      `${file('none')}: the folder contains no manifests: recognized file extensions are [.json .yaml .yml]\n    fix: pass the files themselves, or another folder`,
+      `${file('quite-another')}: the path "quite-another" does not exist\n    fix: paths are relative to the file that contains them`,
     ]);
     expect(() => loadManifests(['al'], { from: folder })).toThrow(ManifestError);
   });

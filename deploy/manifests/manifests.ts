@@ -133,7 +133,7 @@ function duplicateProblem({ kind, object, position }: Manifest, before: Manifest
     ...position,
     object: `${kind.kind} "${object.metadata.name}"`,
     field: 'metadata.name',
-    what: `the same object is at ${formatPosition(before.position)} already`,
-    fix: 'take one of the two away, or give it another name or namespace',
+    what: `the same object is already defined at ${formatPosition(before.position)}`,
+    fix: 'remove one of the two, or change its name or namespace',
   };
 }

@@ -50,12 +50,12 @@ export function readObject(
   kinds: KindLookup,
 ): { manifests: Manifest[]; problems: ManifestProblem[] } {
   if (!isFields(value)) {
-    const what = `an object is a map, not ${kindOfValue(value)}`;
-    const problem = { ...position, object: '', field: '', what, fix: 'write its apiVersion, kind and metadata' };
+    const what = `an object must be a map, not ${kindOfValue(value)}`;
+    const problem = { ...position, object: '', field: '', what, fix: 'add apiVersion, kind and metadata' };
     return { manifests: [], problems: [problem] };
   }
   if (isStory(value)) {
-    const fix = `play it with "troupe run ${position.file}", and keep it apart from the manifests`;
+    const fix = `run it with "troupe run ${position.file}", and keep it separate from the manifests`;
     return {
       manifests: [],
       problems: [{ ...position, object: '', field: '', what: 'is a story, not a manifest', fix }],
@@ -129,7 +129,7 @@ function kindProblems(value: Fields, kinds: KindLookup): FieldProblem[] {
 function missingField(value: Fields, field: string, line: string): FieldProblem {
   const current = value[field];
   if (current !== undefined && current !== null && current !== '') {
-    return { field, what: `must be a text, not ${kindOfValue(current)}`, fix: `write it as in "${line}"` };
+    return { field, what: `must be a string, not ${kindOfValue(current)}`, fix: `write it as in "${line}"` };
   }
   const others = Object.keys(value).filter((key) => !['apiVersion', 'kind', 'metadata', 'spec'].includes(key));
   const close = field in value ? undefined : closestWord(field, others);
@@ -144,7 +144,7 @@ function missingField(value: Fields, field: string, line: string): FieldProblem 
 /** Experiments and recordings, which are no manifests: `apiVersion kind`. */
 const importedKinds = /^(chaos-mesh\.org|litmuschaos\.io|action\.kwok\.x-k8s\.io)\/|^audit\.k8s\.io\/\S+ Event/;
 
-const addDefinition = 'add the CustomResourceDefinition of the kind, before it';
+const addDefinition = 'add the CustomResourceDefinition for this kind before it';
 
 function nearestKind(
   apiVersion: string,
@@ -152,7 +152,7 @@ function nearestKind(
   custom: readonly ResourceKind[],
 ): { field: string; fix: string } {
   if (importedKinds.test(`${apiVersion} ${kind}`))
-    return { field: 'kind', fix: 'make a story of the file with "troupe import"' };
+    return { field: 'kind', fix: 'convert the file to a story with "troupe import"' };
   const group = apiVersion.includes('/') ? textBefore(apiVersion, '/') : '';
   // The group of an add-on has a dot. It may have kinds with the names of built-in ones, as Knative's `Service`.
   const isMeant = (other: string) => group.length < 254 && editsBetween(other, group) <= 2;
@@ -174,7 +174,7 @@ function nearestKind(
   const version = apiVersionOf(intended);
   return {
     field: 'kind',
-    fix: version === apiVersion ? `do you mean "${close}"?` : `do you mean "${close}" of "apiVersion: ${version}"?`,
+    fix: version === apiVersion ? `did you mean "${close}"?` : `did you mean "${close}" in "apiVersion: ${version}"?`,
   };
 }
 
@@ -186,7 +186,7 @@ function nameProblems({ metadata }: Fields): FieldProblem[] {
   const { name, generateName } = metadata;
   if (typeof name === 'string' && name !== '') return [];
   if (name !== undefined && name !== null && name !== '') {
-    const what = `must be a text, not ${kindOfValue(name)}`;
+    const what = `must be a string, not ${kindOfValue(name)}`;
     const fix = typeof name === 'object' ? missingName.fix : `quote it: name: '${name}'`;
     return [{ field: 'metadata.name', what, fix }];
   }
@@ -220,7 +220,7 @@ function kindOfValue(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return 'a list';
   return (
-    { object: 'a map', string: 'a text', number: 'a number', boolean: 'true or false' }[typeof value as string] ??
+    { object: 'a map', string: 'a string', number: 'a number', boolean: 'true or false' }[typeof value as string] ??
     'this'
   );
 }

@@ -47,8 +47,8 @@ function renderProject(folder: string, files: Files): string {
   const isMissing = commands.length > 1 ? `neither ${missing} is` : `${missing} is not`;
   throw new FileError(
     folder,
-    `is made for ${tool}, and ${isMissing} installed here`,
-    `render it where it is, and name the new file: ${commandLine(program, options)} > manifests.yaml`,
+    `needs ${tool}, but ${isMissing} installed`,
+    `render it on a machine that has the tool, and pass the result: ${commandLine(program, options)} > manifests.yaml`,
   );
 }
 

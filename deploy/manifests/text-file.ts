@@ -72,7 +72,7 @@ class FileDecoder {
 
   #error(line: number): FileError {
     const encoding = this.#decoder?.encoding.toUpperCase().slice(0, 6).replace(/-$/, '');
-    return new FileError(this.#path, `is no ${encoding} text: look at line ${line}`, 'save it as UTF-8');
+    return new FileError(this.#path, `is not valid ${encoding}: see line ${line}`, 'save it as UTF-8');
   }
 }
 

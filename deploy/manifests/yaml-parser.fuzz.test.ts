@@ -44,7 +44,7 @@ test.each([
   // Regression: this became an object that contains itself.
   ['itself', 'a: &a [*a]', 'an anchor contains itself'],
   // Regression: this was accepted, and no text could be made of it any more.
-  ['much text', `a: &a ${'x'.repeat(1e6)}\nb: [${'*a,'.repeat(50)}]`, 'the aliases stand for too much text'],
+  ['much text', `a: &a ${'x'.repeat(1e6)}\nb: [${'*a,'.repeat(50)}]`, 'the aliases expand to too much text'],
 ])('an alias that stands for %s is refused', (_, text, message) => {
   expect(() => parseSmallYaml(text)).toThrow(message);
 });

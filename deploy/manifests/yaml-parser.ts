@@ -124,7 +124,7 @@ function findAliasProblem(contents: unknown, references: number): string | undef
   if (references > referencesMax) return `more than ${referencesMax} anchors and aliases`;
   const size = sizeOfAliases(contents, new Map());
   if (size <= aliasedCharactersMax) return undefined;
-  return size === Number.POSITIVE_INFINITY ? 'an anchor contains itself' : 'the aliases stand for too much text';
+  return size === Number.POSITIVE_INFINITY ? 'an anchor contains itself' : 'the aliases expand to too much text';
 }
 
 /** Returns how many characters the aliases in a node stand for. `sizes` has those of the anchors before it. */

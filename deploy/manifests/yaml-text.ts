@@ -162,37 +162,37 @@ function stepIntoList(items: readonly unknown[], path: string): Step {
 
 function problemOf(error: YAMLParseError, placeAt: (offset: number) => FilePosition): ManifestProblem {
   if (error.code === 'TAG_RESOLVE_FAILED')
-    return { ...placeAt(error.pos[0]), object: '', field: '', what: error.message, fix: 'quote it if it is a text' };
+    return { ...placeAt(error.pos[0]), object: '', field: '', what: error.message, fix: 'quote it if it is a string' };
   const { what, fix } = explainParserError(error);
   return { ...placeAt(error.pos[0]), object: '', field: '', what: `not valid YAML: ${what}`, fix };
 }
 
 /** Returns what is wrong in a text, and the usual fix. */
 export function explainParserError({ code, message }: YAMLParseError): { what: string; fix: string } {
-  const [what, fix] = parserErrors[code] ?? [message, 'write valid YAML here'];
+  const [what, fix] = parserErrors[code] ?? [message, 'fix the YAML here'];
   return { what, fix };
 }
 
 /** Explanations of the parser's error codes, each with the usual fix. */
 const parserErrors: Readonly<Partial<Record<YAMLParseError['code'], readonly [what: string, fix: string]>>> = {
-  ALIAS_PROPS: ['an alias has an anchor or a tag', 'take the anchor or the tag away'],
-  BAD_ALIAS: ['an alias has no name', 'name an anchor after the "*", or quote the text'],
-  BAD_INDENT: ['this line is indented by another amount than its neighbours', 'indent all fields of one map alike'],
-  BAD_SCALAR_START: ['a plain text cannot start with this character', 'quote the text'],
-  BLOCK_AS_IMPLICIT_KEY: ['a map begins in the middle of a line', 'quote a text that holds ": ", or begin a new line'],
-  BLOCK_IN_FLOW: ['a block begins inside brackets', 'write lists and maps inside brackets in brackets too'],
-  DUPLICATE_KEY: ['this key is in the map already', 'take one of the two away'],
-  MISSING_CHAR: ['a character is missing', 'look for a ":" without a blank, a quote or a bracket that is not closed'],
-  MULTILINE_IMPLICIT_KEY: [
-    'a key goes over several lines',
-    'look for a missing ":" or a line that is indented too little',
+  ALIAS_PROPS: ['an alias has an anchor or a tag', 'remove the anchor or the tag'],
+  BAD_ALIAS: ['an alias has no name', 'put the name of an anchor after the "*", or quote the string'],
+  BAD_INDENT: ['this line is indented differently from the lines around it', 'indent all fields of a map equally'],
+  BAD_SCALAR_START: ['an unquoted string cannot start with this character', 'quote the string'],
+  BLOCK_AS_IMPLICIT_KEY: [
+    'a map begins in the middle of a line',
+    'quote a string that contains ": ", or start a new line',
   ],
+  BLOCK_IN_FLOW: ['a block begins inside brackets', 'inside brackets, nested lists and maps need brackets too'],
+  DUPLICATE_KEY: ['duplicate key', 'remove one of the two'],
+  MISSING_CHAR: ['a character is missing', 'look for a ":" without a space after it, or an unclosed quote or bracket'],
+  MULTILINE_IMPLICIT_KEY: ['a key spans several lines', 'look for a missing ":" or a line that is not indented enough'],
   NON_STRING_KEY: [
     'a map or a list is used as a key',
-    'quote a text that begins with "{" or "[", and render templates ({{ … }}) before',
+    'quote a string that starts with "{" or "[", and render templates ({{ … }}) first',
   ],
-  TAB_AS_INDENT: ['a tab is used for indentation', 'indent with blanks'],
-  UNEXPECTED_TOKEN: ['something stands here that does not belong here', 'look for a missing ":", "-", quote or blank'],
+  TAB_AS_INDENT: ['a tab is used for indentation', 'indent with spaces'],
+  UNEXPECTED_TOKEN: ['unexpected text', 'look for a missing ":", "-", quote or space'],
 };
 
 const decimal = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;
@@ -214,7 +214,7 @@ const uint64Limit = 2n ** 64n;
  */
 function resolveNumber(text: string, refuse: (message: string) => void): number | string {
   if (/^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/.test(text)) {
-    refuse(`${text} is no number of JSON`);
+    refuse(`${text} is not a valid JSON number`);
     return text;
   }
   if (text.startsWith('.') && !fraction.test(text)) return text;
@@ -222,7 +222,7 @@ function resolveNumber(text: string, refuse: (message: string) => void): number 
   const integer = parseInteger(plain);
   if (integer !== undefined) {
     const isExact = String(Number(integer)) === String(integer) || integer >= int64Limit;
-    if (!isExact) refuse(`${text} has more digits than a number can keep here (${Number.MAX_SAFE_INTEGER} at most)`);
+    if (!isExact) refuse(`${text} is too large to be stored exactly (the maximum is ${Number.MAX_SAFE_INTEGER})`);
     return Number(integer);
   }
   const number = decimal.test(plain) ? Number(plain) : Number.NaN;

@@ -42,49 +42,49 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   {
     name: 'troupe_lag_seconds',
     type: 'gauge',
-    help: 'How far the actors are behind the clock. More than a second for long: the machine is too slow for this host.',
+    help: 'How far the actors lag behind the clock. If this stays above a second, the machine is too slow for this host.',
     read: ({ engine }) => engine.lagMs() / 1000,
   },
   {
     name: 'troupe_messages_total',
     type: 'counter',
-    help: 'Messages that actors of this host have received.',
+    help: 'Messages received by actors on this host.',
     read: ({ engine }) => engine.statistics.messages,
   },
   {
     name: 'troupe_messages_dropped_total',
     type: 'counter',
-    help: 'Messages that reached no actor: a fault dropped them, or their receiver had ended.',
+    help: 'Messages that reached no actor: a fault dropped them, or their receiver had stopped.',
     read: ({ engine }) => engine.statistics.dropped,
   },
   {
     name: 'troupe_actors',
     type: 'gauge',
-    help: 'Living actors.',
+    help: 'Running actors.',
     read: ({ engine }) => engine.actorCount(),
   },
   {
     name: 'troupe_actor_failures_total',
     type: 'counter',
-    help: 'Actors that ended with an error of their program. Please report each one.',
+    help: 'Actors that crashed because of a bug. Please report each one.',
     read: ({ engine }) => engine.failures.length,
   },
   {
     name: 'troupe_controller_queue_length',
     type: 'gauge',
-    help: 'Objects that wait for a controller. Only the host of the leading controller manager has them.',
+    help: 'Objects in the work queue of a controller. Reported only by the host of the leading controller manager.',
     read: readControllerQueues,
   },
   {
     name: 'troupe_unwritable_folders',
     type: 'gauge',
-    help: 'Data folders that cannot be written, such as on a full disk. Until then the cluster refuses changes.',
+    help: 'Data folders that cannot be written, for example on a full disk. The cluster is read-only while there are any.',
     read: ({ unwritableFolders }) => unwritableFolders().length,
   },
   {
     name: 'troupe_nodes',
     type: 'gauge',
-    help: 'Nodes of the whole cluster by state. Each host with an API server counts all: take the largest, not the sum.',
+    help: 'Nodes in the whole cluster, by state. Every host with an API server counts all of them: use max, not sum.',
     read: ({ nodesByState }) => {
       const counts = nodesByState?.();
       return counts && [...counts].map(([state, count]) => [{ state }, count]);
@@ -93,13 +93,13 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   ofNetwork({
     name: 'troupe_hosts',
     type: 'gauge',
-    help: 'Hosts that have joined the cluster and not left it, as this host knows it. Lost ones count, too.',
+    help: 'Hosts that have joined the cluster and not left, as seen by this host. Includes lost hosts.',
     read: ({ hosts }) => hosts(),
   }),
   ofNetwork({
     name: 'troupe_lease_valid',
     type: 'gauge',
-    help: '1 while the lease of this host is certainly valid. At 0 it sends and receives nothing.',
+    help: '1 while the lease of this host is known to be valid. At 0 the host sends and receives nothing.',
     read: ({ lease }) => Number(lease.isCertainlyValid()),
   }),
   ofNetwork({
@@ -117,7 +117,7 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   ofNetwork({
     name: 'troupe_nats_reconnects_total',
     type: 'counter',
-    help: 'How often the connection to NATS was made again.',
+    help: 'Reconnections to NATS.',
     read: ({ transport }) => transport.statistics.reconnects,
   }),
   {
@@ -129,19 +129,19 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   ofNetwork({
     name: 'troupe_remote_messages_sent_total',
     type: 'counter',
-    help: 'Messages to actors of other hosts.',
+    help: 'Messages sent to actors on other hosts.',
     read: ({ transport }) => transport.statistics.sent.envelopes,
   }),
   ofNetwork({
     name: 'troupe_remote_messages_received_total',
     type: 'counter',
-    help: 'Messages from actors of other hosts.',
+    help: 'Messages received from actors on other hosts.',
     read: ({ transport }) => transport.statistics.received.envelopes,
   }),
   ofNetwork({
     name: 'troupe_remote_messages_lost_total',
     type: 'counter',
-    help: 'Messages between hosts that were lost, by reason. Those that wait for a reply ask again.',
+    help: 'Messages lost between hosts, by reason. Requests without a reply are retried.',
     read: ({ transport }) =>
       Object.entries({ ...noLosses, ...transport.statistics.dropped }).map(([reason, count]) => [{ reason }, count]),
   }),
@@ -160,13 +160,13 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   ofNetwork({
     name: 'troupe_remote_send_queue_bytes',
     type: 'gauge',
-    help: 'Bytes on their way to the NATS server. From 8 MiB on, the actors have to wait.',
+    help: 'Bytes queued for the NATS server. At 8 MiB or more, the actors have to wait.',
     read: ({ transport }) => transport.statistics.openBytes,
   }),
   ofNetwork({
     name: 'troupe_remote_receive_queue_bytes',
     type: 'gauge',
-    help: 'Bytes from other hosts that wait for the actors here.',
+    help: 'Bytes from other hosts queued for the actors on this host.',
     read: ({ transport }) => transport.statistics.waitingBytes,
   }),
   ofNetwork({

@@ -36,8 +36,8 @@ test('a process that is not ready says why, and is alive all the same', async ()
 });
 
 test('other requests get an answer that helps', async () => {
-  expect(await get('/')).toEqual([404, 'there are /metrics, /healthz and /readyz\n']);
-  expect(await get('/metrics', 'POST')).toEqual([405, 'only GET and HEAD are served here\n']);
+  expect(await get('/')).toEqual([404, 'not found: try /metrics, /healthz or /readyz\n']);
+  expect(await get('/metrics', 'POST')).toEqual([405, 'only GET and HEAD are allowed\n']);
   expect(await get('/metrics', 'HEAD')).toEqual([200, '']);
 });
 

@@ -63,7 +63,7 @@ export class MetricsServer {
   }
 
   async #respond(method: string | undefined, path: string): Promise<HttpAnswer> {
-    if (method !== 'GET' && method !== 'HEAD') return [405, 'only GET and HEAD are served here\n'];
+    if (method !== 'GET' && method !== 'HEAD') return [405, 'only GET and HEAD are allowed\n'];
     switch (path) {
       case '/metrics':
         return [200, formatMetrics(this.#observed.metrics()), prometheusContentType];
@@ -73,7 +73,7 @@ export class MetricsServer {
       case '/readyz':
         return describeReadiness(await this.#observed.checkReadiness());
       default:
-        return [404, 'there are /metrics, /healthz and /readyz\n'];
+        return [404, 'not found: try /metrics, /healthz or /readyz\n'];
     }
   }
 }

@@ -13,14 +13,14 @@ export function processMetrics(): MetricFamily[] {
     single(
       'process_start_time_seconds',
       'gauge',
-      'When the process began, since the epoch.',
+      'Start time of the process, in seconds since the Unix epoch.',
       Math.floor(performance.timeOrigin / 1000),
     ),
     single('nodejs_heap_size_used_bytes', 'gauge', 'Memory used by JavaScript objects, in bytes.', heap.used_heap_size),
     single(
       'nodejs_heap_size_limit_bytes',
       'gauge',
-      'The most memory that JavaScript objects may use, in bytes. Beyond it the process ends.',
+      'Heap limit for JavaScript objects, in bytes. The process exits if it needs more.',
       heap.heap_size_limit,
     ),
   ];

@@ -2,10 +2,10 @@
 # Creates certificates for NATS servers: certificates.sh FOLDER NAME[,ALSO...]...
 #
 # Copy FOLDER/ca.pem to all machines, and FOLDER/<NAME>.pem and <NAME>-key.pem to the server NAME, as server.pem and
-# server-key.pem. ALSO are further names or IP addresses of the server. Keep FOLDER/ca-key.pem where it is: a later run
+# server-key.pem. ALSO are other names or IP addresses of the server. Keep FOLDER/ca-key.pem where it is: a later run
 # signs more certificates with the same authority.
 set -eu
-[ $# -ge 2 ] || { echo 'write: certificates.sh FOLDER NAME[,ALSO...]...' >&2; exit 2; }
+[ $# -ge 2 ] || { echo 'usage: certificates.sh FOLDER NAME[,ALSO...]...' >&2; exit 2; }
 folder=$1
 shift
 umask 077

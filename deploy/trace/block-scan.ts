@@ -50,7 +50,7 @@ export class BlockScan {
   next(): ScanResult | undefined {
     if (this.#hasIndex) return undefined;
     const { size } = this.#file;
-    if (size < this.#at) throw new RangeError('the file is shorter than it was');
+    if (size < this.#at) throw new RangeError('the file has been truncated');
     const expected = decodeHead(this.#file.read(this.#at, headBytes), this.#at);
     const block = expected !== undefined && this.#isNext(expected) ? expected : this.#find(this.#at);
     if (block === undefined) return undefined;
@@ -81,7 +81,7 @@ export class BlockScan {
     const { size } = this.#file;
     const indexAt = decodeTrailer(this.#file.read(size - trailerBytes, trailerBytes));
     if (indexAt === this.#at) return { block: this.#number, what: 'the index is damaged', records: 0 };
-    return { block: this.#number, what: 'its head is damaged', records: -1 };
+    return { block: this.#number, what: 'its header is damaged', records: -1 };
   }
 
   #isNext({ number, recordsBefore }: FoundBlock): boolean {
@@ -96,10 +96,10 @@ export class BlockScan {
   /** Skips everything before a block. */
   #skipTo({ at, number, recordsBefore }: FoundBlock): BlockDamage {
     const skipped = number - this.#number;
-    const what = skipped > 1 ? `it and those up to ${number - 1} are damaged` : 'its head is damaged';
+    const what = skipped > 1 ? `it and the blocks up to ${number - 1} are damaged` : 'its header is damaged';
     const damage = {
       block: this.#number,
-      what: skipped === 0 ? 'what stands before it is no block' : what,
+      what: skipped === 0 ? 'the bytes before it are not a block' : what,
       records: recordsBefore - this.#records,
     };
     [this.#at, this.#number, this.#records] = [at, number, recordsBefore];
@@ -122,6 +122,6 @@ export class BlockScan {
 
 /** Returns the damage of a block whose head is valid. */
 export function damageOf({ number, kind, records }: Pick<FoundBlock, 'number' | 'kind' | 'records'>): BlockDamage {
-  const what = kind === 'records' ? 'its checksum does not hold' : `the checksum of the ${kind} does not hold`;
+  const what = kind === 'records' ? 'its checksum does not match' : `the checksum of the ${kind} does not match`;
   return { block: number, what, records };
 }

@@ -28,5 +28,5 @@ export function keepEarlierTrace(path: string): EarlierTrace | undefined {
   let kept = stem + extension;
   for (let count = 2; existsSync(kept); count++) kept = `${stem}-${count}${extension}`;
   renameSync(file, kept);
-  return { notice: `the earlier trace in ${path} is now ${kept}`, restore: () => renameSync(kept, file) };
+  return { notice: `the previous trace in ${path} was moved to ${kept}`, restore: () => renameSync(kept, file) };
 }

@@ -31,8 +31,8 @@ export function refuseEarlyLayouts(path: string, file: RandomAccessFile): void {
     const isEarly = block.kind === 'header' ? header === undefined : hasEarlyReferences(content);
     if (isEarly === false && block.kind === 'records') return;
     if (isEarly !== true) continue;
-    const what = 'is a trace of an early layout of format 3, from 20 December 2026';
-    throw new TraceError(path, what, `use the Troupe that wrote it${writer}`);
+    const what = 'is a trace in an early layout of format 3, from 20 December 2026';
+    throw new TraceError(path, what, `use the version of Troupe that wrote it${writer}`);
   }
 }
 

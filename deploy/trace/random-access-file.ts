@@ -51,7 +51,7 @@ export function openTrace(path: string): RandomAccessFile {
     file?.close();
     if (error instanceof TraceError) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
-    const what = code === 'ENOENT' ? 'is not there' : `cannot be read: ${message}`;
-    throw new TraceError(path, what, 'name a file that --record or troupe record has written');
+    const what = code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`;
+    throw new TraceError(path, what, 'pass a file written by --record or troupe trace record');
   }
 }

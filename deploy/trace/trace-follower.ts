@@ -82,7 +82,7 @@ export class TraceFollower {
       return this.#scan.next();
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      throw new TraceError(this.path, 'was begun anew by another recording', 'follow it again');
+      throw new TraceError(this.path, 'was overwritten by another recording', 'follow it again');
     }
   }
 

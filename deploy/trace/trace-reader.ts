@@ -238,4 +238,4 @@ export class TraceReader implements TraceRecords {
   }
 }
 
-const headDamaged = 'its head is damaged';
+const headDamaged = 'its header is damaged';

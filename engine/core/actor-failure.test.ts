@@ -94,7 +94,7 @@ test('two actors that never let time advance are named in the error', () => {
   engine.inject('c.hill', 'echo.heard', undefined, { from: 'c.dale' });
   expect(() => engine.runFor(1)).toThrow(LivelockError);
   expect(() => engine.runFor(1)).toThrow(
-    /stands still at virtual time 2026-01-01T00:00:00.000Z \(seed 4\).*c\.(hill|dale) \(500\), c\.(hill|dale) \(500\)/,
+    /is stuck at virtual time 2026-01-01T00:00:00.000Z \(seed 4\).*c\.(hill|dale) \(500\), c\.(hill|dale) \(500\)/,
   );
 });
 

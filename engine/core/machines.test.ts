@@ -77,7 +77,7 @@ test('a drift affects everything that a machine measures: its clock, intervals a
 test('a clock that would stop or run backward is refused', () => {
   const { engine } = setUp();
   expect(() => engine.setClock('m1', { driftPpm: -1e6 })).toThrow(
-    'a clock cannot drift by -1000000 ppm: give more than -1000000',
+    'a clock cannot drift by -1000000 ppm: it must be more than -1000000',
   );
 });
 

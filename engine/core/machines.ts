@@ -126,7 +126,8 @@ export class Machine {
   skew(fault: Partial<ClockFault>, nowMs: number): void {
     const { clocks } = this;
     const { offsetMs, driftPpm = clocks.driftPpm } = fault;
-    if (!(driftPpm > -1e6)) throw new RangeError(`a clock cannot drift by ${driftPpm} ppm: give more than -1000000`);
+    if (!(driftPpm > -1e6))
+      throw new RangeError(`a clock cannot drift by ${driftPpm} ppm: it must be more than -1000000`);
     const gainedMs = this.#gained(nowMs);
     const setAheadMs = offsetMs === undefined ? clocks.setAheadMs : offsetMs - gainedMs;
     this.clocks = { ...clocks, gainedMs, driftFromMs: nowMs, driftPpm, setAheadMs };

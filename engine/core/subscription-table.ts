@@ -33,7 +33,7 @@ export class SubscriptionTable {
   /** Adds a subscription. A second one to the same pattern replaces the first. */
   subscribe(instance: ActorInstance, pattern: string, isQueue: boolean): void {
     if (pattern === instance.address)
-      throw new Error(`"${pattern}" is the actor's own address: it receives there already`);
+      throw new Error(`"${pattern}" is the actor's own address: it is already subscribed`);
     if (instance.subscriptions?.has(pattern)) this.unsubscribe(instance, pattern);
     instance.subscriptions ??= new Map();
     instance.subscriptions.set(pattern, isQueue);

@@ -313,7 +313,7 @@ test('a folder that has lost what was synced is left as it is, until the loss is
   // As long as with the first record alone, and a torn one.
   const half = whole.subarray(0, statSync(folderWith(['first']).journal).size + 9);
   writeFileSync(journal, half);
-  expect(() => new DiskFolder(path)).toThrow(/has lost the end of its journal: of 4 changes 2 are left/);
+  expect(() => new DiskFolder(path)).toThrow(/has lost the end of its journal: 2 of 4 changes are left/);
   expect(readFileSync(journal)).toEqual(half);
   expect(new DiskFolder(path, { acceptsLoss: true }).contents().get('wal')).toEqual(['first']);
   expect(filesOf(path)).toEqual({ wal: ['first'] });

@@ -46,7 +46,7 @@ export function describeLoss(
   found: JournalPosition | undefined,
 ): string | undefined {
   if (synced === undefined) return undefined;
-  if (found === undefined || found.number < synced.number) return 'has lost its journal, and with it what it kept';
+  if (found === undefined || found.number < synced.number) return 'has lost its journal, and all the data in it';
   if (found.number > synced.number || found.batches >= synced.batches) return undefined;
-  return `has lost the end of its journal: of ${synced.batches} changes ${found.batches} are left`;
+  return `has lost the end of its journal: ${found.batches} of ${synced.batches} changes are left`;
 }

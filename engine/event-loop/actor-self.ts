@@ -60,7 +60,7 @@ class ActorSelf extends ActorInstance implements Self {
       this.timers.set(name, timer);
     } else core.cancel(timer);
     if (!(delayMs >= 0)) {
-      throw new RangeError(`the timer "${name}" cannot wait ${delayMs} ms: give a number of ms from 0 on`);
+      throw new RangeError(`the timer "${name}" cannot wait ${delayMs} ms: the delay must be 0 or more`);
     }
     timer.event = event;
     if (delayMs === Number.POSITIVE_INFINITY) return;

@@ -122,8 +122,8 @@ export class EventLoop {
     const busiest = [...tally].sort((a, b) => b[1] - a[1]).slice(0, 5);
     const names = busiest.map(([name, count]) => `${name} (${count})`).join(', ');
     this.failure = new LivelockError(
-      `the run stands still at virtual time ${new Date(core.nowMs).toISOString()} (seed ${core.settings.seed}): ` +
-        `${this.instant - 1} events at one instant; those who took the last ${tallyLength} are ${names}`,
+      `the run is stuck at virtual time ${new Date(core.nowMs).toISOString()} (seed ${core.settings.seed}): ` +
+        `${this.instant - 1} events at one instant; the last ${tallyLength} went to ${names}`,
     );
     throw this.failure;
   }

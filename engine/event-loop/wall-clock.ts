@@ -179,7 +179,7 @@ export class WallClock {
 
   /** Starts the run, which first catches up `behindMs` of its own time as fast as it can. */
   start(behindMs = 0): Promise<void> {
-    if (this.ended !== undefined) throw new Error('the run is going already');
+    if (this.ended !== undefined) throw new Error('the run has already started');
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs + Math.round(behindMs * 1000);
     this.hasCaughtUp = behindMs <= 0;
@@ -315,5 +315,5 @@ export class WallClock {
 function factorOf(speed: number | 'max'): number {
   if (speed === 'max') return Number.POSITIVE_INFINITY;
   if (speed > 0) return speed;
-  throw new RangeError(`a run cannot go ${speed} times as fast as the clock`);
+  throw new RangeError(`a run cannot go at ${speed} times real time`);
 }

@@ -1,4 +1,4 @@
-# Counts visits: two pods of a Deployment behind a Service, whose kubelets look after them.
+# Counts visits: a Deployment with two pods behind a Service, probed by their kubelets.
 apiVersion: v1
 kind: Service
 metadata: { name: counter }

@@ -9,15 +9,15 @@ outage:
   cluster: a hosting platform in several regions, for almost four hours; here 24 databases on six nodes, for minutes
 about: >-
   A faulty change restarts all workloads of a hosting platform. Services without a disk are soon back. A database that
-  gets another node has to wait until its disk has moved, and rate limits slow these moves down. The limits were not
-  made for so many moves at once, and now they decide how long the outage lasts. The story assumes their values, that
-  they are the cloud's, and that the databases are one StatefulSet.
+  lands on another node has to wait until its disk has moved, and rate limits slow these moves down. The limits were not
+  designed for so many moves at once, and now they decide how long the outage lasts. The story assumes their values,
+  that they are the cloud's, and that the databases are one StatefulSet.
 
 variants:
   fixed:
     about: The limits are higher from the start, so no database waits long. Render raised them during the outage.
     set:
-      story[0].say: The databases have come one by one. The limits let 300 disks move in a minute.
+      story[0].say: The databases have started one by one. The rate limit is 300 disk moves per minute.
       story[0].patch.csidriver/disks.metadata.annotations.troupe/disks: '{"burst": 50, "callsPerSecond": 5}'
 
 cluster:
@@ -37,7 +37,7 @@ manifests:
     kind: StatefulSet
     metadata: { name: database }
     spec:
-      replicas: 24 # Each belongs to another customer.
+      replicas: 24 # Each belongs to a different customer.
       podManagementPolicy: Parallel
       selector: { matchLabels: { app: database } }
       template:
@@ -59,7 +59,7 @@ manifests:
 
 story:
   - when: { ready: all }
-    say: The databases have come one by one. The limits let six disks move in a minute.
+    say: The databases have started one by one. The rate limit is six disk moves per minute.
     patch:
       csidriver/disks: { metadata: { annotations: { troupe/disks: '{"burst": 3, "callsPerSecond": 0.1}' } } }
   - after: 1m

@@ -8,11 +8,10 @@ outage:
   source: https://mybinder-sre.readthedocs.io/en/latest/incident-reports/2019-04-03-ingress-cordoned.html
   cluster: two node pools on GKE and two ingress pods, for 40 minutes; here two nodes in each pool, for two minutes
 about: >-
-  During an upgrade the last two old nodes are cordoned, and both ingress proxies run on them. The proxies go on as
-  before, but Kubernetes takes cordoned nodes out of the load balancer, and the new nodes have no proxy. No visitor gets
+  During an upgrade the last two old nodes are cordoned, and both ingress proxies run on them. The proxies keep running,
+  but Kubernetes takes cordoned nodes out of the load balancer, and the new nodes have no proxy. No visitor gets
   through, although no pod has stopped. The report does not mention the load balancer; that cause comes from the site's
-  issues. Move the ingress before you cordon its nodes. Since version 1.19 of Kubernetes, cordoned nodes stay in the
-  load balancer.
+  issues. Move the ingress before you cordon its nodes. Since Kubernetes 1.19, cordoned nodes stay in the load balancer.
 
 variants:
   fixed:
@@ -98,4 +97,4 @@ end: 7m
 
 expect:
   - traffic: { of: page views, success: ">= 99%" }
-    say: visitors notice nothing of the upgrade
+    say: visitors do not notice the upgrade

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../story.schema.json
 name: a cronjob takes the ingress down
 theme: The control plane
-question: Can a CronJob make the ingress answer 404?
+question: Can a CronJob make the ingress return 404?
 outage:
   by: Zalando
   date: 2019-05 # of the talk; the outage was before September 2018
@@ -10,9 +10,9 @@ outage:
 about: >-
   A CronJob is meant to run one Job at a time, but that setting is indented too far and has no effect. Its pods pile up
   until the API server runs out of memory. Skipper, the ingress proxy, loses its routes when it cannot read the API, and
-  answers 404 although the application is healthy. Whoever can create pods can stop the API, so what serves customers
-  must work without it. The slides say little, so the story assumes how the pods pile up and how they are deleted in the
-  end. Here a new Job starts 30 pods each minute, and all of them fail.
+  returns 404 although the application is healthy. Anyone who can create pods can take down the API, so whatever serves
+  customers must work without it. The slides say little, so the story assumes how the pods pile up and how they are
+  deleted in the end. Here a new Job starts 30 pods each minute, and all of them fail.
 
 variants:
   fixed:
@@ -22,7 +22,7 @@ variants:
       cronjob/export.spec.jobTemplate.spec.activeDeadlineSeconds: 120
       story[2]: null
   keeps-routes:
-    about: The API server still dies, but Skipper keeps its last routes and stays ready. The slides name this fix too.
+    about: The API server still dies, but Skipper keeps its last routes and stays ready. The slides list this fix too.
     set: { "cluster.images[0].workload.routing": null }
 
 cluster:
@@ -93,12 +93,12 @@ story:
             backoffLimit: 1000 # Early Jobs had no such limit.
             template:
               spec:
-                # Here stood "concurrencyPolicy: Forbid", which belongs beside the schedule. The API ignored it.
+                # "concurrencyPolicy: Forbid" was here, but belongs next to the schedule. The API ignored it.
                 # Today kubectl refuses a field in the wrong place.
                 restartPolicy: Never
                 containers: [{ name: export, image: registry.example/export }]
   - at: 8m
-    say: The API server dies at each start. List requests are blocked, so that the pods can be deleted.
+    say: The API server dies on every start. List requests are blocked, so that the pods can be deleted.
     steps:
       - { refuse: { message: object.list, error: 503 }, for: 30s }
       - restart: { component: kube-apiserver }

@@ -9,14 +9,14 @@ outage:
   cluster: a cluster on AWS, made with kube-aws, with a private load balancer for its API servers; here 6 nodes
   standIn: The API servers have no load balancer here. A fault drops the packets of the kubelets' open connections.
 about: >-
-  The cloud changes an address of the load balancer in front of the API servers. About half of the kubelets go on using
+  The cloud changes an address of the load balancer in front of the API servers. About half of the kubelets keep using
   the old one and stop reporting, so their nodes become NotReady and lose their pods. The outage lasts just over 15
   minutes, and the report does not say why. Here the kubelets wait until TCP gives up, as in kubernetes#48638, while
-  their pods still work. A client must give up a connection on which nothing comes back.
+  their pods still work. A client must close a connection that has gone silent.
 
 variants:
   fixed:
-    about: Kubelets soon give up a dead connection, as they do since Kubernetes 1.11. The report names no fix.
+    about: Kubelets soon close a dead connection, as they have since Kubernetes 1.11. The report names no fix.
     set: { kubelet.old-behaviours: [] }
 
 cluster:
@@ -53,7 +53,7 @@ story:
     say: Ten minutes have passed. All machines still work.
     show: [nodes, pods]
   - after: 6m
-    say: After 15 minutes, TCP gives up a connection without answers.
+    say: After 15 minutes, TCP gives up on the unresponsive connections.
     show: [nodes]
 
 measure:
@@ -63,7 +63,7 @@ measure:
 
 always:
   - endpoints: { shop: ">= 18" }
-    say: nine of ten pods get requests
+    say: nine out of ten pods get requests
 
 expect:
   - nodes: { status: Ready, count: 6 }

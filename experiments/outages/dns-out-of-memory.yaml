@@ -1,27 +1,27 @@
 # yaml-language-server: $schema=../story.schema.json
 name: DNS runs out of memory
 theme: Names and networks
-question: Can one unimportant service that times out take DNS from all others?
+question: Can one unimportant service that times out take down DNS for all others?
 outage:
   by: Zalando
   date: 2019-01-07
   source: https://github.com/zalando-incubator/kubernetes-on-aws/blob/dev/docs/postmortems/jan-2019-dns-outage.md
   cluster: a production cluster on AWS; here 3 nodes and few requests, so each query costs as much as 300 real ones
 about: >-
-  An unimportant service times out, and the calls to it are repeated. The caller has no DNS cache, and with `ndots: 5`
+  An unimportant service times out, and the calls to it are retried. The caller has no DNS cache, and with `ndots: 5`
   each new connection costs ten queries. CoreDNS exceeds its memory limit of 100Mi, and is killed again after each
   start. Now no name resolves, and product pages fail until the limit is raised by hand. One application must not be
-  able to take DNS from all others. In the report the caller's clients repeat their requests too, and the names are
-  outside the cluster; here only the caller repeats, and the slow service is inside.
+  able to take down DNS for all others. In the report the caller's clients retry too, and the names are outside the
+  cluster; here only the caller retries, and the slow service is inside.
 
 variants:
   fixed:
     about: >-
       CoreDNS may use 2000Mi from the start, the limit that ended the outage. The report also plans a DNS cache on each
-      node, which is not played.
+      node, which is not simulated.
     set: { "story.0.patch.kube-system/deploy/coredns.spec.template.spec.containers.0.resources.limits.memory": 2000Mi }
   final-dot:
-    about: The name ends with a dot, so a look-up is two queries and not ten. This fix is the story's own.
+    about: The name ends with a dot, so a lookup takes two queries, not ten. This fix is the story's own.
     set: { cluster.images.0.workload.dependencies.0.target: "reviews.default.svc.cluster.local.:80" }
 
 cluster:
@@ -78,7 +78,7 @@ story:
     for: 150s
   - after: 2m
     show: [pods, traffic]
-  - say: The limit of CoreDNS is set to 2000Mi by hand.
+  - say: The CoreDNS limit is set to 2000Mi by hand.
     patch:
       kube-system/deploy/coredns:
         spec: { template: { spec: { containers: [{ name: coredns, resources: { limits: { memory: 2000Mi } } }] } } }

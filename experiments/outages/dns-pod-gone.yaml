@@ -9,17 +9,19 @@ outage:
   cluster: a production cluster, for 26 minutes; here 5 nodes, for 3 minutes
 about: >-
   Under low load, an autoscaler removes one of three DNS pods, and kube-proxy fails to delete its conntrack entries.
-  Some services go on asking the pod that is gone, and lose events. Removing a DNS pod is a change of production, too.
-  The autoscaler is known only from summaries of the report, and a step scales in its place. The story assumes that the
-  programs ask from one fixed port, so that each query keeps the entry alive. Here kube-proxy always leaves the entries;
-  a real one usually deleted them.
+  Some services keep querying the pod that is gone, and lose events. Removing a DNS pod is a production change too. The
+  autoscaler is known only from summaries of the report, and a scaling step stands in for it. The story assumes that the
+  programs query from one fixed port, so that each query keeps the entry alive. Here kube-proxy always leaves the
+  entries; a real one usually deleted them.
 
 variants:
   fixed:
-    about: kube-proxy deletes all entries of pods that are gone, as since Kubernetes 1.32. This fix is not the report's.
+    about: >-
+      kube-proxy deletes all entries of pods that are gone, as in Kubernetes 1.32 and later. The report does not have
+      this fix.
     set: { cluster.settings.kube-proxy.old-behaviours: null }
   new-ports:
-    about: The programs use a new port for each look-up, as Go and the C library do. This fix is the story's own.
+    about: The programs use a new port for each lookup, as Go and the C library do. This fix is the story's own.
     set: { cluster.images.0.workload.keepsDnsPort: false }
 
 cluster:
@@ -84,6 +86,6 @@ story:
 
 expect:
   - traffic: { of: events, success: ">= 99.9%" }
-    say: no event of the visitors is lost
+    say: no visitor event is lost
 
 assume: [unknown-images]

@@ -8,11 +8,12 @@ outage:
   source: https://community.monzo.com/t/resolved-current-account-payments-may-fail-major-outage-27-10-2017/26296/95
   cluster: several hundred services and several hundred linkerds on AWS; here three of each
 about: >-
-  All calls between services pass linkerd, which reads their addresses from the API. A new service is scaled to zero,
-  its Service stays, and nothing happens. A day later payments fail, since a bug after a change of etcd has left linkerd
-  with old addresses; this part is not played. All linkerds are restarted to cure it, but this version cannot read a
-  Service without endpoints when it starts, so now all calls fail. A restart is a change too: the program meets all that
-  has changed since its last start. The story assumes a rolling restart, and a readiness probe that notices nothing.
+  All calls between services go through linkerd, which reads their addresses from the API. A new service is scaled to
+  zero, its Service stays, and nothing happens. A day later payments fail, because a bug after an etcd change has left
+  linkerd with stale addresses; this part is not simulated. All linkerds are restarted to fix it, but this version
+  cannot read a Service without endpoints when it starts, so now all calls fail. A restart is a change too: the program
+  encounters everything that has changed since its last start. The story assumes a rolling restart, and a readiness
+  probe that notices nothing.
 
 variants:
   fixed:
@@ -110,6 +111,6 @@ end: 6m
 
 expect:
   - traffic: { of: payments, success: ">= 99%" }
-    say: payments go on while the proxies restart
+    say: payments continue while the proxies restart
 
 assume: [proxies, uncalled-services, unknown-images]

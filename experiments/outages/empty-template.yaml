@@ -84,7 +84,7 @@ traffic:
 story:
   - when: { ready: all }
   - after: 1m
-    say: The new configuration has no valid namespace. The deployment tool asks to delete all that is not in it.
+    say: The new configuration has no valid namespace. The deployment tool tries to delete everything that is not in it.
     delete:
       - travel/deployment/site
       - travel/service/site
@@ -101,4 +101,4 @@ story:
 
 expect:
   - traffic: { of: searches, success: ">= 99.9%" }
-    say: the site survives a wrong configuration
+    say: the site survives a bad configuration

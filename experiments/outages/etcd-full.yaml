@@ -8,15 +8,16 @@ outage:
   source: https://status.ionos.cloud/incidents/h9x5s66m4r28
   cluster: managed control planes that share their databases; here one cluster, whose etcd has room for 6.5 MB
 about: >-
-  A few clusters store a lot of data in the API, above all security reports. The database keeps each old revision until
-  it is compacted, and that happens too rarely. At IONOS it grew towards its limit, and its maintenance stopped the API
-  again and again. The story does not play these stops, but what did not happen there: etcd reaches its limit. It then
-  takes no more writes, so the controllers stop, while all nodes still look Ready. The scanner that rewrites its reports
-  and all numbers are assumed. What fills etcd is how often objects change, and not only how many there are.
+  A few clusters store a lot of data in the API, mostly security reports. The database keeps each old revision until it
+  is compacted, and that happens too rarely. At IONOS it grew towards its limit, and its maintenance stopped the API
+  again and again. The story does not simulate these interruptions. It shows what did not happen there: etcd reaches its
+  limit. It then accepts no more writes, so the controllers stop, while all nodes still look Ready. The scanner that
+  rewrites its reports and all numbers are assumed. What fills etcd is how often objects change, not only how many there
+  are.
 
 variants:
   fixed:
-    about: Old revisions are compacted every minute, and not every 30. Both values are the story's; the default is 5.
+    about: Old revisions are compacted every minute instead of every 30. Both values are the story's; the default is 5.
     set: { cluster.settings.kube-apiserver.etcd-compaction-interval: 1m }
 
 cluster:
@@ -77,4 +78,4 @@ measure:
 
 expect:
   - cel: leases.all(l, now - l.spec.renewTime < duration('1m'))
-    say: the cluster takes writes, so its nodes and controllers renew their Leases
+    say: the cluster accepts writes, so its nodes and controllers renew their Leases

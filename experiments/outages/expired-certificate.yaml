@@ -10,13 +10,13 @@ outage:
 about: >-
   A company runs the API servers of its customers behind load balancers. A client certificate expires, and the
   configuration of the load balancers is no longer updated. Some API servers cannot be reached from outside until the
-  certificate is renewed and the load balancer fails over. The report says no more, so the rest is assumed. Here the
-  certificate is that of the controller for load balancers, and all works on until an API server moves to a new machine.
-  An expired certificate may block only changes, so its effect can come late.
+  certificate is renewed and the load balancer fails over. The report says nothing more, so the rest is assumed. Here
+  the certificate belongs to the load balancer controller, and everything keeps working until an API server moves to a
+  new machine. An expired certificate may block only changes, so its effect can come late.
 
 variants:
   fixed:
-    about: The certificate is renewed before it expires. The report names no prevention.
+    about: The certificate is renewed before it expires. The report names no preventive measure.
     set: { cluster.certificates: null }
 
 cluster:
@@ -79,7 +79,7 @@ traffic:
 story:
   - when: { ready: all }
   - at: 2m
-    say: The old client certificate reaches the end of its life.
+    say: The old client certificate reaches its expiry date.
   - at: 4m
     say: A machine is replaced. Its API server moves to the new one.
     join: [{ count: 1, capacity: { cpu: 2 } }]

@@ -6,22 +6,22 @@ outage:
   by: Universe
   date: 2017-07-21
   source: https://status.universe.com/incidents/115n3vxqwzcf
-  cluster: a cluster for search and reporting that repairs its nodes, of a size that is not published; here 3 nodes
+  cluster: a cluster for search and reporting that repairs its nodes, of unpublished size; here 3 nodes
   standIn: >-
     A step stops each node whose memory is full. A real node can then hang for a long time, but Troupe's kernel would
-    kill the task at once, and the node would go on.
+    kill the task at once, and the node would keep running.
 about: >-
-  A Job rebuilds a search index. Its task uses up its node, which becomes unhealthy and is replaced. `restartPolicy:
-  Never` holds only for the pod, so the Job starts the task again on the next node, until all are in repair. Search is
-  back when the Job is deleted and the nodes have recovered. The report does not say which resource ran out. The story
-  assumes memory, and a task without limits.
+  A Job rebuilds a search index. Its task exhausts its node, which becomes unhealthy and is replaced. `restartPolicy:
+  Never` applies only to the pod, so the Job starts the task again on the next node, until all are being repaired.
+  Search is back when the Job is deleted and the nodes have recovered. The report does not say which resource ran out.
+  The story assumes memory, and a task without limits.
 
 variants:
   fixed:
     about: The task has a memory limit, so it fails alone. This fix is the story's own.
     set: { story.2.apply.spec.template.spec.containers.0.resources: { limits: { memory: 2Gi } } }
   one-try:
-    about: The Job gives up after its first pod, so it takes only one node. This change is the story's own too.
+    about: The Job gives up after its first pod, so it takes down only one node. This change is the story's own too.
     set: { story.2.apply.spec.backoffLimit: 0 }
 
 cluster:
@@ -56,7 +56,7 @@ story:
       - &hang
         at: { message: memory.exhausted }
         within: 1h
-        say: The task has taken all memory of its node, which hangs.
+        say: The task has used all the memory of its node, which hangs.
         crash: { node: { most: app=reindex } }
       - *hang
       - *hang
@@ -82,6 +82,6 @@ end: 12m
 
 expect:
   - traffic: { success: ">= 90%" }
-    say: nine of ten searches are answered while the index is rebuilt
+    say: nine out of ten searches are answered while the index is rebuilt
 
 assume: [unknown-images]

@@ -8,15 +8,15 @@ outage:
   source: https://github.blog/2020-08-05-github-availability-report-july-2020/
   cluster: several production clusters of unpublished size, for 4 h 25 min; here eight pods on four nodes, for minutes
 about: >-
-  After maintenance of DNS, the nodes cannot reach the image registry. Then a side container exceeds its memory limit,
+  After DNS maintenance, the nodes cannot reach the image registry. Then a sidecar container exceeds its memory limit,
   and with imagePullPolicy Always it cannot start again without the registry. No request needs this container, but a pod
   is ready only if all its containers are. A new deployment, meant to help, makes it worse. Whatever a restart needs is
-  a dependency of production. The story assumes the order and the pace at which the pods fail, and that the deployment
-  does harm by stopping pods that work.
+  a production dependency. The story assumes the order and the pace at which the pods fail, and that the deployment does
+  harm by stopping pods that work.
 
 variants:
   fixed:
-    about: Containers start from the images that their nodes have. GitHub removed the policy Always afterwards.
+    about: Containers start from the images that their nodes have. GitHub removed the Always policy afterwards.
     set:
       deployment/web.spec.template.spec.containers[web].imagePullPolicy: IfNotPresent
       deployment/web.spec.template.spec.containers[side].imagePullPolicy: IfNotPresent
@@ -60,22 +60,22 @@ traffic:
 story:
   - when: { ready: all }
   - at: 30s
-    say: After maintenance of DNS, the registry cannot be reached. All pods run on.
+    say: After DNS maintenance, the registry is unreachable. All pods keep running.
     registry: unavailable
   - at: 1m
-    say: The side container of one pod exceeds its memory limit.
+    say: The sidecar of one pod exceeds its memory limit.
     leak: { pod: { matching: app=web }, container: side, rate: 20Mi/s }
   - at: 90s
     say: The site is deployed again, in the hope that this helps.
     patch: { deployment/web: { spec: { template: { metadata: { labels: { release: new } } } } } }
   - at: 150s
-    say: The other side containers exceed their limits, one after the other.
+    say: The other sidecars exceed their limits, one after the other.
     leak: { pod: { matching: release=old, pick: all }, container: side, rate: 20Mi/s }
     swizzle: 1m
     for: 2m
   - at: 5m
     show: [pods, traffic]
-  - say: The process that has cached the DNS records is restarted. The registry can be reached again.
+  - say: The process that has cached the DNS records is restarted. The registry is reachable again.
     registry: available
   - when: { ready: all }
   - after: 1m

@@ -8,17 +8,18 @@ outage:
   source: https://www.reddit.com/r/RedditEng/comments/11xx5o0/you_broke_reddit_the_piday_outage/
   cluster: the largest cluster of the site, made with kubeadm and Calico; here seven nodes
 about: >-
-  The nodes learn the routes to each other's pods from a few route reflectors. These are the nodes of the control plane,
+  The nodes learn the routes to each other's pods from a few route reflectors. These are the control plane nodes,
   selected years ago by their label "master". The upgrade from 1.23 to 1.24 removes this label, so no reflector is left
-  and the nodes lose all routes to each other's pods. The outage lasted 314 minutes; a backup ended it, and the cause
-  was found only afterwards. A label is an interface, and somebody may depend on it.
+  and the nodes lose all routes to each other's pods. The outage lasted 314 minutes; restoring a backup ended it, and
+  the cause was found only afterwards. A label is an interface, and somebody may depend on it.
 
 variants:
   fixed:
     about: The reflectors are selected by the label that both versions have. This fix is the story's own.
     set: { network.route-reflectors: node-role.kubernetes.io/control-plane }
   full-mesh:
-    about: All nodes tell each other their routes, as by default. Only Reddit's largest, oldest clusters had reflectors.
+    about: >-
+      All nodes exchange routes directly, which is the default. Only Reddit's largest, oldest clusters had reflectors.
     set: { cluster.settings: null }
 
 cluster:

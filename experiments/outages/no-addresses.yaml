@@ -11,8 +11,8 @@ about: >-
   A deployment needs more nodes, and hangs with half of its new pods Pending. The range of pod addresses looks huge, but
   each node takes a block of 256, however few pods it runs. All blocks are taken, so the autoscaler cannot add a node
   that works. The range and the size of the blocks limit the number of nodes, whatever the autoscaler may order. On GKE
-  the cluster stayed at 256 nodes; here Kubernetes gives out the blocks, so new nodes join and stay NotReady. The story
-  assumes that the new version asks for more CPU, and that it is rolled back in the end.
+  the cluster stayed at 256 nodes; here Kubernetes allocates the blocks, so new nodes join and stay NotReady. The story
+  assumes that the new version requests more CPU, and that it is rolled back in the end.
 
 variants:
   fixed:
@@ -22,7 +22,7 @@ variants:
     set:
       cluster.nodeGroups[0].capacity.pods: 32
       kube-controller-manager.node-cidr-mask-size: 26
-      story[3]: null # Nothing has to be taken back.
+      story[3]: null # Nothing has to be rolled back.
 
 cluster:
   nodes: 0

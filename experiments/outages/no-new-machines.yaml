@@ -9,14 +9,14 @@ outage:
     https://www.tonkean.com/blog/the-aws-dynamodb-incident-when-the-cloud-doesnt-fall-down----but-you-still-cant-move
   cluster: clusters in us-east-1, where AWS started no machine for eight hours; here three machines, for minutes
 about: >-
-  A fault of DynamoDB keeps AWS from starting machines, while those that run go on. Tonkean stayed up, but could not add
-  or replace a node, nor deploy safely. The story plays what the report only fears: the cloud takes one spot machine
-  back. Its pods find no room, and the others cannot carry the load. Only machines that already run are capacity that
-  you can count on. This outage, its load and its fix are the story's own.
+  A DynamoDB failure keeps AWS from starting machines, while running ones are unaffected. Tonkean stayed up, but could
+  not add or replace a node, nor deploy safely. The story simulates what the report only fears: the cloud reclaims one
+  spot machine. Its pods find no room, and the others cannot carry the load. Only machines that are already running are
+  capacity that you can count on. This outage, its load and its fix are the story's own.
 
 variants:
   fixed:
-    about: Pods of low priority keep a spare machine running, and give way to other pods. This fix is the story's own.
+    about: Low-priority pods keep a spare machine running, and give way to other pods. This fix is the story's own.
     set: { deployment/spare.spec.replicas: 2 }
   usual-day:
     about: The cloud has machines, so the autoscaler replaces the lost one in time.
@@ -78,7 +78,7 @@ traffic:
 story:
   - when: { ready: all }
   - at: 90s
-    say: The cloud starts no more machines. All that runs goes on.
+    say: The cloud starts no more machines. Running ones are unaffected.
     soldOut: everywhere
     for: 5m
   - at: 2m
@@ -91,7 +91,7 @@ story:
   - at: 6m
     show: [nodes, pods, traffic]
   - at: 6m30s
-    say: The cloud starts machines again. The autoscaler tries again five minutes after its failed order.
+    say: The cloud starts machines again. The autoscaler retries five minutes after its failed order.
 
 end: 10m
 

@@ -8,9 +8,9 @@ outage:
   source: https://grafana.com/blog/2019/07/24/how-a-production-outage-was-caused-using-kubernetes-pod-priorities/
   cluster: pods of a quarter of a node each, down for half an hour; here twelve on four nodes, down for a minute
 about: >-
-  To protect important pods, a team gives its cluster priorities, with a default for all others. The default holds for
-  new pods only, so the pods that run have none. When a second database finds no room, it evicts pods of the first. Each
-  replacement has the new priority, too, and evicts the next old pod, until none is left. Give the pods that run their
+  To protect important pods, a team gives its cluster priorities, with a default for all others. The default applies
+  only to new pods, so running pods have none. When a second database finds no room, it evicts pods of the first. Each
+  replacement has the new priority, too, and evicts the next old pod, until none is left. Give running pods their
   priority before you set a default. The chain is taken from a summary of the report. The story assumes the numbers of
   pods, and how room is made in the end.
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../story.schema.json
 name: a deployment resets the autoscaler
 theme: Rollouts and upgrades
-question: What does kubectl apply do to a Deployment that an autoscaler has grown?
+question: What does kubectl apply do to a Deployment that an autoscaler has scaled up?
 outage:
   by: Kubernetes issues
   date: 2018-07-19
@@ -10,12 +10,12 @@ outage:
 about: >-
   An autoscaler keeps at least five pods, but the manifest of their Deployment still says one replica. Each kubectl
   apply writes this number again. Four pods stop at once, since neither the autoscaler's minimum nor the limits of a
-  rollout hold for it. The autoscaler brings them back when it next looks, and they need time to start. A field should
+  rollout apply to it. The autoscaler brings them back at its next sync, and they need time to start. A field should
   have one owner. The source is a bug report and names no outage; the story assumes too much load for one pod.
 
 variants:
   fixed:
-    about: The manifest has never had the field replicas. Kubernetes's documentation advises that, not the issue.
+    about: The manifest never had a replicas field. That advice is from the Kubernetes docs, not from the issue.
     set: { deployment/shop.spec.replicas: null }
   removed-later:
     about: The field is removed only now. kubectl apply then removes it in the cluster too, and its default is 1.
@@ -61,7 +61,7 @@ traffic:
 
 story:
   - when: { endpoints: { shop: 5 } }
-    say: The autoscaler has grown the shop to five pods.
+    say: The autoscaler has scaled the shop to five pods.
   - at: 150s
     say: The manifest is applied again. Only a label has changed.
     apply:
@@ -76,4 +76,4 @@ end: 5m
 
 expect:
   - traffic: { of: orders, success: ">= 99%" }
-    say: no order is lost by a change of a label
+    say: changing a label loses no orders

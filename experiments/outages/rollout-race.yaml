@@ -8,9 +8,9 @@ outage:
   source: https://philpearl.github.io/post/k8s_ingress/
   cluster: an API behind the ingress of GKE, of unpublished size; here six pods on three nodes
 about: >-
-  A pod that a rollout replaces is told to stop at the same moment as the load balancer is told to leave it out. The pod
-  is faster, and closes its port while requests still come. They get the status 502, which integration tests noticed
-  from time to time. A pod has to keep serving until the load balancer has followed. The story assumes that the load
+  A pod that a rollout replaces is told to stop at the same moment as the load balancer is told to remove it. The pod is
+  faster, and closes its port while requests are still arriving. They get a 502, which integration tests noticed from
+  time to time. A pod has to keep serving until the load balancer has caught up. The story assumes that the load
   balancer reaches the pods directly and needs ten seconds, so it may lose far more calls than Ravelin did.
 
 variants:
@@ -25,7 +25,7 @@ variants:
 cluster:
   nodes: 3
   settings:
-    # Google's load balancer repeats a failed GET. The story assumes calls with POST.
+    # Google's load balancer retries a failed GET. The story assumes POST calls.
     kube-controller-manager: { load-balancers: { like: google-alb, repeatsReads: false } }
   images:
     - { image: registry.example/api, workload: { startupMs: 2000, latencyMs: 20 } }
@@ -37,7 +37,7 @@ manifests:
       name: api
       annotations: { cloud.google.com/neg: '{"ingress": true}' } # The load balancer needs no node ports.
     spec:
-      type: LoadBalancer # It plays the load balancer of the Ingress.
+      type: LoadBalancer # It stands in for the load balancer of the Ingress.
       loadBalancerIP: 203.0.113.1
       selector: { app: api }
       ports: [{ port: 80, targetPort: 8080 }]
@@ -77,4 +77,4 @@ story:
 
 expect:
   - traffic: { of: API calls, success: ">= 99.9%" }
-    say: a deployment costs no calls
+    say: a deployment loses no calls

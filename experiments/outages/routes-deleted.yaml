@@ -8,16 +8,17 @@ outage:
   source: https://www.datadoghq.com/blog/engineering/2023-03-08-deep-dive-into-platform-level-impact/
   cluster: tens of thousands of nodes with Cilium in five regions; here nine nodes, and two minutes for the hour
   standIn: >-
-    Three zones of one cluster stand in for regions with clusters of their own, and a fault for the update of systemd.
+    Three zones of one cluster stand in for regions with their own clusters, and a fault for the systemd update.
 about: >-
-  Datadog rolls out its changes region by region, but each node also installs security updates by itself, between 6 and
-  7 UTC. One such update restarts systemd-networkd, which deletes the routing rules of the network plug-in. More than 60
-  % of the nodes lose their network, in all regions within the same hour. They come back only when they are restarted or
-  replaced. Regions that share a clock and a source of updates are not independent. Here the update reaches all nodes.
+  Datadog rolls out its changes region by region, but each node also installs security updates automatically, between 6
+  and 7 UTC. One such update restarts systemd-networkd, which deletes the routing rules of the network plugin. More than
+  60 % of the nodes lose their network, in all regions within the same hour. They come back only when they are restarted
+  or replaced. Regions that share a clock and a source of updates are not independent. Here the update reaches all
+  nodes.
 
 variants:
   fixed:
-    about: Nodes install nothing by themselves, as at Datadog afterwards. Updates come with new machines, one by one.
+    about: Nodes install nothing automatically, as at Datadog afterwards. Updates come with new machines, one by one.
     set:
       story[1]:
         at: 1m

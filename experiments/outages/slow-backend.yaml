@@ -8,10 +8,10 @@ outage:
   source: https://danielfm.me/post/painless-nginx-ingress
   cluster: one NGINX ingress for all applications and environments; here two proxies that take 30 requests each
 about: >-
-  All applications share one NGINX ingress, and one of them begins to answer very slowly. Its requests wait in the
-  proxies until these accept nothing more, not even the probes of the kubelet. The kubelet restarts the proxies, they
-  fill up again, and soon all of them crash-loop. A liveness probe under load takes capacity away when it is needed
-  most. The applications and their rates are assumed, and the date is that of the report.
+  All applications share one NGINX ingress, and one of them starts responding very slowly. Its requests wait in the
+  proxies until these accept nothing more, not even the kubelet's probes. The kubelet restarts the proxies, they fill up
+  again, and soon all of them crash-loop. A liveness probe under load takes capacity away when it is needed most. The
+  applications and their rates are assumed, and the date is that of the report.
 
 variants:
   fixed:
@@ -102,12 +102,12 @@ traffic:
 story:
   - when: { ready: all }
   - at: 1m
-    say: The application for reports stops answering in time. The shop is healthy.
+    say: The reports application stops responding in time. The shop is healthy.
     hang: { pod: { matching: app=reports, pick: all } }
   - at: 5m30s
     show: pods
   - at: 6m
-    say: The reports are quick again.
+    say: The reports are fast again.
     heal: all
 
 end: 8m

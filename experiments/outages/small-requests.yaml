@@ -6,14 +6,14 @@ outage:
   by: PostHog
   date: 2025-10-28
   source: https://github.com/PostHog/post-mortems/blob/2a25176/2025-10-21-feature-flags-recurring-outages.md
-  cluster: a service for feature flags behind Envoy, of a size that is not published; here 8 pods on nodes with 2 cores
+  cluster: a feature flag service behind Envoy, of unpublished size; here 8 pods on nodes with 2 cores
 about: >-
   The pods of a service request much less CPU than they use, so too many share a node. A routine deployment starts new
-  pods, which need CPU to open their connections, and have 20 seconds for it. They miss that time and crash-loop, while
-  the proxy repeats slow requests. The scheduler and the autoscaler count requests, not use, so no node is added. The
-  story joins two outages to which the report gives one cause: the deployment of 28 October, and the small requests and
-  their cure of 30 October. It assumes the autoscaler, a startup probe for the 20 seconds, and one retry where Envoy had
-  no limit. It leaves out Postgres and an overloaded Redis.
+  pods, which need CPU to open their connections, and have 20 seconds for it. They miss that deadline and crash-loop,
+  while the proxy retries slow requests. The scheduler and the autoscaler count requests, not usage, so no node is
+  added. The story combines two outages that the report attributes to one cause: the deployment of 28 October, and the
+  small requests and their fix on 30 October. It assumes the autoscaler, a startup probe for the 20 seconds, and one
+  retry where Envoy had no limit. It leaves out Postgres and an overloaded Redis.
 
 variants:
   fixed:
@@ -59,7 +59,7 @@ traffic:
 
 story:
   - when: { ready: all }
-  - say: The service grows to eight pods before the requests of the day begin.
+  - say: The service grows to eight pods before the day's traffic starts.
     scale: { deployment/flags: 8 }
   - at: 3m
     say: A routine deployment replaces the pods. Their code is the same.
@@ -74,4 +74,4 @@ story:
 
 expect:
   - traffic: { success: ">= 99%" }
-    say: flags are answered during a deployment
+    say: flag requests are answered during a deployment

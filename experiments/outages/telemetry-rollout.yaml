@@ -9,7 +9,7 @@ outage:
   cluster: hundreds of clusters, some with thousands of nodes; here one with 30 nodes and a tiny API server
 about: >-
   A new telemetry service makes every node send API requests whose cost grows with the cluster. A staging cluster copes,
-  but in large ones the API servers fail. DNS caches hide that until their records expire; then services do not find
+  but in large ones the API servers fail. DNS caches hide that until their records expire; then services cannot find
   each other, and the fix needs the API that is down. The story assumes that the requests list all pods, and that the
   API server runs out of memory. The report says that DNS needed the control plane, but not why. A real CoreDNS keeps
   its records without the API; the one here is made to drop them after a minute. In the report that took up to 20
@@ -18,8 +18,8 @@ about: >-
 variants:
   fixed:
     about: >-
-      DNS goes on with what it knows, as a real CoreDNS does. The report plans to depend less on the control plane, but
-      does not say how.
+      DNS keeps serving its last records, as a real CoreDNS does. The report plans to depend less on the control plane,
+      but does not say how.
     set: { cluster.images.0.workload.dnsServer: {} }
   staging:
     about: The same service runs in a small cluster, as in the test on staging. The 5 nodes are assumed.

@@ -8,16 +8,16 @@ outage:
   source: https://status.circleci.com/incidents/dcqb3fykhgvg
   cluster: the main production cluster in the middle of an upgrade; here three nodes
 about: >-
-  A part of an upgrade is rolled back, and is tried in another way on the next day. Then kube-proxy fails to write its
-  rules when pods change, and calls between services fail until the nodes are restarted one by one. The report names as
-  causes that kube-proxy and the kubelet had different versions, and that the format of the rules had changed. The story
-  leaves out the second try, and its kubelets do no harm. It assumes a Service with local traffic, and that kube-proxy
-  goes back from 1.24 to 1.23 and fails over chains that only 1.24 knows. A rollback does not undo what a version has
-  left on a node.
+  Part of an upgrade is rolled back, and retried in a different way the next day. Then kube-proxy fails to write its
+  rules when pods change, and calls between services fail until the nodes are restarted one by one. The report names two
+  causes: kube-proxy and the kubelet had different versions, and the format of the rules had changed. The story leaves
+  out the second attempt, and its kubelets do no harm. It assumes a Service with local traffic, and that kube-proxy goes
+  back from 1.24 to 1.23 and fails on chains that only 1.24 knows. A rollback does not undo what a version has left on a
+  node.
 
 variants:
   fixed:
-    about: The rollback takes new machines, which have no rules of the other version. This fix is the story's own.
+    about: The rollback uses new machines, which have no rules from the other version. This fix is the story's own.
     set:
       story[2].upgrade: { node: { pick: all }, to: "1.23", replace: true }
       story[4]: null
@@ -65,7 +65,7 @@ traffic:
 story:
   - when: { ready: all }
   - at: 30s
-    say: The control plane and kube-proxy are upgraded to 1.24. The kubelets still have 1.23.
+    say: The control plane and kube-proxy are upgraded to 1.24. The kubelets still run 1.23.
     upgrade: { component: control-plane, to: "1.24" }
   - at: 2m30s
     say: Some metrics are missing, so kube-proxy goes back to 1.23. All seems well again.

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../story.schema.json
 name: a webhook that guards everything
 theme: The control plane
-question: Can one policy pod that hangs make a cloud destroy all nodes?
+question: Can one hung policy pod make a cloud destroy all nodes?
 outage:
   by: Jetstack
   date: "2019"
@@ -10,10 +10,9 @@ outage:
 about: >-
   A webhook sends every write in the cluster to a policy server, although its rules are only about Ingresses and
   Services. The server stops answering, and no liveness probe restarts it. The kubelets cannot report, so the cloud
-  replaces their nodes again and again, until somebody deletes the webhook. A webhook for everything is a part of the
+  replaces their nodes again and again, until somebody deletes the webhook. A webhook for everything is part of the
   control plane. In the report it kept an API server from starting during an upgrade, and the kubelets failed because
-  the API was down at times. The story plays no upgrade: its webhook itself blocks the status and the Leases of the
-  nodes.
+  the API was down at times. The story has no upgrade: its webhook itself blocks the status and the Leases of the nodes.
 
 variants:
   fixed:
@@ -87,7 +86,7 @@ story:
 
 expect:
   - traffic: { success: ">= 99.9%" }
-    say: the applications of the teams answer
+    say: the applications of the teams respond
   - ready: all
     within: 10m
 

@@ -33,7 +33,7 @@ test('a log goes on after its disk was full, and says what is missing', async ()
   await new Promise((resolve) => setImmediate(resolve));
   disk.room = 1_000;
   log.write(line('fourth'));
-  await expect(log.close()).rejects.toThrow('2 events are missing in the audit log audit.log: ENOSPC');
+  await expect(log.close()).rejects.toThrow('2 events are missing from the audit log audit.log: ENOSPC');
   expect(disk.text).toBe('first\nsec\nfourth\n');
 });
 

@@ -52,7 +52,7 @@ export class AuditLogFile {
     );
     if (this.#failure === undefined) return;
     const events = this.#lost === 1 ? '1 event is' : `${this.#lost} events are`;
-    throw new Error(`${events} missing in the audit log ${this.#path}: ${this.#failure.message}`);
+    throw new Error(`${events} missing from the audit log ${this.#path}: ${this.#failure.message}`);
   }
 
   async #writeWaiting(): Promise<void> {

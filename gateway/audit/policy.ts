@@ -148,7 +148,7 @@ function checkRule(rule: unknown, path: string): void {
 function checkStages(value: unknown, path: string): void {
   for (const stage of Array.isArray(value) ? value : []) {
     if (!stages.includes(stage))
-      throw new AuditPolicyError(`${path}: must be of ${stages.join(', ')}, not ${JSON.stringify(stage)}`);
+      throw new AuditPolicyError(`${path}: must be one of ${stages.join(', ')}, not ${JSON.stringify(stage)}`);
   }
 }
 

@@ -98,10 +98,8 @@ describe('the user of a request', () => {
       groups: ['devs', '"ops"', 'system:authenticated'],
     });
     expect((await gateway.request('GET', '/api/v1/pods', admin())).status).toBe(200);
-    expect(() => parseTokenFile('a,b,c\nonly')).toThrow(
-      'line 2 of the token file must have at least a token and a user',
-    );
-    expect(() => parseTokenFile('a,"b')).toThrow('line 1 of the token file is no CSV');
+    expect(() => parseTokenFile('a,b,c\nonly')).toThrow('line 2 of the token file needs at least a token and a user');
+    expect(() => parseTokenFile('a,"b')).toThrow('line 1 of the token file is not valid CSV');
   });
 
   it('can come from a token in the WebSocket protocols, where clients cannot set headers', async () => {

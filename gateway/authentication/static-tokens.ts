@@ -44,9 +44,7 @@ export function parseTokenFile(text: string): StaticToken[] {
     .map(({ line, number }) => {
       const [token = '', name = '', uid = '', groups = ''] = fieldsOf(line, number);
       if (token === '' || name === '') {
-        throw new TokenFileError(
-          `line ${number} of the token file must have at least a token and a user: token,user,uid`,
-        );
+        throw new TokenFileError(`line ${number} of the token file needs at least a token and a user: token,user,uid`);
       }
       const list = groups.split(',').filter((group) => group !== '');
       return { token, user: { name, ...(uid !== '' && { uid }), ...(list.length > 0 && { groups: list }) } };
@@ -59,7 +57,7 @@ function fieldsOf(line: string, number: number): string[] {
   const field = /(?:\s*"((?:[^"]|"")*)"|([^",]*))(,|$)/y;
   while (field.lastIndex <= line.length) {
     const found = field.exec(line);
-    if (found === null) throw new TokenFileError(`line ${number} of the token file is no CSV: check its quotes`);
+    if (found === null) throw new TokenFileError(`line ${number} of the token file is not valid CSV: check its quotes`);
     fields.push(found[1]?.replaceAll('""', '"') ?? (found[2] ?? '').trim());
     if (found[3] === '') break;
   }

@@ -93,11 +93,11 @@ export class BalancerPorts {
       this.#servers.set(key, open);
       try {
         const port = await listen(server, socket.port);
-        this.#options.print(`${key}  http://${host}:${port} leads to its load balancer, ${name}`);
+        this.#options.print(`${key}  http://${host}:${port} forwards to its load balancer, ${name}`);
         if (this.#isClosed) closeServer(open, name, server);
       } catch (error) {
         open.delete(name);
-        this.#options.print(`${key}  no port leads to its load balancer, ${name}: ${(error as Error).message}`);
+        this.#options.print(`${key}  cannot forward a port to its load balancer, ${name}: ${(error as Error).message}`);
       }
     }
   }
@@ -117,7 +117,7 @@ export class BalancerPorts {
     const cluster = clusterOf(client.address);
     const found = await client.request<TargetsFind>(cloudSubject(cluster), 'targets.find', { address: dst.ip });
     const target = found.type === 'targets.found' ? chooseTarget(dst, (found as TargetsFound).body) : undefined;
-    if (target === undefined) throw new Error(`nobody is behind ${dst.ip}`);
+    if (target === undefined) throw new Error(`nothing is listening at ${dst.ip}`);
     const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, String(value)]));
     const payload = {
       kind: 'request',

@@ -239,7 +239,7 @@ test('a port of this machine leads to a load balancer, until its Service is gone
   };
   await until(() => lines.length > 0);
   const url = /http:\S+/.exec(lines[0] ?? '')?.[0] ?? '';
-  expect(lines).toEqual([`default/public  ${url} leads to its load balancer, 203.0.113.1:48080`]);
+  expect(lines).toEqual([`default/public  ${url} forwards to its load balancer, 203.0.113.1:48080`]);
   gateway.engine.runFor(10_000);
   const get = () =>
     gateway.settle(

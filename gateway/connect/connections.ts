@@ -137,7 +137,7 @@ export class Connections {
     const kind = this.#options.kinds.find(info.group, info.version, info.resource);
     if (kind === undefined) throw new StatusError(failure.noSuchResource());
     if (info.subresource === 'log' || info.subresource === 'proxy') {
-      throw new StatusError(failure.badRequest('this path does not take an upgrade'));
+      throw new StatusError(failure.badRequest('this path does not support upgrades'));
     }
     const route = (await findRoute(this.#options, info, kind, sender, optionsOf(info))) as PodRoute;
     const kubelet = await findOutsideKubelet(this.#options, route.node, upgrade.request);

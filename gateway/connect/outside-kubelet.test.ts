@@ -73,7 +73,7 @@ test('a log comes from the address and port in the status of its node', async ()
 });
 
 test('clients of other machines do not get to it', async () => {
-  expect(await readLog('web', '192.168.1.7')).toMatch(/^500 .*only be reached from the machine/);
+  expect(await readLog('web', '192.168.1.7')).toMatch(/^500 .*only be reached from its own machine/);
 });
 
 test('a command is run there, without the credentials of the client', async () => {

@@ -46,7 +46,7 @@ export async function findOutsideKubelet(
   const host = addresses.map(({ address }) => (address === 'localhost' ? '127.0.0.1' : address)).find(isLoopback);
   if (host === undefined) return undefined;
   if (remoteAddress === undefined || !isLoopback(remoteAddress)) {
-    throw new StatusError(failure.plain(`the kubelet of ${node} can only be reached from the machine that it runs on`));
+    throw new StatusError(failure.plain(`the kubelet of ${node} can only be reached from its own machine`));
   }
   return { host, port: daemonEndpoints?.kubeletEndpoint?.Port ?? defaultPort };
 }

@@ -96,7 +96,7 @@ async function kubeletResponse({ client }: RouteOptions, node: string, path: str
   const reply = await client.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs: 10_000 });
   if (reply.type !== 'node.stats-given') {
     throw new StatusError(
-      failure.serviceUnavailable(`error trying to reach service: the kubelet of ${node} does not answer`),
+      failure.serviceUnavailable(`error trying to reach service: the kubelet of ${node} is not responding`),
     );
   }
   const stats = (reply as NodeStatsGiven).body;

@@ -30,7 +30,7 @@ async function* partsOf(content: IncomingStream): AsyncGenerator<Uint8Array> {
     yield new Uint8Array();
     for (let messages = await content.next(); messages.length > 0; messages = await content.next())
       yield Buffer.concat(messages.map((message) => bytesOfContent((message as ContentReceived).body)));
-    if (content.endReason !== 'ended') throw new Error(`the response broke off: ${content.endReason}`);
+    if (content.endReason !== 'ended') throw new Error(`the response was interrupted: ${content.endReason}`);
   } finally {
     content.close();
   }

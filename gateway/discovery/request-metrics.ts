@@ -50,10 +50,10 @@ export class RequestMetrics {
       {
         name: 'apiserver_request_duration_seconds',
         type: 'histogram',
-        help: 'How long answers took, in seconds.',
+        help: 'Request latency, in seconds.',
         series: this.#durations(),
       },
-      { name: 'apiserver_request_total', type: 'counter', help: 'Answered requests.', series: this.#totals() },
+      { name: 'apiserver_request_total', type: 'counter', help: 'Completed requests.', series: this.#totals() },
     ];
   }
 

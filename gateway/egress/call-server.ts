@@ -30,7 +30,7 @@ export function callServer(
   const host = server && reachableHost(server.host, allowedHosts);
   if (server === undefined) return Promise.resolve(failed('refused', `dial tcp: address ${address}: invalid`));
   if (host === undefined) {
-    const fix = `the cluster only reaches this machine; allow more with --reach ${server.host}`;
+    const fix = `the cluster can only reach this machine; allow more with --reach ${server.host}`;
     return Promise.resolve(failed('refused', `dial tcp ${address}: connect: network is unreachable (${fix})`));
   }
   return new Promise((resolve) => {

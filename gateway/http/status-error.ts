@@ -23,7 +23,7 @@ export class StatusError extends Error {
 export function errorStatusOf(reply: Message | RequestExpired): Status {
   if (reply.type === 'request.refused') return (reply as RequestRefused).body.status;
   if (reply.type === 'request.expired' && (reply as RequestExpired).body.reason === 'refused') {
-    return failure.serviceUnavailable('no API server is there to take the request');
+    return failure.serviceUnavailable('no API server is available');
   }
   return failure.timeout('request did not complete within the requested timeout - context deadline exceeded');
 }

@@ -25,7 +25,7 @@ describe('a JSON body', () => {
   });
 
   it('is refused if it has an integer that a number cannot keep', () => {
-    const refusal = 'has more digits than a number can keep here: use 9007199254740991 at most, or a string';
+    const refusal = 'is too large to be stored exactly: use at most 9007199254740991, or a string';
     expect(parseJson('{"a": [9007199254740993]}').problem).toBe(`9007199254740993 ${refusal}`);
     expect(parseJson('{"a": -9223372036854775808}').problem).toBe(`-9223372036854775808 ${refusal}`);
     for (const kept of [

@@ -78,7 +78,7 @@ function findLongInteger(text: string): string | undefined {
     if (!/^-?\d{16,}$/.test(token) || String(Number(token)) === token) continue;
     const size = BigInt(token);
     if (size >= int64Limit || size < -int64Limit) continue;
-    return `${token} has more digits than a number can keep here: use ${Number.MAX_SAFE_INTEGER} at most, or a string`;
+    return `${token} is too large to be stored exactly: use at most ${Number.MAX_SAFE_INTEGER}, or a string`;
   }
   return undefined;
 }

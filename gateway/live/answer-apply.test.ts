@@ -12,10 +12,10 @@ test('only a list of objects is a request to apply', () => {
 test.each([
   [
     { apiVersion: 'v1', kind: 'Pot', metadata: { name: 'a' } },
-    'Pot "a" cannot be applied: write a known kind, and a name',
+    'Pot "a" cannot be applied: it needs a known kind and a name',
   ],
-  [{ apiVersion: 'v1', kind: 'Pod' }, 'Pod "" cannot be applied: write a known kind, and a name'],
-  [null, 'an object "" cannot be applied: write a known kind, and a name'],
+  [{ apiVersion: 'v1', kind: 'Pod' }, 'Pod "" cannot be applied: it needs a known kind and a name'],
+  [null, 'an object "" cannot be applied: it needs a known kind and a name'],
 ])('%j is refused with what is wrong', async (object, message) => {
   const request = { do: 'apply', manifests: [object as never] } as const;
   await expect(answerApply({} as ClusterClient, '', request)).rejects.toThrow(message);

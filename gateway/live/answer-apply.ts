@@ -33,7 +33,7 @@ export async function answerApply(
     const kind = findKind(object?.apiVersion, object?.kind);
     const name = object?.metadata?.name ?? '';
     if (kind === undefined || name === '')
-      throw new Error(`${object?.kind ?? 'an object'} "${name}" cannot be applied: write a known kind, and a name`);
+      throw new Error(`${object?.kind ?? 'an object'} "${name}" cannot be applied: it needs a known kind and a name`);
     applied.push({ kind: object.kind, name, did: await applyObject(client, apiserver, object, kind) });
   }
   return { applied };

@@ -45,14 +45,14 @@ export function mergeKubeconfig(text: string, access: KubeconfigEntry, path = 't
 }
 
 function parseConfig(text: string, path: string): Document {
-  let what = 'it is no map';
+  let what = 'it is not a map';
   try {
     const document = parseSmallDocument(text);
     if (isMap(document.contents)) return document;
   } catch (error) {
     what = (error as Error).message;
   }
-  throw new KubeconfigError(path, `is no kubeconfig: ${what}`, 'mend it, or name another file by --kubeconfig');
+  throw new KubeconfigError(path, `is not a kubeconfig: ${what}`, 'fix it, or choose another file with --kubeconfig');
 }
 
 const emptyConfig = {
@@ -99,8 +99,9 @@ export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    if (code === 'EEXIST') throw new KubeconfigError(path, 'is locked', `if no kubectl is at it, remove ${path}.lock`);
-    throw new KubeconfigError(path, `cannot be written: ${message}`, 'name another file by --kubeconfig');
+    if (code === 'EEXIST')
+      throw new KubeconfigError(path, 'is locked', `if no kubectl is using it, remove ${path}.lock`);
+    throw new KubeconfigError(path, `cannot be written: ${message}`, 'choose another file with --kubeconfig');
   }
 }
 

@@ -61,5 +61,5 @@ export async function checkHealth(client: ClusterClient, apiserver: string): Pro
 /** Returns why the API servers cannot serve; undefined if they can. */
 export async function findApiFailure(client: ClusterClient, apiserver: string): Promise<string | undefined> {
   const { isSynced, etcd } = await checkHealth(client, apiserver);
-  return isSynced ? etcd : 'its caches are not filled yet';
+  return isSynced ? etcd : 'its caches have not synced yet';
 }

@@ -107,7 +107,7 @@ test('an integer whose digits a number cannot keep is refused', () => {
   expect(objectIn(options(...Array(7).fill(0xff), 0x0f))).toMatchObject({ gracePeriodSeconds: 2 ** 53 - 1 });
   // Regression: this became the next even number, and the largest integer a negative one.
   expect(read(options(0x81, ...Array(6).fill(0x80), 0x10))).toMatchObject({
-    problem: '9007199254740993 has more digits than a number can keep here: use 9007199254740991 at most',
+    problem: '9007199254740993 is too large to be stored exactly: use at most 9007199254740991',
   });
 });
 

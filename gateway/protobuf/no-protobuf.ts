@@ -9,7 +9,7 @@ import type { DecodeError } from './envelope.ts';
 export const protobufType = 'application/vnd.kubernetes.protobuf';
 
 export function readEnvelope(): DecodeError {
-  return { problem: 'protobuf is not spoken in a browser' };
+  return { problem: 'protobuf is not supported in a browser' };
 }
 
 /** Returns that no kind has a message, so that no client is offered one. */

@@ -48,9 +48,7 @@ export class WireReader {
     this.#at = start;
     const exact = BigInt.asIntN(64, BigInt(this.#varint()));
     if (String(value) === String(exact)) return value;
-    throw new WireFormatError(
-      `${exact} has more digits than a number can keep here: use ${Number.MAX_SAFE_INTEGER} at most`,
-    );
+    throw new WireFormatError(`${exact} is too large to be stored exactly: use at most ${Number.MAX_SAFE_INTEGER}`);
   }
 
   int32(): number {

@@ -107,7 +107,7 @@ function parseControl(kind: keyof typeof types, isLast: boolean, payload: Buffer
 }
 
 function entriesOf(payload: Buffer, count: number): { id: number; value: number }[] {
-  if (payload.length < 4 + 8 * count) throw new SpdyError('a settings frame that is cut off');
+  if (payload.length < 4 + 8 * count) throw new SpdyError('a truncated settings frame');
   return Array.from({ length: count }, (_, i) => ({
     id: payload.readUInt32BE(4 + 8 * i) & 0xff_ffff,
     value: payload.readUInt32BE(8 + 8 * i),

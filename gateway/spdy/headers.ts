@@ -93,13 +93,13 @@ export function readBlock(block: Buffer): Headers {
   const headers: Record<string, string> = {};
   let at = 0;
   const number = () => {
-    if (at + 4 > block.length) throw new SpdyError('headers that are cut off');
+    if (at + 4 > block.length) throw new SpdyError('truncated headers');
     at += 4;
     return block.readUInt32BE(at - 4);
   };
   const text = () => {
     const length = number();
-    if (at + length > block.length) throw new SpdyError('headers that are cut off');
+    if (at + length > block.length) throw new SpdyError('truncated headers');
     at += length;
     return block.toString('utf8', at - length, at);
   };

@@ -17,7 +17,7 @@ describe('calls', () => {
     const outcome = play([...desk, ...shelf], { traffic, story, expect: expectAll });
     expect(outcome.passed).toBe(true);
     expect(outcome.assumptions.map(({ text }) => text)).toEqual([
-      'desk names the Service shelf (SHELF_ADDR), but no call to it is described',
+      'desk refers to the Service shelf (SHELF_ADDR), but no call to it is described',
       '2 images are unknown, and are assumed to start in 0.5 s and to serve their ports',
     ]);
   });
@@ -62,7 +62,7 @@ describe('calls', () => {
       ...shelf,
     ]);
     expect(textOf(outcome, 'calls')).toBe(
-      'a names the Service shelf (in its arguments), but no call to it is described (and 2 more like it)',
+      'a refers to the Service shelf (in its arguments), but no call to it is described (and 2 more like it)',
     );
     expect(JSON.stringify(outcome.assumptions)).not.toContain('hunter2');
   });
@@ -75,7 +75,7 @@ describe('programs', () => {
   const busybox = (script: string) => ({ image: 'busybox', command: ['sh', '-c', script] });
 
   test.each<[string, string, object[]]>([
-    ['probes', 'asks port 81', [deployment('a', { readinessProbe: { tcpSocket: { port: 81 } } })]],
+    ['probes', 'targets port 81', [deployment('a', { readinessProbe: { tcpSocket: { port: 81 } } })]],
     [
       'probes',
       'both HTTP and gRPC',
@@ -91,7 +91,7 @@ describe('programs', () => {
       'asks 169.254.20.10',
       [deployment('a', { livenessProbe: { httpGet: { port: 80, host: '169.254.20.10' } } })],
     ],
-    ['ports', 'leads to port 81', [deployment('a'), service('a', { ports: [{ port: 81 }] })]],
+    ['ports', 'targets port 81', [deployment('a'), service('a', { ports: [{ port: 81 }] })]],
     ['memory', 'limit of 2Mi', [deployment('a', { resources: { limits: { memory: '2Mi' } } })]],
     ['memory', 'memory volume v', [deployment('a', mounted, memoryVolume, writer)]],
     [

@@ -51,14 +51,14 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
   for (const port of ports.length > 0 && program.ports === undefined ? probedPorts(container) : []) {
     if (!usual.includes(port))
       texts.push(
-        `a probe of ${owner} asks port ${port}, which is assumed to be open; the container declares ${declared}`,
+        `a probe of ${owner} targets port ${port}, which is assumed to be open; the container declares ${declared}`,
       );
   }
   const numberOf = (port: unknown) => ports.find(({ name }) => name === port)?.containerPort ?? port;
   for (const { httpGet, tcpSocket } of probes) {
     const host = (httpGet ?? tcpSocket)?.host ?? '';
     if (!/^(localhost|127\..*|)$/.test(host))
-      texts.push(`a probe of ${owner} asks ${host}, but simulated programs listen only on the address of their pod`);
+      texts.push(`a probe of ${owner} targets ${host}, but simulated programs listen only on their pod IP`);
     if (httpGet === undefined) continue;
     const port = numberOf(httpGet.port);
     if (probes.some(({ grpc }: Probe) => grpc?.port === port))
@@ -69,7 +69,9 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
       (httpGet.path ?? '/') !== '/' &&
       !program.ingressController
     )
-      texts.push(`a probe of ${owner} asks ${withoutVersion(image)} for ${httpGet.path}, which is assumed to exist`);
+      texts.push(
+        `a probe of ${owner} requests ${httpGet.path} from ${withoutVersion(image)}; that path is assumed to exist`,
+      );
   }
   return texts.map((text) => ({ name: 'probes', subject: owner, text }));
 }
@@ -108,7 +110,7 @@ function findClosedPorts(services: ServiceIndex): Omission[] {
     const subject = `Service/${service.metadata.name}`;
     return (service.spec.ports ?? []).flatMap(({ port, targetPort = port }): Omission[] => {
       if (typeof targetPort !== 'number' || open.has(targetPort)) return [];
-      const text = `${subject} leads to port ${targetPort}, which no container declares; it is assumed to be closed`;
+      const text = `${subject} targets port ${targetPort}, which no container declares; it is assumed to be closed`;
       return [{ name: 'ports', subject, text }];
     });
   });

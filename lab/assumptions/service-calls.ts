@@ -42,7 +42,7 @@ export function findUndescribedCalls(
       reached.add(service);
       if (isSimulated || candidate.isTask) continue;
       const { name } = service.metadata;
-      const text = `${pod.metadata.name} names the Service ${name} (${source}), but no call to it is described`;
+      const text = `${pod.metadata.name} refers to the Service ${name} (${source}), but no call to it is described`;
       omissions.push({ name: 'calls', subject: name, owner, text });
     }
   }

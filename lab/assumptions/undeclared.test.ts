@@ -56,7 +56,7 @@ test('an object of a custom kind is named, and so is the traffic that waits for 
   const outcome = play([definition('argoproj.io', 'Rollout'), rollout, service('shop')], { traffic });
   expect(outcome.passed).toBe(true);
   expect(outcome.assumptions.map(({ text }) => text)).toEqual([
-    'the traffic "visitors" never began: it waits until all that was applied is ready',
+    'the traffic "visitors" never started: it waits until everything applied is ready',
     'nothing acts on Rollout/shop',
   ]);
 });

@@ -22,7 +22,7 @@ interface Parts {
 const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   kinds: ({ subjects }) => `nothing acts on ${list(subjects)}`,
   'left-out': ({ subjects, word }) =>
-    `${list(subjects)} ${word('is', 'are')} left out: no CustomResourceDefinition defines ${word('its kind', 'their kinds')}`,
+    `${list(subjects)} ${word('is', 'are')} skipped: no CustomResourceDefinition defines ${word('its kind', 'their kinds')}`,
   'unused-images': ({ subjects, word }) =>
     `no container uses ${list(subjects)}, so ${word('its description has', 'their descriptions have')} no effect`,
   sidecars: ({ subjects, owners }) => `nothing is injected into pods for ${listKeys(subjects)} of ${list(owners)}`,
@@ -34,15 +34,15 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   fields: ({ subjects, owners, word }) =>
     `the ${word('field', 'fields')} ${list(subjects, 6)} of ${list(owners)} ${word('is', 'are')} not simulated`,
   'api-connections': () =>
-    'each request of a component can take a new connection to any API server; a real one keeps one connection until it breaks',
+    'each request of a component may open a new connection to any API server; a real component keeps one connection until it breaks',
   grpc: ({ subjects }) =>
-    `the gRPC calls of ${list(subjects)} can wait forever for a peer that is dead or refuses; keepalive pings and TCP's timeout are missing`,
+    `the gRPC calls of ${list(subjects)} can wait forever for a peer that is dead or refuses connections; keepalive pings and the TCP timeout are not simulated`,
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>
     `no call to the ${word('Service', 'Services')} ${list(subjects)} is described, so nothing fails when ${word('it does', 'they do')}`,
   tasks: ({ subjects, owners, word }) =>
-    `the ${word('container', 'containers')} ${list(subjects)} of ${list(owners)} ${word('is', 'are')} assumed to exit with success within 5 s`,
+    `the ${word('container', 'containers')} ${list(subjects)} of ${list(owners)} ${word('is', 'are')} assumed to exit successfully within 5 s`,
   'unknown-images': ({ subjects, word }) =>
     `${word(`the image ${subjects[0]} is`, `${subjects.length} images are`)} unknown, and ${word('is', 'are')} assumed to start in 0.5 s and to serve ${word('its', 'their')} ports`,
   'catalogue-images': ({ subjects, word }) =>

@@ -20,8 +20,8 @@ export function readLab(file: string): FinishedLab {
   // An incomplete last line was being written when the lab was killed.
   const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
   const [header, ...trials] = lines.slice(0, -1).map((line, i) => parseLine(file, line, i + 1));
-  if ((header as Partial<LabFileHeader> | undefined)?.type !== 'lab') refuse(file, 'has no results of a lab');
-  if (trials.length === 0) refuse(file, 'has no seed that was played to its end');
+  if ((header as Partial<LabFileHeader> | undefined)?.type !== 'lab') refuse(file, 'does not contain lab results');
+  if (trials.length === 0) refuse(file, 'has no completed seed');
   return { file, header: header as LabFileHeader, trials: trials as unknown as Trial[] };
 }
 
@@ -29,11 +29,11 @@ function parseLine(file: string, line: string, number: number): object {
   try {
     return JSON.parse(line) as object;
   } catch {
-    throw new InputError([{ file, line: number, what: 'is no JSON', fix: 'remove this line' }]);
+    throw new InputError([{ file, line: number, what: 'is not valid JSON', fix: 'remove this line' }]);
   }
 }
 
 function refuse(file: string, what: string): never {
-  const fix = 'name a file that troupe lab run STORY --out FILE.jsonl has written';
+  const fix = 'pass a file written by troupe lab run STORY --out FILE.jsonl';
   throw new InputError([{ file, what, fix }]);
 }

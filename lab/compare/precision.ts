@@ -38,11 +38,14 @@ function widestInterval({ name, unit, results }: ComparedMeasure, { text, kind, 
   const fits = kind === 'duration' ? unit === 'duration' || unit === 'ms' : unit === 'number';
   if (fits) return width;
   const fix = isShare
-    ? 'write such as --until 1%'
+    ? 'for example, --until 1%'
     : unit === 'number'
-      ? 'write such as --until 10'
-      : 'write such as --until 5s';
-  throw new InputError([{ file: `--until ${text}`, what: `does not fit the measure "${name}"`, fix }], 'bad-usage');
+      ? 'for example, --until 10'
+      : 'for example, --until 5s';
+  throw new InputError(
+    [{ file: `--until ${text}`, what: `has the wrong unit for the measure "${name}"`, fix }],
+    'bad-usage',
+  );
 }
 
 /**

@@ -27,7 +27,7 @@ test('a value may be a list or a map', () => {
 
 test.each([
   [['cluster.nodes'], 'is not path=value,value'],
-  [['cluster.nodes=1,,2'], 'has a value without text'],
+  [['cluster.nodes=1,,2'], 'has an empty value'],
   [['cluster.nodes=1,1'], 'has the value 1 twice'],
   [['cluster.nodes=1', 'cluster.nodes=2'], 'is there twice'],
   [['kube-schedular.x=1'], 'did you mean "kube-scheduler"?'],

@@ -36,12 +36,12 @@ export function parseVariedFields(options: readonly string[]): VariedField[] {
   const fields = options.map(parseVariedField);
   for (const [i, { field, path }] of fields.entries()) {
     if (fields.findIndex((other) => other.field === field) < i)
-      refuse(`--vary ${path}`, 'is there twice', 'write all values of a field in one option');
+      refuse(`--vary ${path}`, 'is given twice', 'put all values of a field in one option');
   }
   const count = fields.reduce((product, { values }) => product * values.length, 1);
   if (count > combinationsMax) {
     const what = `makes ${count.toLocaleString('en-US')} combinations, more than ${combinationsMax}`;
-    refuse('--vary', what, 'leave out values, or ask one question after the other');
+    refuse('--vary', what, 'use fewer values, or vary one field at a time');
   }
   const lastOf = ({ path }: { path: string }) => String(pathOf(path)?.at(-1));
   return fields.map((field) => {
@@ -55,7 +55,7 @@ export function parseVariedFields(options: readonly string[]): VariedField[] {
 export function variedVariants(files: readonly string[]): string {
   const { story, file } = loadStory(files);
   const names = variantNames(story);
-  if (names.length === 1) refuse('--vary variants', `${file} has no variants`, 'write a field and its values');
+  if (names.length === 1) refuse('--vary variants', `${file} has no variants`, 'give a field and its values');
   return choiceOf(names.join(','));
 }
 
@@ -64,13 +64,13 @@ function parseVariedField(option: string): Omit<VariedField, 'name'> {
   const path = option.slice(0, Math.max(0, equals));
   const steps = pathOf(path);
   if (steps === undefined)
-    refuse(`--vary ${option}`, 'is not path=value,value', 'write such as --vary cluster.nodes=5,50');
+    refuse(`--vary ${option}`, 'is not path=value,value', 'for example, --vary cluster.nodes=5,50');
   const values = splitValues(option.slice(equals + 1));
   if (values.length === 0 || values.includes('')) {
-    refuse(`--vary ${option}`, 'has a value without text', 'write "" for an empty text');
+    refuse(`--vary ${option}`, 'has an empty value', 'write "" for an empty string');
   }
   const twice = values.find((value, i) => values.indexOf(value) < i);
-  if (twice !== undefined) refuse(`--vary ${option}`, `has the value ${twice} twice`, 'write each value once');
+  if (twice !== undefined) refuse(`--vary ${option}`, `has the value ${twice} twice`, 'list each value once');
   const isComponent =
     !isVariantChoice(option) &&
     !isObjectOverride({ field: path }) &&

@@ -40,7 +40,7 @@ export function chooseMeasure(labs: readonly ComparedLab[], name: string | undef
   if (names.has(name)) return name;
   const close = closestWord(name, names);
   const fix = close === undefined ? `the measures are: ${[...names].join(', ')}` : `did you mean "${close}"?`;
-  throw new InputError([{ file: `--measure ${name}`, what: 'is no measure of these labs', fix }], 'bad-usage');
+  throw new InputError([{ file: `--measure ${name}`, what: 'is not a measure of these labs', fix }], 'bad-usage');
 }
 
 /** Returns the best lab by a measure. Where two are equal, the earlier one wins. */

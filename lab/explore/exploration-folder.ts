@@ -68,8 +68,8 @@ export class ExplorationFolder {
     const file = join(this.path, 'manifests.yaml');
     const text = manifestsText(this.#world);
     if (existsSync(file) && readFileSync(file, 'utf8') !== text) {
-      const fix = 'name another folder with --out, or remove this one to begin anew';
-      throw new InputError([{ file, what: 'has the objects of another world', fix }]);
+      const fix = 'choose another folder with --out, or remove this one to start over';
+      throw new InputError([{ file, what: 'belongs to a story with different manifests', fix }]);
     }
     writeFileSync(file, text);
   }

@@ -39,5 +39,5 @@ test('a mutated run is the same up to the mutation, and its story repeats it', (
 
 test('a folder of another base story is refused', () => {
   const other = loadBaseStory([defaultBaseStory()]);
-  expect(() => new ExplorationFolder(folder, other)).toThrow('has the objects of another world');
+  expect(() => new ExplorationFolder(folder, other)).toThrow('belongs to a story with different manifests');
 });

@@ -37,7 +37,10 @@ const triggerTimeout = '1m';
 export const manifestsPath = '../manifests.yaml';
 
 /** The last step of each story. Users take back their changes, so that the base story's expectations apply. */
-const cleanupStep: Step = { say: 'No fault is left. What users changed is taken back.', uncordon: { pick: 'all' } };
+const cleanupStep: Step = {
+  say: 'All faults are healed, and changes by users are reverted.',
+  uncordon: { pick: 'all' },
+};
 
 /**
  * Returns the steps of a schedule and the end of the story; `workloads` is undefined where the base story has no

@@ -36,7 +36,7 @@ export function lostOverTimeFigure(study: Study): Figure | undefined {
   const { x, marginBottom } = bottomAxis('Minutes since the start');
   return {
     name: 'lost-over-time',
-    about: 'requests lost per second over time: the median of all seeds, and a band with 80 % of them',
+    about: 'requests lost per second over time: the median of all seeds, and a band that covers 80 % of them',
     data: [
       [...study.fields.map(({ name }) => name), 'minute', 'median', 'p10', 'p90'],
       ...parts.flatMap((some, lab) =>

@@ -33,7 +33,7 @@ export function distributionFigure(study: Study, measure: ComparedMeasure, name:
   });
   return {
     name,
-    about: `${measure.name} of each seed, with the median and the middle half`,
+    about: `${measure.name} of each seed, with the median and the interquartile range`,
     data: [
       [...study.fields.map((field) => field.name), 'seed', columnOf(measure)],
       ...measure.results.flatMap(({ values }, lab) =>
@@ -62,12 +62,12 @@ export function differenceFigure(study: Study, measure: ComparedMeasure, name: s
   const good = worst === 'most' ? 'less' : 'more';
   return {
     name,
-    about: `the mean difference in ${measure.name} to the first row, with its 95 % interval`,
+    about: `the mean difference in ${measure.name} from the first row, with its 95 % interval`,
     data: [
       [...study.fields.map((field) => field.name), `difference in ${columnOf(measure)}`, 'low', 'high', 'pairs'],
       ...differences.map(({ lab, mean, low, high, pairs }) => [...cellsOfLab(study, lab), mean, low, high, pairs]),
     ],
-    plot: rowPlot(study, `${title}: difference to the first row, ${good} is better`, [
+    plot: rowPlot(study, `${title}: difference from the first row, ${good} is better`, [
       Plot.ruleX([0], { stroke: colours.text }),
       Plot.dot([{ lab: 0 }], { x: 0, y: 'lab', r: 4, fill: 'white', stroke: colours.text }),
       Plot.ruleY(scaled, { x1: 'low', x2: 'high', y: 'lab', stroke: 'colour', strokeWidth: 3 }),

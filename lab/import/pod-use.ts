@@ -65,11 +65,11 @@ export function withPodUse(
   for (const use of recording.podUse.values()) {
     const pods = use.namespace === '' ? namespaces.map((namespace) => ({ ...use, namespace })) : [use];
     const [key, other] = pods.flatMap((pod) => workloadOf(pod, recording, played) ?? []);
-    if (key === undefined) recording.skipped.add('as they match no imported workload', 'measurements of pods');
+    if (key === undefined) recording.skipped.add('because they match no imported workload', 'pod measurements');
     else if (other !== undefined)
       recording.skipped.add(
-        'as they match workloads in several namespaces: use kubectl top pods -A',
-        'measurements of pods',
+        'because they match workloads in several namespaces: use kubectl top pods -A',
+        'pod measurements',
       );
     else {
       measuredPods++;

@@ -47,9 +47,9 @@ function playedNodes({ nodes, skipped, fromMs, toMs }: ImportedRecording): Recor
     // In a recording, a node that was down at the end may have run pods before.
     const isDown = fromMs === toMs && !isReady(node);
     const why = isControlPlaneOnly(node)
-      ? 'as the control plane runs on machines of its own here'
+      ? 'because the control plane runs on separate machines here'
       : isDown
-        ? 'as it was not ready'
+        ? 'because it was not ready'
         : '';
     if (why !== '') skipped.add(why, `Node ${node.metadata.name}`);
     return why === '';
@@ -65,7 +65,7 @@ function snapshotNodes(recording: ImportedRecording, workers: readonly RecordedN
   }));
   const { groups, steps, droppedLabels } = groupIntoPools(members, selectedNodeLabels(versions), cordonTime);
   for (const [key, count] of droppedLabels)
-    skipped.add('as they differ between the nodes of a group, and no pod asks for them', `labels ${key}`, count);
+    skipped.add('because they differ between the nodes of a group, and no pod selects them', `labels ${key}`, count);
   return { groups, steps, areRecorded: true };
 }
 

@@ -34,7 +34,7 @@ class SkippedObjects {
     return [...this.#reasons].map(([why, counts]) => {
       const things = [...counts].sort(([, a], [, b]) => b - a).map(([what, count]) => `${count} ${what}`);
       const shown = things.slice(0, shownThings);
-      if (things.length > shown.length) shown.push(`${things.length - shown.length} more sorts`);
+      if (things.length > shown.length) shown.push(`${things.length - shown.length} more kinds`);
       return `${shown.join(', ')}: ${why}`;
     });
   }
@@ -117,7 +117,7 @@ export class ImportedRecording {
   /** Names the fields of a record that its form does not have: nobody knows what they mean. */
   nameUnknownFields(form: object, record: object): void {
     for (const name of unknownFields(form as Readonly<Record<string, unknown>>, record))
-      this.skipped.add('as this importer does not know them', `fields "${name}"`);
+      this.skipped.add('because this importer does not know them', `fields "${name}"`);
   }
 
   /** Records a version of an object. */
@@ -176,11 +176,11 @@ export class ImportedRecording {
     const { apiVersion, metadata } = object;
     const name = object.kind;
     const kind = findRecordedKind(apiVersion, name);
-    if (kind === undefined) this.skipped.add('as Troupe does not have such kinds', name);
+    if (kind === undefined) this.skipped.add('because Troupe does not support these kinds', name);
     if (kind === undefined || kind.verbs !== undefined || ignoredResources.has(groupResource(kind))) return undefined;
     const field = wrongField(object);
     if (field !== undefined) {
-      this.skipped.add(`as ${field || 'a field'} has the wrong type`, name);
+      this.skipped.add(`because ${field || 'a field'} has the wrong type`, name);
       return undefined;
     }
     return { kind, namespace: kind.namespaced ? (metadata.namespace ?? 'default') : '', name: metadata.name };

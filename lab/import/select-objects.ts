@@ -38,7 +38,7 @@ export function selectRecordedObjects(recording: ImportedRecording): ObjectVersi
     const owner = controllers.get(version.key);
     const ownerKind = owner === undefined ? undefined : kinds.get(owner);
     const isMade = ownerKind !== undefined && controllersByOwner[ownerKind] !== undefined && hasController(ownerKind);
-    const why = isMade ? 'as controllers make them again' : whyLeftOut(recording, version);
+    const why = isMade ? 'because controllers recreate them' : whyLeftOut(recording, version);
     if (why !== '' && !counted.has(version.key)) skipped.add(why, version.kind.kind);
     counted.add(version.key);
     return why === '';
@@ -64,7 +64,7 @@ function whyLeftOut(recording: ImportedRecording, version: ObjectVersion): strin
   if (why !== undefined) return why;
   // What runs in kube-system needs room on the nodes, too.
   const isLoad = recording.isSnapshot && version.object !== undefined && templateOf(version.object) !== undefined;
-  return !isLoad && isInEveryCluster(version) ? 'as every cluster has its own' : '';
+  return !isLoad && isInEveryCluster(version) ? 'because every cluster has its own' : '';
 }
 
 /** Namespaces that exist in every cluster. */

@@ -11,19 +11,20 @@ type ResourceAmounts = Readonly<Record<string, number>>;
 
 /** Kinds that are left out, with the reason. */
 const kindsLeftOut: Readonly<Record<string, string>> = {
-  ValidatingWebhookConfiguration: 'as the servers of webhooks do not run here',
-  MutatingWebhookConfiguration: 'as the servers of webhooks do not run here',
-  APIService: 'as the servers of other APIs do not run here',
-  HorizontalPodAutoscaler: 'as the replicas stay as they were',
-  PersistentVolume: 'as the claims get new volumes here',
+  ValidatingWebhookConfiguration: 'because webhook servers do not run here',
+  MutatingWebhookConfiguration: 'because webhook servers do not run here',
+  APIService: 'because extension API servers do not run here',
+  HorizontalPodAutoscaler: 'because the replica counts stay as they were',
+  PersistentVolume: 'because the claims get new volumes here',
 };
 
 /** Returns why an object of a snapshot is left out; undefined for one that is played, or for which other rules count. */
 export function whyNotInSnapshot(recording: ImportedRecording, version: ObjectVersion): string | undefined {
   const { kind } = version;
   const whole = recording.find(version);
-  if (whole !== undefined && isStaticPod(whole)) return 'as they are static pods: their nodes have less room instead';
-  return hasEnded(whole) ? 'as they had ended' : kindsLeftOut[kind.kind];
+  if (whole !== undefined && isStaticPod(whole))
+    return 'because they are static pods: their nodes get less capacity instead';
+  return hasEnded(whole) ? 'because they had terminated' : kindsLeftOut[kind.kind];
 }
 
 /** Returns whether an object stands for a pod that a kubelet has from its own files. */
@@ -75,13 +76,13 @@ export function prepareSnapshot({ skipped }: ImportedRecording, versions: readon
       const { kind, object } = version;
       if (object === undefined) return version;
       if (kind.kind === 'StorageClass') {
-        skipped.add('as volumes are folders of the nodes here', 'StorageClass provisioners');
+        skipped.add('because volumes are folders on the nodes here', 'StorageClass provisioners');
         return { ...version, object: storageClassOf(object.metadata.name) };
       }
       if (kind.kind !== 'Secret') return version;
       const { data = {} } = object as { readonly data?: object };
       const count = Object.keys(data).length;
-      if (count > 0) skipped.add('as they are secret; their keys are there', 'Secret values', count);
+      if (count > 0) skipped.add('because they are secret; their keys are kept', 'Secret values', count);
       return { ...version, object: withoutValues(object, data) };
     })
     .sort((a, b) => rankOf(a) - rankOf(b));

@@ -29,7 +29,7 @@ export function filesAt(paths: readonly string[]): { files: string[]; unread: st
     const all = path === '-' ? undefined : filesBelow(path);
     if (all === undefined) return [path];
     const isRead = (file: string) => /\.(ya?ml|json)(\.gz)?$/.test(file);
-    if (!all.some(isRead)) throw importError(path, 'is a folder without YAML or JSON files', 'name the files to read');
+    if (!all.some(isRead)) throw importError(path, 'is a folder without YAML or JSON files', 'pass the files to read');
     for (const file of all) if (!isRead(file) && basename(file) !== 'logs.txt') unread.push(file);
     return all.filter(isRead);
   });
@@ -46,7 +46,7 @@ function filesBelow(path: string): string[] | undefined {
       .sort();
   } catch (error) {
     if (error instanceof InputError) throw error;
-    throw importError(path, `cannot be read: ${(error as Error).message}`, 'check its name and its permissions');
+    throw importError(path, `cannot be read: ${(error as Error).message}`, 'check the path and its permissions');
   }
 }
 
@@ -75,9 +75,9 @@ async function nextChunk(path: string, chunks: AsyncIterator<Buffer>): Promise<B
     return done === true ? Buffer.alloc(0) : value;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') throw importError(path, 'there is no such file', 'look at its name');
-    if (code === 'Z_BUF_ERROR') throw importError(path, 'the gzip file is cut off', 'copy it again, whole');
-    throw importError(path, `cannot be read: ${message}`, 'look whether it is a whole file, and who may read it');
+    if (code === 'ENOENT') throw importError(path, 'there is no such file', 'check the path');
+    if (code === 'Z_BUF_ERROR') throw importError(path, 'the gzip file is truncated', 'copy the complete file again');
+    throw importError(path, `cannot be read: ${message}`, 'check that the file is complete and readable');
   }
 }
 
@@ -98,7 +98,7 @@ export function checkObject(
   if (missing === undefined) return;
   const path = field === undefined ? missing : `${field}.${missing}`;
   const place = line === undefined ? { field: path } : { line, field: path };
-  throw importError(file, 'is missing: this is no API object', 'take the object out, or record again', place);
+  throw importError(file, 'is missing: this is not an API object', 'remove the object, or record again', place);
 }
 
 /** Returns the lines of a text. @throws InputError where it is none */

@@ -45,15 +45,15 @@ export function findOutage(name: string): OutageStory {
   const names = outageNames();
   if (names.includes(name)) return readOutage(name);
   const close = closestWord(name, names);
-  const fix = `${close === undefined ? '' : `did you mean "${close}"? `}troupe outages lists all outages`;
+  const fix = `${close === undefined ? '' : `did you mean "${close}"? `}troupe lab outages lists all outages`;
   throw new InputError([{ file: name, what: 'there is no such outage', fix }]);
 }
 
 function readOwnOutage(file: string): OutageStory {
   const { story } = loadStory([file]);
   if (story.outage !== undefined) return { name: basename(file, extname(file)), file, story };
-  const fix = 'add "outage: { by: our team, date: 2026-03-14 }" to the story, or play it with troupe run';
-  throw new InputError([{ file, what: 'is not the story of an outage', fix }]);
+  const fix = 'add "outage: { by: our team, date: 2026-03-14 }" to the story, or run it with troupe run';
+  throw new InputError([{ file, what: 'is not an outage story', fix }]);
 }
 
 function readOutage(name: string): ShippedOutage {

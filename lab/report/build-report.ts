@@ -37,7 +37,7 @@ export async function* buildReport(labRun: LabRun, options: ReportOptions): Asyn
   const lost = new Set(trials.filter(({ fingerprint }) => fingerprint === '').map(({ seed }) => seed));
   const runs: RunDetails[] = [];
   for (const { seed, why } of chooseSeeds(summary, trials).filter((one) => !lost.has(one.seed))) {
-    onProgress(`looking closer at seed ${seed}`);
+    onProgress(`analyzing seed ${seed}`);
     runs.push(recordDetails({ ...preparedStory, seed }, { name: `seed ${seed}`, why }, { isWatched, watch }));
   }
   const failures = summary.failures.map((group): ReportedFailure => {
@@ -69,7 +69,7 @@ async function findSmallest(
   if (found === undefined) return undefined;
   const { text, reduction, isCutShort, trial } = found;
   const again = replayCommand({ ...story, command: command.replace(/^troupe run/, 'troupe lab shrink') });
-  const about = { name: `what is left of seed ${seed}`, why: [`fails: ${trial.reasons[0]?.what ?? ''}`] };
+  const about = { name: `shrunk from seed ${seed}`, why: [`fails: ${trial.reasons[0]?.what ?? ''}`] };
   return {
     smallest: { text, loss: reduction, isCutShort, command: `${again} -o ${shellQuote(found.script.file)}` },
     details: recordDetails(found.script, about, { isWatched, watch }),
@@ -95,8 +95,8 @@ function chooseSeeds({ failures, measures }: Summary, trials: readonly Trial[]):
   const recovery = measures.find(({ name }) => name === 'recovery');
   if (recovery !== undefined && hasWorst(recovery)) choose(recovery.worstSeed, 'slowest to recover');
   const answered = measures.filter(({ unit }) => unit === 'share').sort((a, b) => a.worst - b.worst)[0];
-  if (answered !== undefined && hasWorst(answered)) choose(answered.worstSeed, 'most requests failed');
-  choose(typicalSeed(trials, recovery), trials.length === 1 ? 'the only one' : 'as most went');
+  if (answered !== undefined && hasWorst(answered)) choose(answered.worstSeed, 'most failed requests');
+  choose(typicalSeed(trials, recovery), trials.length === 1 ? 'the only one' : 'typical');
   return [...chosen].map(([seed, why]) => ({ seed, why }));
 }
 

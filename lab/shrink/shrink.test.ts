@@ -40,8 +40,8 @@ expect:
 test('a story with an impossible expectation keeps the one fault that matters, and becomes no longer', async () => {
   // After that, only other seeds are tried.
   const { text, trial } = await shrunk(partition, 4, { budget: 35 });
-  expect(text).toBe(`# What is left of long.yaml with seed 4, and fails still: troupe run shrunk.yaml
-# Taken away: 4 of 5 steps, 1 of 1 object, 2 of 3 nodes, 1 of 2 expectations
+  expect(text).toBe(`# Shrunk from long.yaml with seed 4, and still fails: troupe run shrunk.yaml
+# Removed: 4 of 5 steps, 1 of 1 object, 2 of 3 nodes, 1 of 2 expectations
 
 name: a short partition
 about: "no node was given up: 1 such Event"

@@ -215,8 +215,8 @@ function resultOf(best: FailingStory, { before, script, isCutShort, trials }: Re
     fields.flatMap((field) => (field in shrunkStory ? [[field, shrunkStory[field]]] : [])),
   );
   const text = storyText(sorted as unknown as Story, [
-    `What is left of ${script.file} with seed ${script.seed}, and fails still: troupe run ${shellQuote(file)}`,
-    `Taken away: ${loss}`,
+    `Shrunk from ${script.file} with seed ${script.seed}, and still fails: troupe run ${shellQuote(file)}`,
+    `Removed: ${loss}`,
   ]);
   return { text, script: parseStory(text, { file, folder }), trial: best.trial, reduction: loss, trials, isCutShort };
 }

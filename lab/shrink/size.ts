@@ -30,7 +30,7 @@ const nouns = {
   steps: ['step', 'steps'],
   objects: ['object', 'objects'],
   nodes: ['node', 'nodes'],
-  flows: ['flow of traffic', 'flows of traffic'],
+  flows: ['traffic flow', 'traffic flows'],
   expectations: ['expectation', 'expectations'],
 } as const satisfies Record<keyof StorySize, readonly [string, string]>;
 

@@ -59,6 +59,6 @@ test('a kind without a definition is left out', () => {
   const { first, leftOut } = parse(`manifests:\n  - ${box('{}')}`).manifests;
   expect(first).toEqual([]);
   expect(leftOut.map(({ mistake }) => mistake.fix)).toEqual([
-    'add the CustomResourceDefinition of the kind, before it',
+    'add the CustomResourceDefinition for this kind before it',
   ]);
 });

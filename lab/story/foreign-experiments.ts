@@ -16,18 +16,18 @@ const writeSteps =
 
 const foreignTools: readonly ForeignTool[] = [
   {
-    tool: 'an experiment of Chaos Toolkit',
+    tool: 'a Chaos Toolkit experiment',
     // Only the method is required.
     pattern: /(?:^|")steady-state-hypothesis"?[ \t]*:|(?:^|")method"?[ \t]*:[\s\S]*?\bprovider"?[ \t]*:/m,
     fix: `${writeSteps}. Its steady-state hypothesis belongs under expect`,
   },
   {
-    tool: 'a policy of PowerfulSeal',
+    tool: 'a PowerfulSeal policy',
     pattern: /^[ \t-]*"?(?:podAction|nodeAction|probeHTTP|kubectl|runStrategy|podScenarios|nodeScenarios)"?[ \t]*:/m,
     fix: writeSteps,
   },
   {
-    tool: 'a configuration or scenario of krkn',
+    tool: 'a krkn configuration or scenario',
     pattern:
       /^"?kraken"?[ \t]*:|^[ \t]*"?chaos_scenarios"?[ \t]*:|^[ \t]*"?(?:namespace_pattern|node_scenarios|krkn_pod_recovery_time)"?[ \t]*:/m,
     fix: writeSteps,
@@ -37,7 +37,7 @@ const foreignTools: readonly ForeignTool[] = [
 /** Returns what to say of a text that belongs to another tool; undefined for any other text. */
 export function foreignExperiment(text: string): Pick<Mistake, 'what' | 'fix'> | undefined {
   const found = foreignTools.find(({ pattern }) => pattern.test(text));
-  return found && { what: `is ${found.tool}, which Troupe cannot play`, fix: found.fix };
+  return found && { what: `is ${found.tool}, which Troupe cannot run`, fix: found.fix };
 }
 
 /** Fields of API objects and stories, which may well contain the text of another tool. */

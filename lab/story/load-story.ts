@@ -66,8 +66,8 @@ function missingFile(file: string): Mistake {
   const experiment = suggestExperiment(file);
   const fix =
     experiment === undefined
-      ? 'name a story, or files and folders with manifests'
-      : `write "${experiment}" for Troupe's own experiment, or the path of another story`;
+      ? 'pass a story, or files and folders with manifests'
+      : `use "${experiment}" for the built-in experiment, or the path of another story`;
   return { file, what: 'there is no such file or folder', fix };
 }
 
@@ -76,7 +76,7 @@ function readExperiment(file: string): string {
   const story = readDefaultExport(file);
   if (typeof story !== 'object' || story === null || Array.isArray(story)) {
     const fix = 'write "export default { name: ..., cluster: ..., story: [...] } satisfies Experiment"';
-    throw new InputError([{ file, what: 'its default export is no experiment', fix }]);
+    throw new InputError([{ file, what: 'its default export is not an experiment', fix }]);
   }
   return JSON.stringify(withReferences(story, basename(file), []), undefined, 2);
 }
@@ -87,7 +87,7 @@ function readDefaultExport(file: string): unknown {
   } catch (error) {
     const message = error instanceof Error ? (error.message.split('\n', 1)[0] ?? '').trim() : String(error);
     throw new InputError([
-      { file, what: `cannot be read: ${message}`, fix: 'mend the module; it runs as Node runs it' },
+      { file, what: `cannot be read: ${message}`, fix: 'fix the module; it must run in Node as it is' },
     ]);
   }
 }

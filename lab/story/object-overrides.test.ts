@@ -40,12 +40,12 @@ test('an option makes the maps on its way, and names items of a list', () => {
 
 test('an option without its object or field is refused', () => {
   expect(objectsWith('deployment/wbe.spec.replicas=6')).toEqual([
-    '--set deployment/wbe.spec.replicas=6: no manifest has "deployment/wbe"',
+    '--set deployment/wbe.spec.replicas=6: no manifest defines "deployment/wbe"',
     '    fix: did you mean "deployment/web"?',
   ]);
   expect(objectsWith('deployment/web=6')).toEqual([
-    '--set deployment/web=6: names no field of the object',
-    '    fix: write the object, a field and a value, such as --set deployment/web.spec.replicas=5',
+    '--set deployment/web=6: does not name a field of the object',
+    '    fix: give the object, a field and a value, such as --set deployment/web.spec.replicas=5',
   ]);
   expect(objectsWith('deployment/web.spec.template.spec.containers[app].image=a')).toEqual([
     '--set deployment/web.spec.template.spec.containers[app].image=a: spec.template.spec.containers.app.image: spec.template.spec.containers has no item app',

@@ -46,8 +46,8 @@ export class ObjectOverrides {
       const override = parseObjectOverride(one);
       if (override !== undefined) this.#overrides.push(override);
       else {
-        const fix = 'write the object, a field and a value, such as --set deployment/web.spec.replicas=5';
-        mistakes.push({ ...one.place, what: 'names no field of the object', fix });
+        const fix = 'give the object, a field and a value, such as --set deployment/web.spec.replicas=5';
+        mistakes.push({ ...one.place, what: 'does not name a field of the object', fix });
       }
     }
   }
@@ -80,7 +80,7 @@ export class ObjectOverrides {
       const { place, name } = override;
       const close = closestWord(name, names);
       const fix = close === undefined ? `the objects are ${names.join(', ')}` : `did you mean "${close}"?`;
-      this.#mistakes.push({ ...place, what: `no manifest has "${name}"`, fix });
+      this.#mistakes.push({ ...place, what: `no manifest defines "${name}"`, fix });
     }
   }
 }
@@ -124,7 +124,7 @@ function changeField(
       return { what: `${field} has no item ${step}`, fix: `it has ${describeItems(list ?? [])}` };
     }
     if (value === null && !Object.hasOwn(at, key)) {
-      return { what: 'there is no such field to remove', fix: 'look at the path: null removes a field that is there' };
+      return { what: 'there is no such field to remove', fix: 'check the path: null removes an existing field' };
     }
     if (depth === path.length - 1) {
       if (value !== null) setField(at, String(key), value);
@@ -154,5 +154,5 @@ function placeOf(list: readonly unknown[], step: string | number): number | unde
 
 function describeItems(list: readonly unknown[]): string {
   const names = list.map((item, i) => (item as { name?: unknown } | null)?.name ?? i);
-  return names.length === 0 ? 'none: begin with 0' : names.join(', ');
+  return names.length === 0 ? 'none: start with 0' : names.join(', ');
 }

@@ -43,14 +43,14 @@ export function parseOverride(assignment: string): Override {
 export function overrideField(source: YamlSource, { field, value, place }: Override): void {
   const given = pathOf(field);
   if (given === undefined) {
-    const fix = 'write a path, an equals sign and a value, such as --set cluster.nodes=20';
+    const fix = 'give a path, an equals sign and a value, such as --set cluster.nodes=20';
     throw new InputError([{ ...place, what: 'is not path=value', fix }], 'bad-usage');
   }
   const path = pathFromTop(given, place);
   source.expandAliases(path);
   if (value === null && !hasNull(path)) {
     if (source.removeField(path, place)) return;
-    const fix = 'look at the path: null removes a field that the story has';
+    const fix = 'check the path: null removes an existing field of the story';
     throw new InputError([{ ...place, field: fieldOf(path), what: 'there is no such field to remove', fix }]);
   }
   for (const [depth, step] of path.entries()) {
@@ -59,7 +59,7 @@ export function overrideField(source: YamlSource, { field, value, place }: Overr
     if (!isGap) continue;
     const list = fieldOf(path.slice(0, depth));
     const what = `${list} has no item ${step}`;
-    const fix = count === 0 ? `begin with ${list}[0]` : `the next new one is ${list}[${count}]`;
+    const fix = count === 0 ? `start with ${list}[0]` : `the next free index is ${list}[${count}]`;
     throw new InputError([{ ...place, field: fieldOf(path), what, fix }]);
   }
   if (source.setField(path, value, place)) return;
@@ -78,8 +78,8 @@ export function pathFromTop(path: YamlPath, place: ChangePlace): YamlPath {
   if (storyFields.includes(first)) return path;
   if (components.includes(first)) return ['cluster', 'settings', ...path];
   const close = closestWord(first, [...storyFields, ...components]);
-  const all = `begin with a field of the story (${storyFields.join(', ')}), a component (${components.join(', ')}) or an object such as deployment/web`;
-  const what = `there is no field and no component "${first}"`;
+  const all = `start with a field of the story (${storyFields.join(', ')}), a component (${components.join(', ')}) or an object such as deployment/web`;
+  const what = `there is no field or component "${first}"`;
   throw new InputError([{ ...place, what, fix: close === undefined ? all : `did you mean "${close}"?` }]);
 }
 

@@ -30,14 +30,14 @@ describe('a story is refused with file, line, field and fix when', () => {
   test('it is empty', () => {
     expect(mistakesOf('# nothing\n')).toEqual([
       'a.yaml:1:1: the story is empty',
-      '    fix: begin with "name: ..." and "manifests: ..."',
+      '    fix: start with "name: ..." and "manifests: ..."',
     ]);
   });
 
   test('it is a list', () => {
     expect(mistakesOf('- a\n')).toEqual([
       'a.yaml:1:1: a list is not a Troupe story',
-      '    fix: begin with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example',
+      '    fix: start with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example',
     ]);
   });
 
@@ -167,9 +167,9 @@ story:
 `;
     expect(mistakesOf(text)).toEqual([
       'a.yaml:3:33: story[0].skew.drift: "fast" is not parts per million such as 200ppm, or -200ppm',
-      '    fix: here stands: how much too fast the clock and its timers run from now on; a negative drift is slow',
+      '    fix: expected: how much too fast the clock and its timers run from now on; a negative drift is slow',
       'a.yaml:4:33: story[1].lose.share: "120%" is not a percentage such as 5%',
-      '    fix: here stands: a random share of them',
+      '    fix: expected: a random share of them',
     ]);
   });
 
@@ -216,7 +216,7 @@ story:
 `;
     expect(mistakesOf(text)).toEqual([
       'a.yaml:7:26: story[2].crash.node.pick: "half" is not first, oldest, newest, random, all, a number or a share such as 30%',
-      expect.stringMatching(/^ {4}fix: here stands: which of several/),
+      expect.stringMatching(/^ {4}fix: expected: which of several/),
       'a.yaml:8:26: story[3].crash.node.pick: 0 is less than 1',
     ]);
     expect(mistakesOf(text.split('\n').slice(0, 6).join('\n'))).toEqual([
@@ -284,12 +284,12 @@ story:
       '    fix: did you mean "nodes"?',
     ]);
     expect(mistakesOf('name: a\n', { set: ['kubelett.register-node=false'] })).toEqual([
-      '--set kubelett.register-node=false: there is no field and no component "kubelett"',
+      '--set kubelett.register-node=false: there is no field or component "kubelett"',
       '    fix: did you mean "kubelet"?',
     ]);
     expect(mistakesOf('name: a\n', { set: ['cluster'] })).toEqual([
       '--set cluster: is not path=value',
-      '    fix: write a path, an equals sign and a value, such as --set cluster.nodes=20',
+      '    fix: give a path, an equals sign and a value, such as --set cluster.nodes=20',
     ]);
   });
 
@@ -328,7 +328,7 @@ story:
     const shop = mkdtempSync(join(folder, 'shop-'));
     const file = join(shop, 'story.yaml');
     writeFileSync(file, 'name: a\ncluster: {nodes: 1}\n');
-    const fix = `play it with "troupe run ${file}", and keep it apart from the manifests`;
+    const fix = `run it with "troupe run ${file}", and keep it separate from the manifests`;
     const message = `${file}:1:1: is a story, not a manifest\n    fix: ${fix}`;
     expect(() => loadStory([shop])).toThrow(message);
     expect(mistakesOf(`name: b\nmanifests: ${shop}\n`).join('\n')).toBe(message);
@@ -344,7 +344,7 @@ story:
 `;
     expect(mistakesOf(text)).toEqual([
       'a.yaml:6:7: story[0].place.manifest: is a Namespace',
-      '    fix: a static pod is one Pod',
+      '    fix: a static pod must be a single Pod',
     ]);
   });
 });

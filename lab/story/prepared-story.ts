@@ -122,7 +122,7 @@ function readChanges(
     if (files.kindOf(file) !== undefined) found.set(act, checkChangesFile(file, mistakes, files));
     else {
       const what = `there is no file ${file}`;
-      mistakes.push(source.mistake([...at, 'play'], what, 'name one that troupe import has written'));
+      mistakes.push(source.mistake([...at, 'play'], what, 'pass a file written by troupe import'));
     }
   }
   return found;

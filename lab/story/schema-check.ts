@@ -16,7 +16,7 @@ export function isInShape(story: unknown): boolean {
 export function checkSchema(source: YamlSource, isStored = false): Mistake[] {
   const { value } = source;
   if (value === null || value === undefined) {
-    return [source.mistake([], 'the story is empty', 'begin with "name: ..." and "manifests: ..."')];
+    return [source.mistake([], 'the story is empty', 'start with "name: ..." and "manifests: ..."')];
   }
   return violationsIn(value).flatMap((violation) => {
     const mistake = mistakeOf(source, violation);
@@ -25,7 +25,7 @@ export function checkSchema(source: YamlSource, isStored = false): Mistake[] {
 }
 
 /** What to write where the whole file is no story. */
-const wholeFix = 'begin with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example';
+const wholeFix = 'start with "name: ..." and "cluster: { nodes: 3 }"; docs/reference/stories.md has an example';
 
 function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }: Violation): Mistake {
   switch (rule) {
@@ -80,8 +80,7 @@ function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }
 function unknownField(source: YamlSource, path: YamlPath, name: string, schema: SchemaPart): Mistake {
   const fieldNames = Object.keys(schema.properties ?? {});
   const suggestion = closestWord(name, fieldNames);
-  const fix =
-    suggestion === undefined ? `the fields here are ${fieldNames.join(', ')}` : `did you mean "${suggestion}"?`;
+  const fix = suggestion === undefined ? `valid fields are ${fieldNames.join(', ')}` : `did you mean "${suggestion}"?`;
   return source.mistake([...path, name], 'there is no such field', fix, 'key');
 }
 
@@ -97,8 +96,8 @@ function fixOf(schema: SchemaPart, data: unknown): string | undefined {
   if (typeof data === 'string' && /^\d+(\.\d+)?$/.test(data) && schema.title?.startsWith('a duration'))
     return `write ${data}s`;
   const [example] = schema.examples ?? [];
-  if (example !== undefined) return `write such as ${typeof example === 'string' ? example : flowYaml(example)}`;
-  return schema.description === undefined || schema.description === '' ? undefined : `here stands: ${lowered(schema)}`;
+  if (example !== undefined) return `for example, ${typeof example === 'string' ? example : flowYaml(example)}`;
+  return schema.description === undefined || schema.description === '' ? undefined : `expected: ${lowered(schema)}`;
 }
 
 /** Writes an example on one line. */
@@ -117,7 +116,7 @@ function lowered({ description = '' }: SchemaPart): string {
 
 function describeTypes(type: string | readonly string[]): string {
   const names: Record<string, string> = {
-    string: 'a text',
+    string: 'a string',
     object: 'a map',
     array: 'a list',
     integer: 'a whole number',

@@ -48,7 +48,7 @@ export function findStory(name: string): string {
   const close = closestWord(name, names);
   const suggestion = close === undefined ? '' : `did you mean "${close}"? `;
   const others = storiesIn(experimentsFolder).join(', ');
-  const fix = `${suggestion}name a file, a folder, an outage (troupe outages), or an experiment: ${others}`;
+  const fix = `${suggestion}pass a file, a folder, an outage (see troupe lab outages), or an experiment: ${others}`;
   throw new InputError([{ file: name, what: 'there is no such file, folder or experiment', fix }]);
 }
 

@@ -37,7 +37,7 @@ test('a story names folders with images, whose paths count from their own file',
 
 test.each([
   ['wrong.yaml', /wrong\.yaml: cluster\.images\[0\]\.workload\.startMs: there is no such field\n.*"startupMs"/],
-  ['empty.yaml', /is no API object\n.*write its apiVersion, kind and metadata\.name/],
+  ['empty.yaml', /is not an API object\n.*write its apiVersion, kind and metadata\.name/],
   ['nowhere.yaml', /the path ".*nowhere\.yaml" does not exist/],
 ])('a mistake in %s is reported with its file', (file, message) => {
   expect(() => loadImages([join(folder, file)])).toThrow(message);

@@ -89,7 +89,7 @@ function withObjects(entry: RegistryImage, place: StoryPlace, mistakes: Mistake[
 function isObject(value: unknown, file: string, mistakes: Mistake[]): value is object {
   const { apiVersion, kind, metadata } = (value ?? {}) as Partial<KubernetesObject>;
   if (typeof apiVersion === 'string' && typeof kind === 'string' && typeof metadata?.name === 'string') return true;
-  mistakes.push({ file, what: 'is no API object', fix: 'write its apiVersion, kind and metadata.name' });
+  mistakes.push({ file, what: 'is not an API object', fix: 'write its apiVersion, kind and metadata.name' });
   return false;
 }
 

@@ -126,8 +126,8 @@ class ManifestCollector {
       this.staticPods.push(pod);
       return pod.object as Pod;
     }
-    const what = found.length > 1 ? 'holds more than one object' : `is a ${pod.kind.kind}`;
-    this.#mistakes.push(this.#source.mistake(path, what, 'a static pod is one Pod'));
+    const what = found.length > 1 ? 'contains more than one object' : `is a ${pod.kind.kind}`;
+    this.#mistakes.push(this.#source.mistake(path, what, 'a static pod must be a single Pod'));
     return undefined;
   }
 

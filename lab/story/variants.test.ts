@@ -58,14 +58,14 @@ test('an unknown variant gets the list of those that there are', () => {
   ]);
   expect(read('name: a\n', choiceOf('fixed'))).toEqual([
     '--variant fixed: a.yaml has no variant "fixed"',
-    expect.stringMatching(/^ {4}fix: leave --variant out, or add/),
+    expect.stringMatching(/^ {4}fix: omit --variant, or add/),
   ]);
 });
 
 test('every variant is checked, whichever is played, and its mistakes are at its lines', () => {
   const withLine = (line: string) => read(story.replace('cluster.nodes: 5', line));
   expect(withLine('deployment/wbe.spec.replicas: 5')).toEqual([
-    'a.yaml:5:7: no manifest has "deployment/wbe"',
+    'a.yaml:5:7: no manifest defines "deployment/wbe"',
     '    fix: did you mean "deployment/web"?',
   ]);
   expect(withLine('cluster.nods: 5')).toEqual([
@@ -74,7 +74,7 @@ test('every variant is checked, whichever is played, and its mistakes are at its
   ]);
   expect(withLine('story[7].say: a')).toEqual([
     'a.yaml:5:7: story[7].say: story has no item 7',
-    '    fix: the next new one is story[2]',
+    '    fix: the next free index is story[2]',
   ]);
   expect(withLine('deployment/web.spec.template.spec.containers[0].image: null')).toEqual([
     expect.stringMatching(/^a\.yaml:5:7: .*image/),
@@ -86,7 +86,7 @@ test('every variant is checked, whichever is played, and its mistakes are at its
   ]);
   expect(withLine('name: null')).toEqual(['a.yaml:5:7: "name" is missing', '    fix: set it instead of removing it']);
   expect(read('name: a\nvariants: {original: {set: {seed: 2}}}\n')).toEqual([
-    'a.yaml:2:12: variants.original: this is the name of the story as it is written',
+    'a.yaml:2:12: variants.original: this name is reserved for the unmodified story',
     '    fix: choose another',
   ]);
 });

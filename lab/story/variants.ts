@@ -15,9 +15,9 @@ export function checkVariantNames(validator: StoryValidator): void {
   for (const name of Object.keys(validator.story.variants ?? {})) {
     const path = ['variants', name];
     if (name === originalVariant)
-      validator.refuse(path, 'this is the name of the story as it is written', 'choose another', 'key');
+      validator.refuse(path, 'this name is reserved for the unmodified story', 'choose another', 'key');
     else if (!/^[\w-]+$/.test(name))
-      validator.refuse(path, 'is no name', 'write letters, digits and hyphens, such as fixed', 'key');
+      validator.refuse(path, 'is not a valid name', 'use letters, digits and hyphens, such as fixed', 'key');
   }
 }
 
@@ -65,7 +65,7 @@ function unknownVariant(file: string, variant: string, names: readonly string[])
   const list = `its variants are ${names.join(', ')}`;
   const fix =
     names.length === 0
-      ? 'leave --variant out, or add "variants: { fixed: { set: { cluster.nodes: 5 } } }" to the story'
+      ? 'omit --variant, or add "variants: { fixed: { set: { cluster.nodes: 5 } } }" to the story'
       : close === undefined
         ? list
         : `did you mean "${close}"? ${list}`;

@@ -259,8 +259,8 @@ function lowered(message: string): string {
 }
 
 function yamlFix(message: string): string {
-  if (/tab/i.test(message)) return 'indent with blanks';
+  if (/tab/i.test(message)) return 'indent with spaces';
   if (/unique/.test(message)) return 'write the key once';
-  if (/as a key/.test(message)) return 'quote a text that begins with "{" or "["';
-  return 'mend the YAML there: look at indentation, colons and quotes';
+  if (/as a key/.test(message)) return 'quote a string that starts with "{" or "["';
+  return 'fix the YAML there: check indentation, colons and quotes';
 }

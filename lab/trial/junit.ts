@@ -46,7 +46,7 @@ function caseOf(script: PreparedStory, { seed, reasons, virtualMs, fingerprint }
 /** A `sometimes` claim is one test case for all seeds together. */
 function sometimesCase({ story, file }: PreparedStory, { what, trials }: SometimesCount, played: number): string {
   const head = `<testcase classname="${escapeXml(story.name)}" name="${escapeXml(`sometimes: ${what}`)}" file="${escapeXml(file)}" time="0"`;
-  return trials > 0 ? `${head}/>` : `${head}><failure message="so with none of ${played} seeds"/></testcase>`;
+  return trials > 0 ? `${head}/>` : `${head}><failure message="true with none of ${played} seeds"/></testcase>`;
 }
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };

@@ -42,7 +42,7 @@ export class ResultsFile {
     // An incomplete last line was being written when the lab was killed.
     const complete = text.slice(0, text.lastIndexOf('\n') + 1);
     const [first, ...lines] = complete.split('\n').slice(0, -1);
-    if (first === undefined && text !== '') refuse(path, 'has no results of a lab');
+    if (first === undefined && text !== '') refuse(path, 'does not contain lab results');
     if (first !== undefined) checkHeader(path, first, header);
     if (complete !== text) truncateSync(path, Buffer.byteLength(complete));
     const results = new ResultsFile(
@@ -92,14 +92,14 @@ function checkHeader(path: string, line: string, expected: LabFileHeader): void 
   } catch {
     found = {};
   }
-  if (found.type !== expected.type || found.format !== expected.format) refuse(path, 'has no results of a lab');
+  if (found.type !== expected.type || found.format !== expected.format) refuse(path, 'does not contain lab results');
   if (found.story !== expected.story)
-    refuse(path, `has the results of another story, or of ${found.file} as it was before`);
-  if (found.code !== expected.code) refuse(path, 'has the results of another version of Troupe');
+    refuse(path, `has results of another story, or of an earlier version of ${found.file}`);
+  if (found.code !== expected.code) refuse(path, 'has results from another version of Troupe');
 }
 
 function refuse(path: string, what: string): never {
-  throw new InputError([{ file: path, what, fix: 'name another file, or remove this one to begin anew' }]);
+  throw new InputError([{ file: path, what, fix: 'choose another file, or remove this one to start over' }]);
 }
 
 /** The origin of results. */

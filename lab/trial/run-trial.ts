@@ -126,7 +126,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
 }
 
 /** The text of the claim that stands for all invariants. */
-const invariantsClaim = 'nothing broke that holds in every cluster';
+const invariantsClaim = 'no cluster invariant was violated';
 
 /** All invariants count as one claim, since their number does not depend on the story. */
 function claimsOf({ verdicts, stop, invariants }: RunOutcome): ClaimResult[] {

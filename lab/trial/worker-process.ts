@@ -79,7 +79,7 @@ function sendToWorker(worker: ChildProcess, message: WorkerMessage): void {
 
 /** Returns the result of a seed whose process has ended; `how` says in which way. */
 export function lostTrial(seed: Trial['seed'], how: string): Trial {
-  const what = `the process that played it ended (${how}): it may have run out of memory`;
+  const what = `the process that ran it exited (${how}): it may have run out of memory`;
   return {
     seed,
     passed: false,

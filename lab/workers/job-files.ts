@@ -67,7 +67,7 @@ function pathFromRoot(path: string): string {
 function filesAt(path: string): string[] {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) {
-    const fix = 'name a file or a folder that modules of the story read';
+    const fix = 'pass a file or folder that the modules of the story read';
     throw new InputError([{ file: path, what: 'there is no such file or folder', fix }]);
   }
   if (!found.isDirectory()) return [path];

@@ -118,7 +118,7 @@ export class JoinedLab {
     rmSync(this.#folder, { recursive: true, force: true });
     if (this.#reply?.is === 'admitted') {
       const seeds = this.#played === 1 ? '1 seed' : `${this.#played} seeds`;
-      this.#context.onNotice(`${this.#name(this.#reply.host)} has ended; this worker has played ${seeds}`);
+      this.#context.onNotice(`${this.#name(this.#reply.host)} has finished; this worker ran ${seeds}`);
     }
   }
 
@@ -134,12 +134,12 @@ export class JoinedLab {
     const reply = await this.#send(report);
     const isFirst = this.#reply?.is !== reply.is;
     if (reply.is === 'refused') {
-      this.#context.onNotice(`lab ${this.#lab} refuses this worker: it ${reply.what}\n    fix: ${reply.fix}`);
+      this.#context.onNotice(`lab ${this.#lab} rejected this worker: it ${reply.what}\n    fix: ${reply.fix}`);
     }
     if (reply.is === 'admitted' || reply.is === 'proof wanted') {
       this.#job ??= unpackJob(await this.#queue.readJob(), this.#folder);
     }
-    if (reply.is === 'admitted' && isFirst) this.#context.onNotice(`playing ${this.#name(reply.host)}`);
+    if (reply.is === 'admitted' && isFirst) this.#context.onNotice(`running ${this.#name(reply.host)}`);
     this.#reply = reply;
     if (reply.is === 'proof wanted' && this.#job !== undefined) {
       const player = this.#context.makePlayer();
@@ -157,7 +157,7 @@ export class JoinedLab {
 
   /** Plays a seed. Returns undefined where another worker has to play it. */
   async #playQueued(job: TrialJob, { seed, deliveries }: QueuedSeed, player: SeedPlayer): Promise<Trial | undefined> {
-    if (deliveries > deliveriesMax) return lostTrial(seed, `with each of ${deliveriesMax} workers`);
+    if (deliveries > deliveriesMax) return lostTrial(seed, `on each of ${deliveriesMax} workers`);
     const { counts } = this.#context;
     counts.running++;
     const trial = await this.#playAndStop(job, seed, player).finally(() => counts.running--);

@@ -71,7 +71,7 @@ export async function runSeedsOnWorkers(
   try {
     await new LabOnWorkers(client, await jetStreamManager(client.nats), { job, packed, seeds }, options).run();
   } catch (error) {
-    throw explainNatsError(error, client.nats, 'putting seeds into a queue');
+    throw explainNatsError(error, client.nats, 'queueing seeds');
   } finally {
     await client.close();
   }
@@ -234,7 +234,7 @@ class LabOnWorkers {
       if (!this.#hasQueue) throw error;
       const trouble = explainNatsError(error, this.#client.nats, 'filling the queue');
       const text = trouble instanceof Error ? trouble.message : String(trouble);
-      if (text !== this.#trouble) this.#options.onNotice(`${text}; trying again`);
+      if (text !== this.#trouble) this.#options.onNotice(`${text}; retrying`);
       this.#trouble = text;
     }
   }
@@ -254,16 +254,16 @@ class LabOnWorkers {
     if (this.#workedAt === undefined || now - this.#workedAt < noWorkerMs) return;
     this.#workedAt = undefined;
     const servers = this.#options.nats.servers.join(',').replace(/\/\/[^/@,]*@/g, '//');
-    this.#options.onNotice(`no worker is here: start one on any machine by  troupe lab worker --nats ${servers}`);
+    this.#options.onNotice(`no workers yet: start one on any machine with  troupe lab worker --nats ${servers}`);
   }
 
   async #removeQueue(): Promise<void> {
     try {
-      if (!this.#client.isConnected) throw new Error('NATS is away');
+      if (!this.#client.isConnected) throw new Error('NATS is unreachable');
       await this.#queue.remove();
     } catch {
       const stream = streamOf(this.#lab);
-      this.#options.onNotice(`the queue ${stream} is still in NATS: the next lab or worker there removes it`);
+      this.#options.onNotice(`the queue ${stream} is still in NATS: the next lab or worker will remove it`);
     }
   }
 

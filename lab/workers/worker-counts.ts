@@ -15,13 +15,13 @@ export class WorkerCounts {
       {
         name: 'troupe_lab_seeds_total',
         type: 'counter',
-        help: 'Seeds that this worker has played, by result.',
+        help: 'Seeds that this worker has run, by result.',
         series: Object.entries(this.ended).map(([result, count]) => [{ result }, count]),
       },
       {
         name: 'troupe_lab_seeds_running',
         type: 'gauge',
-        help: 'Seeds that this worker is playing now.',
+        help: 'Seeds that this worker is running now.',
         series: [[{}, this.running]],
       },
     ];

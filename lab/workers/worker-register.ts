@@ -66,15 +66,15 @@ export class WorkerRegister {
     this.#workers.set(id, { name, cores, reply, reportedAt: now });
     if (reply.is === before?.is) return reply;
     if (reply.is === 'admitted')
-      this.#rules.onNotice(`worker ${name} plays with ${describeCores(cores)}${this.#total()}`);
-    if (reply.is === 'refused') this.#rules.onNotice(`worker ${name} is refused: it ${reply.what}; ${reply.fix}`);
+      this.#rules.onNotice(`worker ${name} joined with ${describeCores(cores)}${this.#total()}`);
+    if (reply.is === 'refused') this.#rules.onNotice(`worker ${name} was rejected: it ${reply.what}; ${reply.fix}`);
     return reply;
   }
 
   /** Forgets the workers that have not reported for long. */
   removeSilent(now: number): void {
     for (const [id, { reportedAt }] of this.#workers) {
-      if (now - reportedAt > silentMs) this.#remove(id, 'does not answer any more; others play its seeds');
+      if (now - reportedAt > silentMs) this.#remove(id, 'stopped responding; other workers take over its seeds');
     }
   }
 
@@ -93,8 +93,8 @@ export class WorkerRegister {
     const { code, admit, isAlwaysProven } = this.#rules;
     if (isAdmitted) return admit();
     if (report.format !== messageFormat || !isSameCode(report.code, code)) {
-      const what = `runs Troupe ${describeCode(report.code)}, and this lab ${describeCode(code)}`;
-      return { is: 'refused', what, fix: 'install the same Troupe on both machines' };
+      const what = `runs Troupe ${describeCode(report.code)}, but this lab runs ${describeCode(code)}`;
+      return { is: 'refused', what, fix: 'install the same version of Troupe on both machines' };
     }
     const own = thisPlatform();
     const isSamePlatform = report.platform.v8 === own.v8 && report.platform.arch === own.arch;
@@ -139,13 +139,13 @@ function refuseProof(
   isSamePlatform: boolean,
 ): ReportReply {
   const result = (proof: TrialProof) => proof.reason ?? 'nothing fails';
-  const difference = found.reason === expected.reason ? '' : ` (${result(found)}, and not: ${result(expected)})`;
-  const what = `plays seed ${proofSeed} otherwise than the lab's machine${difference}`;
+  const difference = found.reason === expected.reason ? '' : ` (${result(found)}, instead of: ${result(expected)})`;
+  const what = `gets a different result for seed ${proofSeed} than the lab's machine${difference}`;
   if (isSamePlatform) {
-    return { is: 'refused', what, fix: 'if modules of the story read files, name them: --include PATH' };
+    return { is: 'refused', what, fix: 'if modules of the story read files, list them: --include PATH' };
   }
   const [theirs, own] = [platform, thisPlatform()].map(({ node, arch }) => `Node ${node} on ${arch}`);
-  return { is: 'refused', what, fix: `it has ${theirs}, and the lab's machine ${own}: use the same on both` };
+  return { is: 'refused', what, fix: `it has ${theirs}, but the lab's machine has ${own}: use the same on both` };
 }
 
 function describeCode({ version, fingerprint }: CodeVersion): string {

@@ -155,8 +155,8 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     await lab.ended;
     expect(lab.trials).toEqual(seeds(1, 150).map(trialOf));
     expect(await scene.labsLeft()).toEqual([]);
-    expect(lab.notices.join()).toContain('worker a plays with 2 cores');
-    await until(() => workers.every(({ notices }) => notices.some((one) => one.includes('has ended'))), 'the end');
+    expect(lab.notices.join()).toContain('worker a joined with 2 cores');
+    await until(() => workers.every(({ notices }) => notices.some((one) => one.includes('has finished'))), 'the end');
     const played = workers.flatMap(({ notices }) => notices.map((one) => Number(/played (\d+)/.exec(one)?.[1] ?? 0)));
     expect(played.reduce((sum, count) => sum + count, 0)).toBe(150);
   });
@@ -259,7 +259,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
   it('wait for a worker, and say how to start one', async ({ onTestFinished }) => {
     const scene = await Scene.begin(onTestFinished);
     const lab = scene.startLab([1]);
-    const hint = `no worker is here: start one on any machine by  troupe lab worker --nats ${scene.server.url}`;
+    const hint = `no workers yet: start one on any machine with  troupe lab worker --nats ${scene.server.url}`;
     await until(() => lab.notices.includes(hint), 'the hint');
     await lab.stop();
     expect(lab.trials).toEqual([]);
@@ -273,9 +273,9 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     const worker = await scene.startWorker({ name: 'old', report: { code } });
     await until(() => worker.notices.length > 0, 'the refusal');
     expect(worker.notices[0]).toMatch(
-      /^lab \w+ refuses this worker: it runs Troupe 0\.0\.1 \(abc\), and this lab .*\n {4}fix: install the same Troupe/,
+      /^lab \w+ rejected this worker: it runs Troupe 0\.0\.1 \(abc\), but this lab runs .*\n {4}fix: install the same version/,
     );
-    expect(lab.notices.join()).toContain('worker old is refused: it runs Troupe 0.0.1 (abc), and this lab ');
+    expect(lab.notices.join()).toContain('worker old was rejected: it runs Troupe 0.0.1 (abc), but this lab runs ');
     await lab.stop();
   });
 
@@ -291,7 +291,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     await scene.startWorker({ name: 'odd', report: { platform }, makePlayer: () => new OddPlayer() });
     await until(() => lab.notices.some((one) => one.includes('odd')), 'the refusal');
     expect(lab.notices.join()).toMatch(
-      /worker odd is refused: it plays seed 1 otherwise than the lab's machine; it has Node v1\.2\.3 on other, /,
+      /worker odd was rejected: it gets a different result for seed 1 than the lab's machine; it has Node v1\.2\.3 on other, /,
     );
     await scene.startWorker({ name: 'even', report: { platform } });
     await lab.ended;

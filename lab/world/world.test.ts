@@ -73,7 +73,7 @@ describe('a test', () => {
 
   test('writes its story, which repeats the run and its failure', () => {
     const { stop, fingerprint } = played(readFileSync(file, 'utf8'));
-    expect(stop?.what).toContain(`waited 20s in vain for this: everything applied is ready (${failure.seen})`);
+    expect(stop?.what).toContain(`waited 20s for this and timed out: everything applied is ready (${failure.seen})`);
     expect(fingerprint).toBe(world.fingerprint);
   });
 

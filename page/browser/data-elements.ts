@@ -10,7 +10,7 @@ export async function inflate(element: Element): Promise<ArrayBuffer> {
 /** Returns the value of the element with an attribute. @throws Error where the file has lost it */
 export async function readEmbedded<Value>(attribute: string, value?: string | number): Promise<Value> {
   const element = document.querySelector(`script[data-${attribute}${value === undefined ? '' : `="${value}"`}]`);
-  if (element === null) throw new Error(`this file has no ${attribute}: it was cut off`);
+  if (element === null) throw new Error(`this file has no ${attribute}: it was truncated`);
   return JSON.parse(new TextDecoder().decode(await inflate(element)));
 }
 

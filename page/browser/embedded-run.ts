@@ -57,7 +57,7 @@ export class EmbeddedRun implements RunSource {
   }
 
   async request(request: unknown): Promise<unknown> {
-    if (!hasEvents || !isFindRequest(request)) return { error: 'this is a file: nothing can be done in its run' };
+    if (!hasEvents || !isFindRequest(request)) return { error: 'this is an exported file: its run is read-only' };
     return { found: (await loadEvents()).findMoment(request) };
   }
 }

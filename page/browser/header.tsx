@@ -52,7 +52,7 @@ export function Header() {
         <p class="changed">
           <span>What if: {run.value.change.text}</span>
           <button type="button" onClick={() => showRun(0)}>
-            Back to the run as it was
+            Back to the original run
           </button>
         </p>
       )}
@@ -60,7 +60,7 @@ export function Header() {
       <FindBox />
       <nav aria-label="Page">
         <PartButtons />
-        <button type="button" aria-pressed={isProjected.value} title="Larger type (p)" onClick={toggleProjector}>
+        <button type="button" aria-pressed={isProjected.value} title="Larger text (p)" onClick={toggleProjector}>
           Projector
         </button>
         <ThemeButton />

@@ -20,7 +20,7 @@ export function shortagesOf({ pressure = '' }: ShownNode, use: NodeUse | undefin
 /** Draws a line on the card of a node that is short of something. */
 export function Shortage({ node, use }: { node: ShownNode; use: NodeUse | undefined }) {
   const lacking = shortagesOf(node, use);
-  return lacking.length === 0 ? null : <div class="short">Short of {lacking.join(', ')}</div>;
+  return lacking.length === 0 ? null : <div class="short">Low on {lacking.join(', ')}</div>;
 }
 
 /** Returns the facts of a node that say what is used and what is short. */
@@ -30,7 +30,7 @@ export function useFacts(node: ShownNode): Record<string, ComponentChildren> {
   const throttled = use?.throttled.map(({ name, percent }) => `${name} in ${percent}% of the periods`) ?? [];
   return {
     ...Object.fromEntries(resources),
-    'Short of': shortagesOf(node, use).join(', '),
+    'Low on': shortagesOf(node, use).join(', '),
     Pressure: node.pressure ?? '',
     Throttled: throttled.join(', '),
   };

@@ -84,6 +84,6 @@ function LoadedPart({ part }: { part: PagePart }) {
     );
   }, [part]);
   if (loaded === undefined) return null;
-  if (loaded === 'failed') return <p role="alert">This part of the page cannot be loaded. Reload the page.</p>;
+  if (loaded === 'failed') return <p role="alert">This part of the page failed to load. Reload the page.</p>;
   return <loaded.View />;
 }

@@ -29,6 +29,6 @@ export function PodMark({ health, runs }: Pick<ShownPod, 'health' | 'runs'>) {
 
 /** Describes a pod for a screen reader. */
 export function describePod({ name, health, status, runs }: ShownPod): string {
-  const truth = runs ? '' : ', nothing runs';
+  const truth = runs ? '' : ', nothing running';
   return `${name}, ${status === 'Running' ? health : status}${truth}`;
 }

@@ -47,6 +47,6 @@ test('files are read as people save them', () => {
       { name: 'a.yaml', text: 'kind: Pod\n', isStory: false },
       { name: 'b.yaml', text: 'name: a\ncluster: { nodes: 3 }\n', isStory: true },
     ],
-    mistakes: [{ file: 'c.png', what: 'is no UTF-8 text: look at line 2', fix: 'save it as UTF-8' }],
+    mistakes: [{ file: 'c.png', what: 'is not valid UTF-8: see line 2', fix: 'save it as UTF-8' }],
   });
 });

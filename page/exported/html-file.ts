@@ -24,7 +24,10 @@ export interface HtmlFileOptions {
  */
 export function htmlFile({ app, title, folder = builtFolder }: HtmlFileOptions): { before: string; after: string } {
   if (!existsSync(join(folder, `${app}.js`)))
-    throw new ExportError('cannot become a page: the page is not built', 'run npm run build, then dist/cli/main.js');
+    throw new ExportError(
+      'cannot be exported as a page: the page is not built',
+      'run npm run build, then dist/cli/main.js',
+    );
   const read = (name: string) => readFileSync(join(folder, name), 'utf8');
   // Within a script, these signs would end it or begin a comment.
   const script = read(`${app}.js`).replace(/<(?=!--|\/script)/gi, '\\x3c');
@@ -53,7 +56,7 @@ export function htmlFile({ app, title, folder = builtFolder }: HtmlFileOptions):
 </head>
 <body${app === 'app' ? '' : ' class="report"'}>
 <div class="root${app === 'app' ? ' page' : ''}"></div>
-<noscript>This page draws itself: it needs JavaScript, and nothing else.</noscript>
+<noscript>This page needs JavaScript.</noscript>
 `;
   return { before, after: `${embedData({ charts: '' }, read('charts.json'))}</body>\n</html>\n` };
 }

@@ -55,7 +55,7 @@ export function renderReport(report: Report, watched: readonly WatchedRun[], fol
   const contents: ReportContents = { ...report, runs };
   const pieces = report.runs.flatMap(({ seed, replay }, number) => {
     const { history } = watched[number] ?? {};
-    const lacks = `Transitions and messages are not in a report: ${replay} --page has them.`;
+    const lacks = `Reports do not include transitions and messages: see them with ${replay} --page.`;
     const about = { name: report.name, seed, version: report.troupe, command: replay, lacks };
     const run = { ...about, epochMs: 0, source: 'story' } as const;
     return history === undefined ? [] : [...embedRun(number, run, history)];

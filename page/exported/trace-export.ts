@@ -84,7 +84,7 @@ function* writePage(
     version: header?.version ?? 'unknown',
     epochMs: startMs,
     source: 'trace',
-    command: `troupe walk ${shellQuote(path)} --page`,
+    command: `troupe trace walk ${shellQuote(path)} --page`,
     ...(lacks !== '' && { lacks }),
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods));
@@ -133,6 +133,6 @@ function* packRecords(
 }
 
 function describeLimit(elapsedMs: number): string {
-  const next = `--from ${Math.floor(elapsedMs / 1000)}s has the next ones`;
-  return `messages and transitions after ${formatElapsed(elapsedMs)} are left out, since the file would be too large; ${next}`;
+  const next = `use --from ${Math.floor(elapsedMs / 1000)}s for the next ones`;
+  return `messages and transitions after ${formatElapsed(elapsedMs)} are omitted, because the file would be too large; ${next}`;
 }

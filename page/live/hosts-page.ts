@@ -101,7 +101,7 @@ export class HostsPage {
     clearTimeout(this.#closeTimer);
     if (count > 0) {
       this.#watching ??= this.#watch();
-      this.#watching.catch((error: Error) => this.#options.warn(`the page shows nothing: ${error.message}`));
+      this.#watching.catch((error: Error) => this.#options.warn(`the page cannot show the cluster: ${error.message}`));
       return;
     }
     this.#closeTimer = setTimeout(async () => {
@@ -174,13 +174,14 @@ export class HostsPage {
   /** Sends a fault of the page to all hosts. @throws Error for what several hosts cannot do */
   async #answer(request: unknown): Promise<unknown> {
     if (isTimeRequest(request))
-      throw new Error('a cluster on several hosts keeps real time: it cannot be paused, stepped or sped up');
+      throw new Error('a cluster on several hosts runs in real time: it cannot be paused, stepped or sped up');
     const { do: verb } = request as { do?: unknown };
-    if (verb !== 'fault' && verb !== 'heal' && verb !== 'faults') throw new Error('several hosts cannot do this');
+    if (verb !== 'fault' && verb !== 'heal' && verb !== 'faults')
+      throw new Error('this is not supported on several hosts');
     const { answers, unansweredHosts } = await askAllHosts(this.#hosts, withId(request as FaultRequest));
     const found = answers.find((answer) => 'met' in answer && answer.met.length > 0);
     const [first] = answers.filter(({ did }) => did !== 'refused');
-    return found ?? first ?? answers[0] ?? { error: `no answer from ${unansweredHosts.join(', ')}` };
+    return found ?? first ?? answers[0] ?? { error: `no response from ${unansweredHosts.join(', ')}` };
   }
 }
 

@@ -82,7 +82,7 @@ export class TracePage {
     const { epochMs, seed, version, story } = header;
     const page = new TracePage(reader, header);
     const { path, notes } = origin;
-    const command = `troupe walk ${shellQuote(path)} --page`;
+    const command = `troupe trace walk ${shellQuote(path)} --page`;
     const name = nameWith(story?.file ?? path, origin);
     const run = { name, seed, version, epochMs, source: 'trace', command, ...(notes && { lacks: notes }) } as const;
     const select = ({ address, atMs }: { address: string; atMs: number }) => page.#describe(address, atMs);

@@ -28,8 +28,8 @@ export function changeRun(
   begin: (header: RecordedSetUp) => RunRecording,
 ): MadeChange {
   if (!(request.atMs >= 0 && request.atMs < lastedMs)) {
-    const fix = `choose an earlier moment than ${(lastedMs / 1000).toFixed(1)}s`;
-    throw new InputError([{ file: 'the run', what: 'has not come that far', fix }]);
+    const fix = `choose a time before ${(lastedMs / 1000).toFixed(1)}s`;
+    throw new InputError([{ file: 'the run', what: 'has not reached that time', fix }]);
   }
   const { change, atMs } = changeOf(run, request);
   const { descriptions, failure } = runWithChange(run, change, { atMs, untilMs: lastedMs }, begin);
@@ -46,7 +46,9 @@ function changeOf(run: RunInputs, { atMs, fault, set, without }: ChangeRequest):
   if (without === true) {
     const found = withoutFault('--without-fault', run, atMs);
     if (found !== undefined) return found;
-    throw new InputError([{ file: 'the run', what: 'has no fault that begins then', fix: 'choose one of its faults' }]);
+    throw new InputError([
+      { file: 'the run', what: 'has no fault that starts at that time', fix: 'choose one of its faults' },
+    ]);
   }
   return { atMs, change: stepChange(`--fault ${fault}`, readStep(fault ?? '', cluster, nodeNames(run, atMs))) };
 }

@@ -120,6 +120,6 @@ function fingerprintOf(trace: TraceRecords): string {
 /** Returns what went wrong, in words for the viewer. */
 export function explainRefusal(error: unknown): string {
   if (error instanceof ReplayDivergedError)
-    return 'this version of Troupe plays the run differently: troupe rerun shows where';
+    return 'this version of Troupe produces a different run: troupe trace rerun shows where';
   return (error as Error).message;
 }

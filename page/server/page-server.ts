@@ -77,7 +77,7 @@ export class PageServer {
   #serveFile({ method, url = '/', headers: { host } }: IncomingMessage, response: ServerResponse): void {
     const file = isOwnHost(host) && method === 'GET' ? pageFile(this.#folder, textBefore(url, '?')) : undefined;
     if (file === undefined) {
-      response.writeHead(404, { ...headers, 'Content-Type': 'text/plain' }).end('There is nothing here.\n');
+      response.writeHead(404, { ...headers, 'Content-Type': 'text/plain' }).end('Not found.\n');
       return;
     }
     response.writeHead(200, { ...headers, 'Content-Type': file.type }).end(file.content);
@@ -99,7 +99,7 @@ export class PageServer {
     socket.on('close', () => this.session.close(page));
     socket.on('message', (data) => {
       const message = parseMessage(String(data));
-      if (message === undefined) socket.close(1003, 'this is no JSON');
+      if (message === undefined) socket.close(1003, 'invalid JSON');
       else this.session.handle(page, message);
     });
     this.session.open(page);

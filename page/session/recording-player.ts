@@ -49,7 +49,7 @@ export class RecordingPlayer {
   async change(request: ChangeRequest): Promise<{ changed: ChangedRun; lines: readonly TrackLine[] }> {
     const answer = await this.#ask({ run: 0, ...request });
     if ('changed' in answer) return answer;
-    throw new Error('the run could not be played again');
+    throw new Error('the rerun failed');
   }
 
   /** Returns the last events of what is selected in a changed run. */

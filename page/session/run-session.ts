@@ -171,12 +171,12 @@ export class RunSession {
       return { run: this.#shownBy(page).number };
     }
     if (isRecordingRequest(request) && changedRuns !== undefined) {
-      if (!this.#isComplete && run.source !== 'live') throw new Error('the run is still being played');
+      if (!this.#isComplete && run.source !== 'live') throw new Error('the run is still in progress');
       if (request.do === 'find') return { found: await changedRuns.find(this.#shownBy(page).number, request) };
       if (!isReadOnly) return await changedRuns.change({ run, history: this.history }, request);
     }
-    if (isReadOnly) throw new Error('this page may only watch: it was opened with --page-read-only');
-    if (answer === undefined) throw new Error('this run is over: nothing can be done in it');
+    if (isReadOnly) throw new Error('this page is read-only: it was opened with --page-read-only');
+    if (answer === undefined) throw new Error('this run has finished and is read-only');
     return await answer(request);
   }
 }

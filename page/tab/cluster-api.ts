@@ -176,7 +176,7 @@ export class ClusterApi {
       authenticate: authenticateViewer,
       completeReply: async (_, reply) => {
         if (reply.claims === undefined) return reply;
-        throw new StatusError(failure.badRequest('a cluster in a browser tab signs no tokens'));
+        throw new StatusError(failure.badRequest('a cluster in a browser tab cannot sign tokens'));
       },
       handleDocument: ({ path, query }, request) => this.#documents.respond(path, query, request),
       handleConnect: (info, kind, requester, request) => this.#handleConnect(info, kind, requester, request),

@@ -148,7 +148,7 @@ export class PlayedRun {
         this.#time.setHidden(!message.isShown, time.now());
         break;
       case 'play':
-        throw new Error('a run cannot play another one');
+        throw new Error('a run cannot start another one');
       default:
         this.#session.handle(this.#page, message);
     }

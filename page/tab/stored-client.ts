@@ -19,7 +19,7 @@ export function storedClient(cluster: Cluster): ClusterClient {
     if (type === 'path.check' || type === 'access.check') return reply('request.succeeded', {});
     const { resource, namespace = '', name = '' } = body as Partial<ObjectGet['body']>;
     const isRead = (type === 'object.list' || type === 'object.get') && resource !== undefined;
-    if (!isRead) return reply('request.refused', { status: failure.badRequest('only reads are answered here') });
+    if (!isRead) return reply('request.refused', { status: failure.badRequest('only reads are supported here') });
     const objects = storedObjects(cluster, collectionPrefix(resource, namespace)).map(
       ({ value }) => value as KubernetesObject,
     );
@@ -31,7 +31,7 @@ export function storedClient(cluster: Cluster): ClusterClient {
       : reply('request.succeeded', { code: 200, object: found });
   };
   const refuse = () => {
-    throw new Error('nothing can be watched here');
+    throw new Error('watches are not supported here');
   };
   const client = { now: () => cluster.engine.now(), request, openStream: refuse };
   return client as unknown as ClusterClient;

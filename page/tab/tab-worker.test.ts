@@ -245,11 +245,12 @@ test('the commands that the page shows work in its terminal, and an address has 
     { atMs: 15_500, request: { do: 'heal', ids: [id] } },
   ]);
   expect(await page.run('troupe fault crsh node-2')).toBe('there is no fault "crsh"\n    fix: did you mean "crash"?\n');
-  expect(await page.run('troupe run shop.yaml')).toContain('works where Troupe is installed');
-  await page.run('troupe speed 10');
+  expect(await page.run('troupe run shop.yaml')).toContain('troupe run needs Troupe installed');
+  expect(await page.run('troupe cluster hosts')).toContain('troupe cluster hosts needs Troupe installed');
+  await page.run('troupe cluster speed 10');
   await page.run('troupe resume');
   expect(page.messages.findLast((one) => one.is === 'clock')).toMatchObject({ clock: { isPaused: false, speed: 10 } });
-  expect(await page.run('troupe traffic http://web/ --rate 20/s --for 2s')).toMatch(/\n\d+ of \d+ answered\n$/);
+  expect(await page.run('troupe cluster traffic http://web/ --rate 20/s --for 2s')).toMatch(/\n\d+ of \d+ answered\n$/);
   const held = { do: 'run', id: 1000, line: 'troupe fault cut node-1' } as const;
   page.send(held);
   await page.next('output', (one) => one.id === held.id && one.text.startsWith('Ctrl-C'));

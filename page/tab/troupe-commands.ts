@@ -18,7 +18,7 @@ type Ask = (request: object) => Promise<unknown>;
 /** What is wrong in a command, for people. */
 class UsageError extends Error {}
 
-const knownCommands = 'troupe fault, traffic, pause, resume, speed and step';
+const knownCommands = 'troupe fault, and troupe cluster traffic, pause, resume, speed and step';
 
 /** Runs such commands. */
 export class TroupeCommands {
@@ -63,19 +63,18 @@ export class TroupeCommands {
     this.#running.clear();
   }
 
-  async #carryOut(
-    [verb = '', ...words]: readonly string[],
-    print: (line: string) => void,
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (verb === 'fault') await this.#fault(words, print, signal);
+  async #carryOut(line: readonly string[], print: (line: string) => void, signal: AbortSignal): Promise<void> {
+    // `troupe pause` is an alias of `troupe cluster pause`.
+    const isGrouped = line[0] === 'cluster';
+    const [verb = '', ...words] = isGrouped ? line.slice(1) : line;
+    if (verb === 'fault' && !isGrouped) await this.#fault(words, print, signal);
     else if (verb === 'traffic') await this.#traffic(words, print, signal);
     else if (verb === 'pause' || verb === 'resume') await this.#ask({ do: verb });
     else if (verb === 'speed') await this.#ask({ do: verb, speed: words[0] === 'max' ? 'max' : Number(words[0]) });
     else if (verb === 'step') await this.#ask({ do: verb, until: stepGoal(words) });
     else
       throw new UsageError(
-        `Troupe plays this cluster. Here it has ${knownCommands}; ${`troupe ${verb}`.trim()} works where Troupe is installed.`,
+        `Troupe simulates this cluster. Available here: ${knownCommands}; ${`troupe ${isGrouped ? 'cluster ' : ''}${verb}`.trim()} needs Troupe installed.`,
       );
   }
 
@@ -84,9 +83,9 @@ export class TroupeCommands {
     if (verb === 'list') {
       const { faults } = (await this.#ask({ do: 'faults' })) as { faults: readonly FaultReport[] };
       for (const fault of faults) print(describeReport(fault));
-      if (faults.length === 0) print('no fault is in force');
+      if (faults.length === 0) print('no active faults');
     } else if (verb === 'heal') {
-      if (ids.length === 0) throw new UsageError('troupe fault heal needs ids, or --all: troupe fault list has them');
+      if (ids.length === 0) throw new UsageError('troupe fault heal needs IDs or --all: troupe fault list shows them');
       await this.#heal(ids[0] === '--all' ? { all: true } : { ids }, print);
     } else {
       const { fault, ...duration } = readFaultWords(words);
@@ -114,20 +113,20 @@ export class TroupeCommands {
     const answer = await this.#ask({ do: 'heal', ...which });
     const { healed = [], unknown = [] } = answer as { healed?: readonly FaultReport[]; unknown?: readonly string[] };
     for (const { id, words } of healed) print(`healed  ${words}  ${id}`);
-    if (unknown.length > 0) throw new UsageError(`no fault ${unknown.join(', ')} is in force`);
-    if (healed.length === 0) print('no fault was in force');
+    if (unknown.length > 0) throw new UsageError(`no active fault ${unknown.join(', ')}`);
+    if (healed.length === 0) print('there were no active faults');
   }
 
   async #traffic(words: readonly string[], print: (line: string) => void, signal: AbortSignal): Promise<void> {
     const options = readOptions(words, ['rate', 'timeout', 'for']);
     const [, count, unit = ''] = /^(\d+(?:\.\d+)?)\/([smh])$/.exec(options.rate ?? '10/s') ?? [];
     if (options[''] === undefined || count === undefined)
-      throw new UsageError('write it like this: troupe traffic http://shop/ --rate 20/s --for 1m');
+      throw new UsageError('usage: troupe cluster traffic http://shop/ --rate 20/s --for 1m');
     const ratePerSecond = Number(count) / { s: 1, m: 60, h: 3600 }[unit]!;
     const [timeoutMs, forMs] = [options.timeout, options.for].map(parseTime);
     const start = { do: 'traffic', to: options[''], ratePerSecond, ...(timeoutMs !== undefined && { timeoutMs }) };
     const { name } = (await this.#ask(start)) as { name: string };
-    print(`requests go to ${options['']}${forMs === undefined ? ' until Ctrl-C' : ''}`);
+    print(`sending requests to ${options['']}${forMs === undefined ? ' until Ctrl-C' : ''}`);
     await Promise.race([aborted(signal), ...(forMs === undefined ? [] : [this.#waitMs(forMs)])]);
     const { answered, failed } = (await this.#ask({ do: 'traffic-results', name })) as TrafficResults;
     print(`${answered} of ${answered + failed} answered`);
@@ -172,7 +171,7 @@ function readOptions(words: readonly string[], names: readonly string[]): Partia
     const word = words[i]!;
     const [, name = '', value] = /^--([^=]+)(?:=(.*))?$/.exec(word) ?? [];
     if (name !== '' && !names.includes(name))
-      throw new UsageError(`there is no option ${word} here: the options are --${names.join(', --')}`);
+      throw new UsageError(`unknown option ${word}: the options here are --${names.join(', --')}`);
     read[name] = name === '' ? word : (value ?? words[++i] ?? '');
   }
   return read;
@@ -181,6 +180,6 @@ function readOptions(words: readonly string[], names: readonly string[]): Partia
 function parseTime(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const ms = parseDuration(text);
-  if (ms === undefined || ms <= 0) throw new UsageError(`${text} is no time: write one such as 500ms or 1m`);
+  if (ms === undefined || ms <= 0) throw new UsageError(`${text} is not a duration: use one such as 500ms or 1m`);
   return ms;
 }

@@ -36,7 +36,7 @@ function startRecorder({ handle, fail }: RecordingListener): RecordingWorker {
   worker.onmessage = ({ data }) => handle(data);
   worker.onerror = (event) => {
     event.preventDefault();
-    fail(new Error(event.message ?? 'the run could not be played again'));
+    fail(new Error(event.message ?? 'the rerun failed'));
   };
   return worker;
 }

@@ -150,7 +150,7 @@ export class ActorReplayer {
     this.compareOutputs();
     this.#handle(record, (solo) => {
       if (!solo.receive(this.#renumber(record.message)))
-        this.#reportMismatch(record, 'it does not wait for this any more');
+        this.#reportMismatch(record, 'it is no longer waiting for this');
     });
   }
 
@@ -163,9 +163,9 @@ export class ActorReplayer {
       const laterUs = Math.round((dueMs - record.atMs) * 1000);
       if (laterUs > 0 || (laterUs < 0 && !pauseEnds.has(record))) {
         const when = `${Math.abs(laterUs) / 1000} ms ${laterUs > 0 ? 'later' : 'earlier'}`;
-        this.#reportMismatch(record, `the timer "${record.timer}" is due ${when} now`);
+        this.#reportMismatch(record, `the timer "${record.timer}" now fires ${when}`);
       }
-      if (!solo.fire(record.timer)) this.#reportMismatch(record, `it has set no timer "${record.timer}"`);
+      if (!solo.fire(record.timer)) this.#reportMismatch(record, `it has not set a timer "${record.timer}"`);
     });
   }
 

@@ -48,7 +48,7 @@ const cellLengthMax = 32_766;
 
 /** Writes comma-separated values. */
 export const csv: ExportFormat = {
-  about: 'a line for each record, for spreadsheets and data frames (RFC 4180)',
+  about: 'one line per record, for spreadsheets and data frames (RFC 4180)',
   endings: ['.csv'],
   isDrawn: false,
   *write(records, context) {
@@ -67,7 +67,7 @@ export const csv: ExportFormat = {
     }
     if (omitted > 0)
       context.warn(
-        `the content of ${omitted} records is too long for a spreadsheet, and is omitted; --as jsonl has it`,
+        `the content of ${omitted} records is too long for a spreadsheet and was omitted; --as jsonl includes it`,
       );
   },
 };

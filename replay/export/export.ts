@@ -62,9 +62,9 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
 /** Describes what a trace lacks because the trace was recorded at a lower level. */
 export function describeMissing({ header, path }: TraceReader, isDrawn: boolean): string | undefined {
   if (header === undefined || header.level === 'full' || (header.level === 'messages' && !isDrawn)) return undefined;
-  const recorded = header.level === 'inputs' ? 'only what came from outside' : 'messages, but no states';
+  const recorded = header.level === 'inputs' ? 'only external inputs' : 'messages, but no states';
   // Another version is likely to play another run, whose states would not fit the recorded messages.
   const canRerun = header.source === 'run' && (header.level === 'inputs' || isOwnTrace(header));
-  const more = canRerun ? describeRerun(path, header, 'full') : 'record with --level full to have them';
-  return `it was recorded at level ${header.level}: there are ${recorded}; ${more}`;
+  const more = canRerun ? describeRerun(path, header, 'full') : 'record with --level full to get them';
+  return `it was recorded at level ${header.level}: it has ${recorded}; ${more}`;
 }

@@ -5,7 +5,7 @@ import type { ExportFormat } from './format.ts';
 
 /** Writes one JSON object per line. */
 export const jsonLines: ExportFormat = {
-  about: 'every record whole, as an object a line',
+  about: 'every record in full, one object per line',
   endings: ['.jsonl', '.ndjson'],
   isDrawn: false,
   *write(records) {

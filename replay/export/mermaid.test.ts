@@ -68,7 +68,7 @@ describe('the Mermaid export', () => {
       refusal = error;
     }
     expect(refusal).toBeInstanceOf(ExportError);
-    const [, to = ''] = /--to (\S+) has the first 200/.exec((refusal as ExportError).fix) ?? [];
+    const [, to = ''] = /--to (\S+) selects the first 200/.exec((refusal as ExportError).fix) ?? [];
     expect(trace.export('mermaid', { to: parseDuration(to) as number }).split('\n').length).toBeGreaterThan(150);
   });
 });

@@ -39,7 +39,7 @@ const pauseShownS = 1;
 
 /** Writes a diagram for documents that render Mermaid, such as those on GitHub and GitLab. */
 export const mermaid: ExportFormat = {
-  about: 'a sequence diagram (Mermaid) of a short time, or of few actors',
+  about: 'a sequence diagram (Mermaid) of a short period or a few actors',
   endings: ['.mmd', '.mermaid'],
   isDrawn: true,
   *write(records, context) {
@@ -153,8 +153,8 @@ class Diagram {
     const { zeroMs, fromMs } = this.#context;
     const [from, to] = [fromMs, clockMs].map((ms) => Math.floor(ms - zeroMs)) as [number, number];
     const first =
-      to > from ? ` (--from ${formatDuration(from)} --to ${formatDuration(to)} has the first ${arrowsMax})` : '';
-    const problem = `has more messages there than the ${arrowsMax} that a sequence diagram can hold`;
+      to > from ? ` (--from ${formatDuration(from)} --to ${formatDuration(to)} selects the first ${arrowsMax})` : '';
+    const problem = `has more messages in that range than the ${arrowsMax} that fit in a sequence diagram`;
     return new ExportError(problem, `narrow it with --from and --to${first}, --subject or --type`);
   }
 }

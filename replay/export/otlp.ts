@@ -47,7 +47,7 @@ interface PendingRequest extends SpanContext {
 
 /** Writes spans for OpenTelemetry receivers and the tools behind them, such as Jaeger and Tempo. */
 export const otlp: ExportFormat = {
-  about: 'OpenTelemetry spans (OTLP JSON, an object a line), with causes as parents',
+  about: 'OpenTelemetry spans (OTLP JSON, one object per line), with causes as parents',
   endings: ['.otlp.json', '.otlp.jsonl'],
   isDrawn: true,
   *write(records, context) {
@@ -101,7 +101,7 @@ class SpanWriter {
           if (pending.message.from !== record.address) continue;
           yield* this.#endRequest(key, pending, {
             type: 'asker-ended',
-            message: 'who asked has ended',
+            message: 'the requester has stopped',
             isServerError: false,
           });
         }
@@ -113,7 +113,7 @@ class SpanWriter {
     for (const [key, pending] of this.#pending) {
       yield* this.#endRequest(key, pending, {
         type: 'trace-ended',
-        message: 'the trace ends before its answer',
+        message: 'the trace ends before the reply',
         isServerError: false,
       });
     }

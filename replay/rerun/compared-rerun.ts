@@ -27,7 +27,7 @@ export function rerunAndCompare(run: RecordedRun, options: RerunOptions = {}): R
     const rerun = new Rerun(run, options);
     const failure = failureOf(() => rerun.play());
     if (failure !== undefined && rerun.inputs + rerun.checkpoints < run.entries.length) {
-      const message = `the recorded run went on, but here ${failure.message.split('\n')[0]}`;
+      const message = `the recorded run continued, but here ${failure.message.split('\n')[0]}`;
       throw new ReplayDivergedError(message, run.header.epochMs);
     }
     return { rerun, records: 0, failure };

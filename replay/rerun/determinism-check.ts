@@ -32,7 +32,7 @@ export class NondeterminismError extends Error {
   readonly during: RunEvent | undefined;
 
   constructor(first: RunEvent | undefined, second: RunEvent | undefined, during: RunEvent | undefined) {
-    super(`two runs of the same seed and inputs part at ${(first ?? second)?.who}`);
+    super(`two runs of the same seed and inputs diverge at ${(first ?? second)?.who}`);
     this.first = first;
     this.second = second;
     this.during = during;

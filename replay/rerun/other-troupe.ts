@@ -36,9 +36,9 @@ export function isOneOfHosts({ entries }: Pick<RecordedRun, 'entries'>): boolean
 
 /** Says how to get a trace of a higher level from the trace of a run. */
 export function describeRerun(path: string, header: TraceHeader, level: TraceLevel): string {
-  const command = `troupe rerun ${shellQuote(path)} --record more.troupe --level ${level}`;
-  if (isOwnTrace(header)) return `${command} writes more of the same run`;
-  return `only Troupe ${recorderOf(header)} is sure to play the same run; ${command} writes the run that this version makes of its inputs`;
+  const command = `troupe trace rerun ${shellQuote(path)} --record more.troupe --level ${level}`;
+  if (isOwnTrace(header)) return `${command} records the same run in more detail`;
+  return `only Troupe ${recorderOf(header)} is sure to reproduce the run; ${command} records what this version does with the same inputs`;
 }
 
 /**
@@ -48,11 +48,11 @@ export function describeRerun(path: string, header: TraceHeader, level: TraceLev
 export function explainRerunError(error: unknown, { path, header }: { path: string; header: TraceHeader }): unknown {
   if (error instanceof TraceError) return error;
   if (!isOwnTrace(header)) {
-    const what = `was ${describeVersions(header)}, which plays another run`;
+    const what = `was ${describeVersions(header)}, which produces a different run`;
     return new TraceError(path, what, describeRerun(path, header, 'messages'));
   }
   if (!(error instanceof ReplayDivergedError || error instanceof RerunDivergedError)) return error;
-  return new TraceError(path, 'does not give the same run again', `see where: troupe rerun ${shellQuote(path)}`);
+  return new TraceError(path, 'cannot be reproduced', `see where: troupe trace rerun ${shellQuote(path)}`);
 }
 
 /** Plays a recorded run again for another command, which needs more of it than the file has. @throws TraceError */
@@ -68,7 +68,7 @@ export function playAgain(run: RecordedRun, options: RerunOptions): RerunResult 
 export function checkChangeable(run: RecordedRun): void {
   if (isOneOfHosts(run)) {
     const what =
-      'is the trace of one of several hosts: the others would not react to a change, but repeat what they sent';
+      'is the trace of one of several hosts: the others would only repeat what they sent, not react to a change';
     throw new TraceError(
       run.path,
       what,

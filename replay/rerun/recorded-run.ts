@@ -46,7 +46,7 @@ export function readRecordedRun(path: string): RecordedRun {
 /** Returns the header of a trace. @throws TraceError where it is damaged */
 export function headerOf({ path, header }: TraceReader): TraceHeader {
   if (header !== undefined) return header;
-  throw new TraceError(path, 'has a damaged header: nobody knows how its run began', 'restore it from a copy');
+  throw new TraceError(path, 'has a damaged header, so the start of its run is unknown', 'restore it from a backup');
 }
 
 function runHeaderOf(reader: TraceReader): RunHeader {
@@ -54,8 +54,8 @@ function runHeaderOf(reader: TraceReader): RunHeader {
   const header = headerOf(reader);
   const { source, cluster } = header;
   if (source === 'hosts' || cluster === undefined) {
-    const fix = `troupe walk ${shellQuote(path)} shows its actors and objects; troupe replay ${shellQuote(path)} plays its actors one by one`;
-    throw new TraceError(path, 'is what several hosts recorded; no single run can be had from it', fix);
+    const fix = `troupe trace walk ${shellQuote(path)} shows its actors and objects; troupe trace replay ${shellQuote(path)} replays its actors one by one`;
+    throw new TraceError(path, 'was recorded by several hosts, so it cannot be rerun as a single run', fix);
   }
   return { ...header, cluster };
 }

@@ -22,7 +22,7 @@ export class RerunDivergedError extends Error {
   readonly difference: RecordDifference;
 
   constructor(difference: RecordDifference) {
-    super(`record ${difference.place} of the run is another one`);
+    super(`record ${difference.place} of the run differs`);
     this.difference = difference;
   }
 }

@@ -23,8 +23,8 @@ export function findActor(addresses: Iterable<string>, text: string): string {
   if (found.length === 0) throw unknownActorError(all, text);
   const more = found.length > listedMax ? ` and ${found.length - listedMax} more` : '';
   throw new WalkError(
-    `"${text}" can be ${found.slice(0, listedMax).join(', ')}${more}`,
-    'write more words of its address',
+    `"${text}" could mean ${found.slice(0, listedMax).join(', ')}${more}`,
+    'give more of its address',
   );
 }
 
@@ -46,8 +46,8 @@ export function closestAddress(addresses: readonly string[], text: string): stri
 function unknownActorError(all: readonly string[], text: string): WalkError {
   const close = closestAddress(all, text);
   return new WalkError(
-    `nobody in this trace is called "${text}"`,
-    close === undefined ? 'actors tells who lives' : `did you mean "${close}"?`,
+    `no actor in this trace is called "${text}"`,
+    close === undefined ? '"actors" lists the running actors' : `did you mean "${close}"?`,
   );
 }
 

@@ -15,10 +15,10 @@ import { WalkError } from './walk-error.ts';
 
 /** The syntax of goals, each with its meaning. */
 export const goalWords = [
-  ['92.3s', 'a time after the beginning; +5s and -5s count from here'],
+  ['92.3s', 'a time since the start; +5s and -5s are relative to here'],
   ['ACTOR#12', 'the message with this id'],
-  ['ACTOR enters STATE', 'an actor is in a state that it was not in; or one of its syncs or requests at a stage'],
-  ['ACTOR takes TYPE', 'an actor takes a message of a type; with * for a part of it'],
+  ['ACTOR enters STATE', 'an actor enters a state, or one of its syncs or requests reaches a stage'],
+  ['ACTOR takes TYPE', 'an actor receives a message of this type; * is a wildcard'],
   ['fault', 'a fault begins or ends'],
 ] as const;
 
@@ -29,8 +29,10 @@ export function walkUntil(cursor: TraceCursor, goal: string): void {
   if (isReached(cursor, goal)) return;
   const where = cursor.position === 0 ? 'in this trace' : 'from here on';
   const fix =
-    cursor.position === 0 ? 'look at what the actor does: next ACTOR' : 'it may lie behind: until 0s, and again';
-  throw new WalkError(`"${goal}" does not come ${where}`, fix);
+    cursor.position === 0
+      ? 'see what the actor does: next ACTOR'
+      : 'it may be earlier: go back with "until 0s", and try again';
+  throw new WalkError(`"${goal}" does not happen ${where}`, fix);
 }
 
 function isReached(cursor: TraceCursor, goal: string): boolean {
@@ -42,7 +44,7 @@ function isReached(cursor: TraceCursor, goal: string): boolean {
   const [, actor = '', verb, pattern = ''] = /^(\S+)\s+(enters|takes)\s+(\S.*)$/.exec(goal) ?? [];
   if (verb === undefined) {
     const ways = goalWords.map(([way]) => way).join(', ');
-    throw new WalkError(`"${goal}" is no place to stop at`, `write one of: ${ways}`);
+    throw new WalkError(`"${goal}" is not a valid stopping point`, `use one of: ${ways}`);
   }
   const address = findActor(cursor.records.reader.index.actors.keys(), actor);
   return verb === 'enters' ? walkToState(cursor, address, pattern) : walkToDelivery(cursor, address, pattern);

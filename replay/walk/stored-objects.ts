@@ -24,8 +24,8 @@ function newestStore(cursor: TraceCursor): Mvcc {
     /\.master\.etcd\.\d+$/.test(address),
   );
   if (members.length === 0) {
-    const fix = 'the objects are in the trace of a host with a member of etcd, and in one of troupe record';
-    throw new WalkError('this trace has no member of etcd', fix);
+    const fix = 'objects are only in traces of a host that runs an etcd member, and in those from troupe trace record';
+    throw new WalkError('this trace has no etcd member', fix);
   }
   const stores: Mvcc[] = [];
   let unknown: WalkError | undefined;
@@ -36,6 +36,6 @@ function newestStore(cursor: TraceCursor): Mvcc {
   }
   const [first, ...others] = stores;
   if (first === undefined)
-    throw unknown ?? new WalkError('no member of etcd lives here', 'go on to where one does: until +1s');
+    throw unknown ?? new WalkError('no etcd member is running at this point', 'move forward until one is: until +1s');
   return others.reduce((newest, one) => (one.revision > newest.revision ? one : newest), first);
 }

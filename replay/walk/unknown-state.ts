@@ -27,7 +27,7 @@ export function explainUnknownState(cursor: TraceCursor, address: string): WalkE
   const unknown = (why: string, fix: string) => new WalkError(`the state of ${address} is unknown here: ${why}`, fix);
   const steps = `list ${address} shows the messages that it receives`;
   if (isListed && !hasLosses && difference !== undefined)
-    return unknown(difference.why ?? 'this version fails to start it', steps);
+    return unknown(difference.why ?? 'this version cannot start it', steps);
   const savedMs = nextSavedMs(cursor, address);
   const fix =
     savedMs === undefined

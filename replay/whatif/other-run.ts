@@ -24,8 +24,8 @@ export function recordOtherRun(run: RecordedRun, recording: RecordingOptions): s
     new RunRecorder(recording, { ...header, version: version() });
   const { failure } = runWithChange(run, change, period, begin);
   return [
-    `${run.path} was ${describeVersions(run.header)}. Its inputs were played with this version, so this may be another run.`,
-    'Faults and requests miss their targets where pods now have other names or come at other times.',
+    `${run.path} was ${describeVersions(run.header)}. Its inputs were replayed with this version, so the run may differ.`,
+    'Faults and requests miss their targets if pods now have different names or start at different times.',
     ...(isOneOfHosts(run) ? ['The other hosts only repeat what they sent then.'] : []),
     ...(failure === undefined ? [] : [`It ends early: ${failure.message.split('\n')[0]}`]),
   ].join(' ');

@@ -19,20 +19,20 @@ import { closestWord } from '../../protocol/spelling.ts';
 
 /** Fields of a step that cannot be used here, with the reason. */
 const unusableFields: Readonly<Partial<Record<keyof Step, string>>> = {
-  at: '--at gives the time',
-  after: '--at gives the time',
-  when: '--at gives the time',
-  within: '--at gives the time',
-  for: 'a fault of a changed run lasts to its end',
-  every: 'the action is done once',
-  times: 'the action is done once',
-  random: 'name one action',
-  heal: 'there is no earlier fault that it could end',
+  at: '--at sets the time',
+  after: '--at sets the time',
+  when: '--at sets the time',
+  within: '--at sets the time',
+  for: 'in a what-if run, a fault lasts until the end',
+  every: 'the action runs only once',
+  times: 'the action runs only once',
+  random: 'give one action',
+  heal: 'there is no earlier fault to heal',
   steps: 'a group takes time, and the change is made at one moment',
   swizzle: 'it affects targets one by one, and the change is made at one moment',
   refused: 'the changed run has no verdict',
   play: 'a file of changes takes time, and the change is made at one moment',
-  show: 'troupe walk shows the state of a run',
+  show: 'troupe trace walk shows the state of a run',
 };
 
 /** The actions that can be used. */
@@ -53,8 +53,8 @@ export function readStep(text: string, cluster: ClusterSpec, nodes: readonly str
   const path = ['story', 0];
   const value = fieldValueOf(text);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    const fix = `write one such as --fault 'crash: { node: ${nodes[0] ?? 'node-1'} }'; there are ${usableFields.join(', ')}`;
-    throw new InputError([{ file: option, what: 'is no step of a story', fix }]);
+    const fix = `use one such as --fault 'crash: { node: ${nodes[0] ?? 'node-1'} }'; the actions are ${usableFields.join(', ')}`;
+    throw new InputError([{ file: option, what: 'is not a story step', fix }]);
   }
   for (const word of Object.keys(value)) refuseWord(option, word);
   source.setField(path, value, { file: option });
@@ -63,7 +63,7 @@ export function readStep(text: string, cluster: ClusterSpec, nodes: readonly str
   checkSteps(validator);
   const [step = {}] = validator.story.story ?? [];
   if (actionNameOf(step) === undefined)
-    validator.refuse(path, 'does nothing', 'say what is done, as crash: { node: node-1 }');
+    validator.refuse(path, 'does nothing', 'give an action, such as crash: { node: node-1 }');
   const manifests = readStoryManifests(source, validator.story, { folder: '', files: disk }, validator.mistakes);
   throwMistakes(validator.mistakes, path);
   return { step, manifests };
@@ -75,8 +75,8 @@ function refuseWord(option: string, word: string): void {
     throw new InputError([{ file: option, field: word, what: `cannot be used here: ${reason}` }]);
   if (usableFields.includes(word) || word === 'say') return;
   const suggestion = closestWord(word, usableFields);
-  const fix = suggestion === undefined ? `there are ${usableFields.join(', ')}` : `did you mean "${suggestion}"?`;
-  throw new InputError([{ file: option, field: word, what: 'is nothing that can be done', fix }]);
+  const fix = suggestion === undefined ? `the actions are ${usableFields.join(', ')}` : `did you mean "${suggestion}"?`;
+  throw new InputError([{ file: option, field: word, what: 'is not an action', fix }]);
 }
 
 /** A new value for a flag. */
@@ -91,7 +91,7 @@ export function readSetting(text: string, cluster: ClusterSpec): RequestedSettin
   const option = `--set ${text}`;
   const [, component, flag, value] = /^(?:cluster\.settings\.)?([^.=]+)\.([^=]+)=(.*)$/s.exec(text) ?? [];
   if (component === undefined || flag === undefined || value === undefined) {
-    const fix = 'write a component, a flag and its value, such as --set kubelet.node-status-update-frequency=5s';
+    const fix = 'give a component, a flag and its value, such as --set kubelet.node-status-update-frequency=5s';
     throw new InputError([{ file: option, what: 'is not component.flag=value', fix }], 'bad-usage');
   }
   const source = clusterSource(cluster, option);

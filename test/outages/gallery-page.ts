@@ -25,30 +25,30 @@ export function galleryPage(entries: readonly GalleryEntry[]): string {
 
 function introduction(entries: readonly GalleryEntry[]): string {
   const standIns = entries.filter(({ story }) => story.outage.standIn !== undefined).length;
-  return `<!-- Made from experiments/outages by npm run update. The other words are in test/outages/gallery-page.ts. -->
+  return `<!-- Generated from experiments/outages by npm run update. The surrounding text is in test/outages/gallery-page.ts. -->
 
 # Outages
 
-Teams have published these ${entries.length} outages and near misses of Kubernetes clusters. Each is a [story](../reference/stories.md#outages) that fails as it is written, and passes with its fix.
+Teams have published these ${entries.length} outages and near misses of Kubernetes clusters. Each is a [story](../reference/stories.md#outages) that fails as written and passes with its fix.
 
 \`\`\`sh
-troupe outages                                            # lists them
-troupe outages priorities                                 # says what this one cost, and plays it in your browser
-troupe run priorities                                     # prints all that happens
+troupe lab outages                                        # lists them
+troupe lab outages priorities                             # shows its impact, and runs it in your browser
+troupe run priorities                                     # prints the full timeline
 troupe run priorities --variant fixed                     # the same with the fix
 troupe run priorities --set deployment/second.spec.replicas=4  # a change of your own
 troupe lab run priorities --vary variants --seeds 1..20   # compares all its variants
-troupe outages --seeds 1..20                              # does each fail without its fix, and pass with it?
+troupe lab outages --seeds 1..20                          # does each fail without its fix, and pass with it?
 \`\`\`
 
-On the page, buttons switch between the variants, and the [editor and the terminal](../guides/site.md#terminal-and-editor) change the story and its cluster. Its time runs ten times as fast as the clock.
+On the page, buttons switch between the variants, and the [editor and the terminal](../guides/site.md#terminal-and-editor) change the story and its cluster. The page runs at ten times real time.
 
-The stories play causes and their effects, in smaller clusters and shorter times. **The figures are those of the story with seed 1, not those of the real outage.** Each says what it assumes beyond its report, and where its fix is not the report's. In ${standIns} stories, something stands in for a cause that Troupe does not have.`;
+The stories simulate causes and their effects, in smaller clusters and over shorter periods. **The figures come from the story with seed 1, not from the real outage.** Each story states what it assumes beyond its report, and where its fix differs from the report's. In ${standIns} stories, something stands in for a cause that Troupe does not simulate.`;
 }
 
 const ownOutage = `## An outage of your own
 
-\`troupe init outage\` asks for the trigger, the manifests and the times of your own outage, and writes \`outage/story.yaml\`. Complete what is marked with "To do" in it; \`troupe outages outage/story.yaml\` plays it like those below. Without a terminal, options answer the questions:
+\`troupe init outage\` asks for the trigger, manifests and times of your own outage, and writes \`outage/story.yaml\`. Fill in the parts marked "To do"; \`troupe lab outages outage/story.yaml\` runs it like those below. In a script, pass the answers as options:
 
 \`\`\`sh
 troupe init outage --trigger node --manifests rendered/ --nodes 12 --began "2026-03-14 14:05" --mended 14:40
@@ -77,7 +77,7 @@ function section(entry: GalleryEntry): string[] {
   ];
   return [
     `### ${titleOf(entry)}`,
-    `[${by}, ${date}](${source}). \`troupe outages ${name}\` plays [the story](../experiments/outages/${name}.yaml).`,
+    `[${by}, ${date}](${source}). \`troupe lab outages ${name}\` runs [the story](../experiments/outages/${name}.yaml).`,
     story.about,
     `<img src="outages/${name}.svg" width="480" alt="${impact}">`,
     steps.map(({ atMs, text }, i) => `${i + 1}. ${formatElapsed(atMs).slice(0, -2)} ${text}`).join('\n'),

@@ -68,7 +68,7 @@ test('without a terminal and without answers, init takes "outage" for a folder, 
   expect(troupe('init', 'outage').status).toBe(0);
   expect(troupe('outages', 'outage/story.yaml')).toEqual({
     status: 1,
-    printed: expect.stringContaining('is not the story of an outage'),
+    printed: expect.stringContaining('is not an outage story'),
   });
 });
 

@@ -45,7 +45,7 @@ interface FileUse {
 }
 
 const noMessages = /has no messages, only what came from outside/;
-const noSingleRun = /is what several hosts recorded/;
+const noSingleRun = /was recorded by several hosts/;
 const walkSteps = ['until 9s', 'next', 'back', 'list', 'actors'];
 
 /** The commands that read files. `data-folders.test.ts` starts clusters on the data folders. */
@@ -64,7 +64,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
       reads: 'trace',
       args: (file) => [file, '--at', '9s', '--for', '1s', '--fault', 'crash: { component: kube-scheduler }'],
       prints: /^DIFFERENT /m,
-      refuses: /which plays another run|one of several hosts|is what several hosts recorded/,
+      refuses: /which produces a different run|one of several hosts|was recorded by several hosts/,
     },
   ],
   export: ['html', ...Object.keys(formats)].map((format) => ({
@@ -86,7 +86,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     {
       reads: 'lab results',
       args: (file) => [smallStory, '--out', file],
-      refuses: /has the results of another (story|version)/,
+      refuses: /has results (of another story|from another version)/,
     },
   ],
   'lab compare': [{ reads: 'lab results', args: (file) => [file, file], prints: /seeds/ }],
@@ -173,7 +173,7 @@ async function followHints(text: string, file: string, name: string): Promise<st
       .split(' ')
       .slice(1)
       .map((word) => (word === 'more.troupe' ? more : word));
-    await troupe([...command.split(' '), file, ...rest, ...(command === 'walk' ? walkSteps : [])]);
+    await troupe([...command.split(' '), file, ...rest, ...(command === 'trace walk' ? walkSteps : [])]);
     expect(output.err, hint).not.toContain('fix:');
   }
   return existsSync(more) ? more : undefined;

@@ -91,7 +91,7 @@ describe('the actors of another version', () => {
 });
 
 describe('the inputs of a run that this version does not repeat', () => {
-  const note = /was recorded by Troupe 0\.1\.0\+\w+; this is .* so this may be another run\./;
+  const note = /was recorded by Troupe 0\.1\.0\+\w+; this is .* so the run may differ\./;
 
   test('are played for a walk', async () => {
     const { code, out, err } = await troupe('walk', trace('live'), 'until 1h', 'get deployments');
@@ -144,7 +144,7 @@ describe('the inputs of a run that this version does not repeat', () => {
       '--fault',
       'crash: { node: node-1 }',
     );
-    expect(err).toContain('which plays another run');
+    expect(err).toContain('which produces a different run');
     expect({ code, out }).toEqual({ code: 1, out: '' });
   });
 });
@@ -158,7 +158,7 @@ test('troupe whatif refuses the trace of one host', async () => {
     '--fault',
     'crash: { component: etcd }',
   );
-  expect(err).toContain('is the trace of one of several hosts: the others would not react');
+  expect(err).toContain('is the trace of one of several hosts: the others would only repeat');
   expect(code).toBe(1);
 });
 
@@ -210,6 +210,6 @@ describe('a trace of several hosts', () => {
     ]);
     const long = await troupe('export', copy, '--as', 'csv');
     expect(long.out).toContain(',"{""omittedCharacters"":40000}",');
-    expect(long.err).toMatch(/the content of \d+ records is too long for a spreadsheet, and is omitted; --as jsonl/);
+    expect(long.err).toMatch(/the content of \d+ records is too long for a spreadsheet and was omitted; --as jsonl/);
   });
 });

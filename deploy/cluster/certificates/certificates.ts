@@ -34,37 +34,37 @@ export type CertificateName = (typeof names)[number];
 
 /** All certificates that matter in a cluster, by the names of `kubeadm certs check-expiration`. */
 export const certificates: Readonly<Record<CertificateName, Certificate>> = {
-  ca: { says: 'The authority of the cluster.', of: '', isAuthority: true },
-  'etcd-ca': { says: 'The authority of etcd.', of: '', isAuthority: true },
-  'front-proxy-ca': { says: 'The authority of the front proxy.', of: '', isAuthority: true },
-  apiserver: { says: 'API servers show it to all their clients.', of: 'apiserver', by: 'ca' },
+  ca: { says: 'The cluster CA.', of: '', isAuthority: true },
+  'etcd-ca': { says: 'The etcd CA.', of: '', isAuthority: true },
+  'front-proxy-ca': { says: 'The front-proxy CA.', of: '', isAuthority: true },
+  apiserver: { says: 'The serving certificate of the API servers.', of: 'apiserver', by: 'ca' },
   'apiserver-kubelet-client': {
-    says: 'API servers show it to kubelets, for logs and commands in containers.',
+    says: 'API servers present it to kubelets, for logs and exec.',
     of: 'apiserver',
     by: 'ca',
   },
-  'apiserver-etcd-client': { says: 'API servers show it to etcd.', of: 'apiserver', by: 'etcd-ca' },
+  'apiserver-etcd-client': { says: 'API servers present it to etcd.', of: 'apiserver', by: 'etcd-ca' },
   'front-proxy-client': {
-    says: 'API servers show it to other servers of the API, such as metrics-server.',
+    says: 'API servers present it to extension API servers, such as metrics-server.',
     of: 'apiserver',
     by: 'front-proxy-ca',
   },
-  'etcd-server': { says: 'etcd shows it to API servers.', of: 'etcd', by: 'etcd-ca' },
-  'etcd-peer': { says: 'The members of etcd show it to each other.', of: 'etcd', by: 'etcd-ca' },
+  'etcd-server': { says: 'etcd presents it to API servers.', of: 'etcd', by: 'etcd-ca' },
+  'etcd-peer': { says: 'etcd members present it to each other.', of: 'etcd', by: 'etcd-ca' },
   'controller-manager.conf': {
-    says: 'The controller manager shows it to API servers.',
+    says: 'The controller manager presents it to API servers.',
     of: 'controller-manager',
     by: 'ca',
     isReadOnce: true,
   },
-  'scheduler.conf': { says: 'The scheduler shows it to API servers.', of: 'scheduler', by: 'ca', isReadOnce: true },
-  'admin.conf': { says: 'The administrator shows it to API servers, by kubectl.', of: 'admin', by: 'ca' },
+  'scheduler.conf': { says: 'The scheduler presents it to API servers.', of: 'scheduler', by: 'ca', isReadOnce: true },
+  'admin.conf': { says: 'The administrator presents it to API servers, through kubectl.', of: 'admin', by: 'ca' },
   'cloud.conf': {
-    says: 'The controller manager shows it to the cloud, which has the load balancers. kubeadm knows nothing of it.',
+    says: 'The controller manager presents it to the cloud API, for load balancers. kubeadm does not manage it.',
     of: 'controller-manager',
     isReadOnce: true,
   },
-  kubelet: { says: 'A kubelet shows it to API servers.', of: 'kubelet', by: 'ca' },
+  kubelet: { says: 'A kubelet presents it to API servers.', of: 'kubelet', by: 'ca' },
 };
 
 /** How long after the start of their machine certificates end, in ms. The others live as long as those of kubeadm. */

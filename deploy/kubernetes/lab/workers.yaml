@@ -1,17 +1,17 @@
-# Workers for labs. They end when there was no lab for ten minutes.
+# Lab workers. They exit after ten minutes without a lab.
 #
-# Change `image` to where your cluster pulls it from: troupe image --tag NAME:0.3.0 && docker push NAME:0.3.0
+# Change `image` to where your cluster pulls it from: troupe generate image --tag NAME:0.3.0 && docker push NAME:0.3.0
 #
 #   kubectl -n troupe create -f deploy/kubernetes/lab/workers.yaml
 #   kubectl -n troupe port-forward service/nats 4222 &
 #   troupe lab run guestbook --nats nats://127.0.0.1:4222 --nats-user troupe --nats-password PASSWORD
 #
-# The NATS servers and their secret are those of ../kustomization.yaml. Without a Troupe there, apply only these:
+# The NATS servers and their secret come from ../kustomization.yaml. To run workers without hosts, apply only these:
 #
 #   kubectl apply -f deploy/kubernetes/namespace.yaml
 #   kubectl -n troupe apply -f deploy/kubernetes/nats.yaml
 #
-# Whoever can connect to these NATS servers can run programs in the workers.
+# Anyone who can connect to these NATS servers can run programs in the workers.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -66,7 +66,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
-            # A gibibyte for each core is enough for clusters of up to a hundred nodes.
+            # 1 GiB per core is enough for clusters of up to a hundred nodes.
             requests: { cpu: "2", memory: 2Gi }
             limits: { memory: 4Gi }
           securityContext:

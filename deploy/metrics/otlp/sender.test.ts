@@ -78,9 +78,9 @@ test('a request is sent again where that can help, and dropped where it cannot',
   expect(taken.map(({ body }) => body.toString())).toEqual(['"first"', '"last"']);
   expect(sender.dropped).toBe(5);
   expect(warnings).toEqual([
-    expect.stringMatching(/v1\/traces does not take traces: it answers 503/),
+    expect.stringMatching(/v1\/traces is not accepting traces: it returned 503/),
     expect.stringMatching(/takes traces again; 0 were dropped/),
-    expect.stringMatching(/does not take traces: it answers 400/),
+    expect.stringMatching(/is not accepting traces: it returned 400/),
     expect.stringMatching(/takes traces again; 5 were dropped/),
   ]);
   await sender.close();
@@ -92,7 +92,7 @@ test('a receiver that never answers costs no more than the limit, and does not d
   const large = 'x'.repeat(7_000_000);
   for (let i = 0; i < 5; i++) sender.send(large, 10);
   expect(sender.dropped).toBe(30);
-  await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/no answer in 0.05 s/)]), 5_000);
+  await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/no response within 0.05 s/)]), 5_000);
   const startedAt = performance.now();
   await sender.close();
   expect(performance.now() - startedAt).toBeLessThan(1_500);

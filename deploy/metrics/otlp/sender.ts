@@ -144,7 +144,7 @@ export class OtlpSender {
         resolve(readResponse(response));
       });
       // Not `AbortSignal.any` with a timeout: Node 20 may collect the timeout, which then never fires.
-      const timer = setTimeout(() => request.destroy(new Error(`no answer in ${timeoutMs / 1000} s`)), timeoutMs);
+      const timer = setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
       request.on('close', () => clearTimeout(timer));
       request.on('error', (error: NodeJS.ErrnoException) => {
         // Some errors of connections have only a code.
@@ -163,7 +163,7 @@ export class OtlpSender {
     const { endpoint, signal, warn } = this.#options;
     const receiver = `${endpoint.url.origin}${endpoint.url.pathname}`;
     const reason = message === '' ? '' : `: ${JSON.stringify(message.slice(0, messageLengthMax))}`;
-    if (rejected === 0) warn(`${receiver} accepts ${signal} with a warning${reason}`);
+    if (rejected === 0) warn(`${receiver} accepted ${signal} with a warning${reason}`);
     else {
       const what = `${rejected} of ${items} ${signal === 'traces' ? 'spans' : 'data points'}`;
       warn(`${receiver} rejected ${what}${reason}. troupe_otlp_dropped_total counts these and any further ones`);
@@ -177,8 +177,9 @@ export class OtlpSender {
     this.#isFailing = isFailing;
     const { endpoint, signal, warn } = this.#options;
     const { origin, pathname } = endpoint.url;
-    if (isFailing) warn(`${origin}${pathname} does not take ${signal}: ${problem}. What it misses is dropped`);
-    else warn(`${origin}${pathname} takes ${signal} again; ${this.dropped} were dropped until now`);
+    if (isFailing)
+      warn(`${origin}${pathname} is not accepting ${signal}: ${problem}. They are dropped until it recovers`);
+    else warn(`${origin}${pathname} is accepting ${signal} again; ${this.dropped} were dropped so far`);
   }
 
   #sleep(ms: number): Promise<void> {
@@ -205,7 +206,7 @@ async function readResponse(response: IncomingMessage): Promise<SendResult> {
     response.resume();
     const isRetryable = retryableCodes.has(statusCode);
     const retryAfterMs = isRetryable ? parseRetryAfter(headers, Date.now()) : undefined;
-    return { problem: `it answers ${statusCode}`, isRetryable, retryAfterMs };
+    return { problem: `it returned ${statusCode}`, isRetryable, retryAfterMs };
   }
   const parts: Buffer[] = [];
   let bytes = 0;

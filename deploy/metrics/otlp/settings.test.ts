@@ -51,13 +51,13 @@ test('what cannot be understood is ignored with a warning that has no secret', (
   });
   expect(settings).toMatchObject({ metricsEveryMs: 60_000, metrics: { headers: { b: '2' } }, traces: undefined });
   expect(warnings).toEqual([
-    expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has a part that is no key=value/),
-    expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has a part that is no key=value/),
-    expect.stringMatching(/^OTEL_EXPORTER_OTLP_TRACES_ENDPOINT="collector:4318" is no URL: no traces are exported/),
+    expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has an entry that is not key=value/),
+    expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has an entry that is not key=value/),
+    expect.stringMatching(/^OTEL_EXPORTER_OTLP_TRACES_ENDPOINT="collector:4318" is not a URL: no traces are exported/),
     expect.stringMatching(/^OTEL_METRIC_EXPORT_INTERVAL="often" is no number/),
-    expect.stringMatching(/^OTEL_TRACES_SAMPLER="xray" is not known here/),
+    expect.stringMatching(/^OTEL_TRACES_SAMPLER="xray" is not supported/),
   ]);
   const grpc = read({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' });
   expect(grpc.settings).toBeUndefined();
-  expect(grpc.warnings[0]).toMatch(/with HTTP only: no metrics are exported. Set http\/json/);
+  expect(grpc.warnings[0]).toMatch(/only over HTTP: no metrics are exported. Set it to http\/json/);
 });

@@ -83,7 +83,7 @@ class EnvironmentReader {
     if (text === undefined) return byDefault;
     const value = Number(text);
     if (value >= 0 && value <= max) return value;
-    this.warn(`${name}="${text}" is no number from 0 to ${max}: it is ${byDefault} instead`);
+    this.warn(`${name}="${text}" is not a number from 0 to ${max}: using ${byDefault} instead`);
     return byDefault;
   }
 
@@ -97,7 +97,7 @@ class EnvironmentReader {
         pairs[decodeURIComponent(key.trim())] = decodeURIComponent(value.trim());
       } catch {
         // The value may be a secret.
-        this.warn(`${name} has a part that is no key=value: it is left out`);
+        this.warn(`${name} has an entry that is not key=value: ignoring it`);
       }
     }
     return pairs;
@@ -128,7 +128,7 @@ function readEndpoint(reader: EnvironmentReader, signal: Signal): OtlpEndpoint |
   if (url === undefined) return undefined;
   if (reader.text(nameOf('PROTOCOL')) === 'grpc') {
     reader.warn(
-      `${nameOf('PROTOCOL')} is grpc, and Troupe exports with HTTP only: no ${signal} are exported. Set http/json, and the endpoint's port for HTTP, which is usually 4318`,
+      `${nameOf('PROTOCOL')} is grpc, but Troupe exports only over HTTP: no ${signal} are exported. Set it to http/json and use the HTTP port of the endpoint, usually 4318`,
     );
     return undefined;
   }
@@ -149,7 +149,7 @@ function readUrl(reader: EnvironmentReader, name: string, signal: Signal): URL |
   const isBase = name === 'OTEL_EXPORTER_OTLP_ENDPOINT';
   const whole = isBase ? `${text.replace(/\/$/, '')}/v1/${signal}` : text;
   if (/^https?:\/\//.test(whole) && URL.canParse(whole)) return new URL(whole);
-  reader.warn(`${name}="${text}" is no URL: no ${signal} are exported. Write it as http://127.0.0.1:4318`);
+  reader.warn(`${name}="${text}" is not a URL: no ${signal} are exported. Use one such as http://127.0.0.1:4318`);
   return undefined;
 }
 
@@ -157,7 +157,7 @@ function readSampling(reader: EnvironmentReader): TraceSampling {
   const name = reader.text('OTEL_TRACES_SAMPLER') ?? 'parentbased_always_on';
   const sampler = samplers[name];
   if (sampler === undefined) {
-    reader.warn(`OTEL_TRACES_SAMPLER="${name}" is not known here: write one of ${Object.keys(samplers).join(', ')}`);
+    reader.warn(`OTEL_TRACES_SAMPLER="${name}" is not supported: use one of ${Object.keys(samplers).join(', ')}`);
     return { followsParent: true, ratio: 1 };
   }
   const { followsParent, ratio } = sampler;

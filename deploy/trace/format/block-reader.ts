@@ -65,14 +65,14 @@ export function* readRecords(content: Buffer, Values = ValueReader): Generator<T
   const { values, tables } = openBlock(content, Values);
   const reader = new BlockReader(values, tables.hosts);
   for (let records = 0; !values.isAtEnd; records++) {
-    if (records === recordsMax) throw new MalformedError('a block has more records than any writer makes');
+    if (records === recordsMax) throw new MalformedError('a block has too many records');
     yield reader.next();
   }
 }
 
 function openBlock(content: Buffer, Values = ValueReader): { values: ValueReader; tables: BlockTables } {
   const end = content.length < 4 ? Number.NaN : 4 + content.readUInt32LE(0);
-  if (!(end <= content.length)) throw new MalformedError('a block is shorter than it says');
+  if (!(end <= content.length)) throw new MalformedError('a block is shorter than its declared length');
   const [texts, shapes, tables] = decodeTables(content.subarray(end), areTables);
   return { values: new Values(content.subarray(4, end), texts, shapes), tables };
 }
@@ -93,10 +93,10 @@ class BlockReader {
     const values = this.#values;
     const first = values.byte();
     const what = recordKinds[first & recordBits.kind];
-    if (what === undefined) throw new MalformedError(`no record begins with ${first}`);
+    if (what === undefined) throw new MalformedError(`unknown record tag ${first}`);
     if (first & recordBits.host) this.#host = values.uint();
     const host = this.#hosts[this.#host];
-    if (host === undefined) throw new MalformedError('a record is of a host that its block does not know');
+    if (host === undefined) throw new MalformedError('a record refers to a host that is not in its block');
     const atMs = this.#time(host, (first & recordBits.exactTime) !== 0);
     const clockMs = atMs - host.clock.offsetMs;
     return this.#record(what, (first & recordBits.known) !== 0, host, { atMs, clockMs, host: host.clock.host });
@@ -189,21 +189,21 @@ class BlockReader {
       case 'records.lost':
         return { what, count: value(), why: value() };
       default:
-        throw new MalformedError(`no rare record is a ${what}`);
+        throw new MalformedError(`unknown rare record type ${what}`);
     }
   }
 
   /** Reads a value that must have a form. */
   #valueOf<T>(hasForm: TypeGuard<T>): T {
     const value = this.#values.value();
-    if (!hasForm(value)) throw new MalformedError('a record has a form that no writer makes');
+    if (!hasForm(value)) throw new MalformedError('a record is malformed');
     return value;
   }
 
   #arrived(isKnown: boolean, host: HostState, atMs: number): RecordedMessage {
     if (!isKnown) return this.#message(host, atMs);
     const message = this.#messages[this.#messages.length - 1 - this.#values.uint()];
-    if (message === undefined) throw new MalformedError('a message stands for one that its block does not have');
+    if (message === undefined) throw new MalformedError('a message refers to one that is not in its block');
     return message;
   }
 
@@ -235,7 +235,7 @@ class BlockReader {
     if (bits & (optionBits.data | optionBits.opening)) options.resends = bits & optionBits.data ? 'data' : 'opening';
     if (bits & optionBits.connection) options.connection = values.text();
     const count = values.uint();
-    if (count > addressesMax) throw new MalformedError('a message passes more addresses than any writer lists');
+    if (count > addressesMax) throw new MalformedError('a message is routed through too many addresses');
     if (count > 0) options.via = Array.from({ length: count }, () => values.text());
     return options;
   }

@@ -53,9 +53,9 @@ export function encodeHeader(header: TraceHeader): Buffer {
 /** Decodes a header. @throws MalformedError */
 export function decodeHeader(content: Buffer): TraceHeader {
   const end = content.length < 4 ? Number.NaN : 4 + content.readUInt32LE(0);
-  if (!(end <= content.length)) throw new MalformedError('the header is shorter than it says');
+  if (!(end <= content.length)) throw new MalformedError('the header is shorter than its declared length');
   const [texts, shapes] = decodeTables(content.subarray(end), areTables);
   const header: unknown = new ValueReader(content.subarray(4, end), texts, shapes).value();
-  if (!isHeader(header)) throw new MalformedError('the header has a form that no writer makes');
+  if (!isHeader(header)) throw new MalformedError('the header is malformed');
   return header as unknown as TraceHeader;
 }

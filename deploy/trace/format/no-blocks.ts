@@ -5,7 +5,7 @@ import { TraceError } from '../trace-error.ts';
 function refuse(): never {
   throw new TraceError(
     'the trace',
-    'is not written as a file in a browser',
+    'cannot be written to a file in a browser',
     'record the run with "troupe run --record"',
   );
 }

@@ -28,25 +28,25 @@ export function encodePreamble(version = formatVersion): Buffer {
 export function checkPreamble(path: string, bytes: Buffer): number {
   const start = bytes.subarray(0, Math.min(bytes.length, signature.length));
   if (bytes.length < preambleBytes && start.equals(signature.subarray(0, start.length))) {
-    throw new TraceError(path, 'was cut off in its first bytes: nothing is in it', 'record it again');
+    throw new TraceError(path, 'is truncated in its first bytes and contains nothing', 'record it again');
   }
   const isSound = bytes.length >= preambleBytes && crc32(bytes.subarray(0, 20)) === bytes.readUInt32LE(20);
   if (!start.equals(signature)) {
-    if (isSound) throw new TraceError(path, 'is no trace', otherFileFix);
-    throw new TraceError(path, 'is no trace, or one whose first bytes are damaged', otherFileFix);
+    if (isSound) throw new TraceError(path, 'is not a trace', otherFileFix);
+    throw new TraceError(path, 'is not a trace, or its first bytes are damaged', otherFileFix);
   }
-  if (!isSound) throw new TraceError(path, 'is a trace whose first bytes are damaged', 'restore it from a copy');
+  if (!isSound) throw new TraceError(path, 'is a trace whose first bytes are damaged', 'restore it from a backup');
   const version = bytes.readUInt32LE(16);
   if (version >= oldestVersion && version <= formatVersion) return version;
   const fix =
     version > formatVersion
-      ? 'use the Troupe that wrote it, or a newer one'
-      : 'use the Troupe that wrote it, or an older one';
+      ? 'use the version of Troupe that wrote it, or a newer one'
+      : 'use the version of Troupe that wrote it, or an older one';
   const readable = `formats ${oldestVersion} to ${formatVersion}`;
-  throw new TraceError(path, `is a trace of format ${version}; this Troupe reads ${readable}`, fix);
+  throw new TraceError(path, `is a trace in format ${version}; this version of Troupe reads ${readable}`, fix);
 }
 
-const otherFileFix = 'name a file that --record or troupe record has written';
+const otherFileFix = 'pass a file written by --record or troupe trace record';
 
 /** Returns the trailer of a closed file. */
 export function encodeTrailer(indexAt: number): Buffer {

@@ -40,9 +40,9 @@ export function decodeTables<T>(bytes: Uint8Array, hasForm: TypeGuard<T>): T {
   try {
     tables = unpack(bytes);
   } catch {
-    throw new MalformedError('its tables are no MessagePack');
+    throw new MalformedError('its tables are not valid MessagePack');
   }
-  if (!hasForm(tables)) throw new MalformedError('its tables have a form that no writer makes');
+  if (!hasForm(tables)) throw new MalformedError('its tables are malformed');
   return tables;
 }
 

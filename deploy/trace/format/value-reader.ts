@@ -37,7 +37,7 @@ export class ValueReader {
 
   byte(): number {
     const value = this.#bytes[this.at++];
-    if (value === undefined) throw new MalformedError('a record goes on after the end of its block');
+    if (value === undefined) throw new MalformedError('a record runs past the end of its block');
     return value;
   }
 
@@ -56,7 +56,7 @@ export class ValueReader {
   }
 
   float(): number {
-    if (this.at + 8 > this.#bytes.length) throw new MalformedError('a number goes on after the end of its block');
+    if (this.at + 8 > this.#bytes.length) throw new MalformedError('a number runs past the end of its block');
     const value = this.#bytes.readDoubleLE(this.at);
     this.at += 8;
     return value;
@@ -91,7 +91,7 @@ export class ValueReader {
       case valueTags.msgpack:
         return this.#msgpack();
       default: {
-        if (++this.#depth > depthMax) throw new MalformedError('a value is nested deeper than any writer makes it');
+        if (++this.#depth > depthMax) throw new MalformedError('a value is nested too deeply');
         const value = this.structure(kind);
         this.#depth--;
         return value;
@@ -114,13 +114,13 @@ export class ValueReader {
       case valueTags.set:
         return this.#set();
       default:
-        throw new MalformedError(`no value begins with ${kind}`);
+        throw new MalformedError(`unknown value tag ${kind}`);
     }
   }
 
   #object(): object {
     const shape = this.#shapes[this.byte() | (this.byte() << 8)];
-    if (shape === undefined) throw new MalformedError('an object has a shape that its block does not know');
+    if (shape === undefined) throw new MalformedError('an object has a shape that is not defined in its block');
     const value = this.#remember({} as Record<string, unknown>);
     for (const key of shape) setField(value, key, this.value());
     return value;
@@ -152,7 +152,7 @@ export class ValueReader {
 
   #again(): object {
     const value = this.seen[this.seen.length - this.distance()];
-    if (value === undefined) throw new MalformedError('an object stands for one that its block does not have');
+    if (value === undefined) throw new MalformedError('an object refers to one that is not in its block');
     return value;
   }
 
@@ -167,7 +167,7 @@ export class ValueReader {
     try {
       value = unpackr.unpack(bytes);
     } catch {
-      throw new MalformedError('a value is no MessagePack');
+      throw new MalformedError('a value is not valid MessagePack');
     }
     if (typeof value === 'object' && value !== null) this.#remember(value);
     return value;
@@ -175,7 +175,7 @@ export class ValueReader {
 
   #raw(): Buffer {
     const length = this.uint();
-    if (this.at + length > this.#bytes.length) throw new MalformedError('bytes go on after the end of their block');
+    if (this.at + length > this.#bytes.length) throw new MalformedError('bytes run past the end of their block');
     this.at += length;
     return this.#bytes.subarray(this.at - length, this.at);
   }
@@ -188,6 +188,6 @@ export class ValueReader {
 
 function textAt(texts: readonly string[], id: number): string {
   const text = texts[id];
-  if (text === undefined) throw new MalformedError('a string has a number that its block does not know');
+  if (text === undefined) throw new MalformedError('a string index is not defined in its block');
   return text;
 }

@@ -1,4 +1,4 @@
-# The web pages: three of them behind one Service, which is open to the world on a port of every node.
+# The frontend: three replicas behind a Service that is exposed on a port of every node.
 apiVersion: v1
 kind: Service
 metadata:

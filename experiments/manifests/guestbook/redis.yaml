@@ -1,4 +1,4 @@
-# The store: one leader that takes what is written, two followers that are read from.
+# The store: one leader for writes, two followers for reads.
 apiVersion: v1
 kind: List
 items:

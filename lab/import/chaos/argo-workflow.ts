@@ -109,13 +109,13 @@ class ArgoRun {
     if (template.dag !== undefined) return this.#runTasks(template.dag.tasks ?? [], atMs, path);
     if (template.suspend !== undefined) return atMs + suspensionMs(template.suspend.duration);
     const engines = carriedObjects(template, this.#spec).filter(({ kind }) => kind === 'ChaosEngine');
-    if (engines.length === 0) return this.#leaveOut(name, 'its container does not run here, and takes no time', atMs);
+    if (engines.length === 0) return this.#leaveOut(name, 'its container is not run, and takes no time', atMs);
     return engines.reduce((fromMs, engine) => planChaosEngine(this.#planned, engine, this.#defaults, fromMs), atMs);
   }
 
   #runStep(step: ArgoStep, atMs: number, path: readonly string[]): number {
     const unknown = Object.keys(step).filter((field) => !stepFields.includes(field));
-    if (unknown.length > 0) return this.#leaveOut(step.name, `${unknown.join(', ')} cannot be followed here`, atMs);
+    if (unknown.length > 0) return this.#leaveOut(step.name, `${unknown.join(', ')} is not supported`, atMs);
     return this.#runTemplate(step.template ?? '', atMs, path);
   }
 
@@ -125,7 +125,7 @@ class ArgoRun {
     let waiting = tasks;
     while (waiting.length > 0) {
       const next = waiting.filter((task) => dependenciesOf(task, tasks).every((name) => ends.has(name)));
-      if (next.length === 0) throw new NoCounterpartError('has tasks that wait for each other');
+      if (next.length === 0) throw new NoCounterpartError('has tasks that depend on each other in a cycle');
       for (const task of next) {
         const beginMs = Math.max(atMs, ...dependenciesOf(task, tasks).map((name) => ends.get(name) ?? 0));
         ends.set(task.name, this.#runStep(task, beginMs, path));

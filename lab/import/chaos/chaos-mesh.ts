@@ -78,7 +78,7 @@ export function convertChaos(
 ): StoryAction[] {
   const name = kind.toLowerCase();
   const convert = Object.hasOwn(converters, name) ? converters[name] : undefined;
-  if (convert === undefined) throw new NoCounterpartError('there is no such fault here');
+  if (convert === undefined) throw new NoCounterpartError('this fault is not supported');
   return convert(spec, context).map((action) => {
     const isOver = 'for' in action || instantActions.some((instant) => instant in action);
     return isOver ? action : { ...action, for: formatMs(lengthMs) };
@@ -96,18 +96,18 @@ function convertPodChaos(spec: ChaosSpec, context: ConversionContext): StoryActi
   ignoreFields(spec, 'containerNames');
   if (action === 'pod-kill') return [{ delete: { pod, ...gracePeriodOf(spec, context) } }];
   if (action !== 'pod-failure')
-    throw new NoCounterpartError(action === '' ? 'has no action' : `there is no action ${action}`);
+    throw new NoCounterpartError(action === '' ? 'has no action' : `unknown action ${action}`);
   ignoreFields(spec, 'gracePeriod');
-  context.differs('the programs hang, while Chaos Mesh replaces their images, so that connections are refused');
+  context.differs('the programs hang, whereas Chaos Mesh replaces their images, which makes them refuse connections');
   context.differs(
-    'a liveness probe restarts the container and so ends the fault early, while Chaos Mesh keeps the pod down for the whole duration',
+    'a liveness probe restarts the container and so ends the fault early, whereas Chaos Mesh keeps the pod down for the whole duration',
   );
   return [{ hang: { pod } }];
 }
 
 function gracePeriodOf({ gracePeriod = 0 }: ChaosSpec, { differs }: ConversionContext): { force?: true } {
   if (gracePeriod === 0) return { force: true };
-  differs(`the pods end within their own grace period, and not within ${gracePeriod}s`);
+  differs(`the pods terminate within their own grace period, not within ${gracePeriod}s`);
   return {};
 }
 
@@ -119,13 +119,14 @@ function containersOf({ containerNames = [] }: ChaosSpec): { container: string |
 function convertStressChaos(spec: ChaosSpec, context: ConversionContext): StoryAction[] {
   const { memory, cpu } = spec.stressors ?? {};
   if (memory?.size === undefined || memory.workers === 0)
-    throw new NoCounterpartError('only memory of a given size can be used up here');
-  if (cpu !== undefined) context.differs('no load on the CPU');
+    throw new NoCounterpartError('only memory stress of a given size is supported');
+  if (cpu !== undefined) context.differs('no CPU stress');
   ignoreFields(spec.stressors, 'cpu');
   // Memory counts for the container, whichever of its processes the kernel ends.
   ignoreFields(memory, 'oomScoreAdj');
   const [, amount = '', unit = ''] = /^([\d.]+)\s*([KMGT]?i?)B?$/i.exec(memory.size) ?? [];
-  if (amount === '') throw new NoCounterpartError(`memory of ${memory.size} has no counterpart: write it as 256MB`);
+  if (amount === '')
+    throw new NoCounterpartError(`a memory size of ${memory.size} is not supported: use one such as 256MB`);
   context.differs('the memory stays in use until the container restarts');
   const seconds = Math.max(1, (readDuration(memory.time) ?? 0) / 1000);
   // The workers share the size.
@@ -143,10 +144,10 @@ function convertIOChaos(spec: ChaosSpec, { differs }: ConversionContext): StoryA
   const node = nodeOf(spec);
   differs('the whole disk of the node that runs most of these pods');
   ignoreFields(spec, 'volumePath', 'path', 'methods', 'containerNames');
-  if (percent < 100) differs(`all writes, and not ${percent}% of them`);
+  if (percent < 100) differs(`all writes, not ${percent}% of them`);
   if (action === 'latency' && typeof delay === 'string')
     return [{ disk: { node, fsync: formatMs(readDuration(delay) ?? 0) } }];
-  if (action !== 'fault') throw new NoCounterpartError(`there is no action ${action} for disks`);
+  if (action !== 'fault') throw new NoCounterpartError(`unknown disk action ${action}`);
   if (errno === noSpaceError) return [{ disk: { node, full: true } }];
   return [{ disk: { node, failure: diskErrors[errno] ?? `error ${errno}` } }];
 }
@@ -155,8 +156,7 @@ function convertTimeChaos(spec: ChaosSpec, { differs }: ConversionContext): Stor
   const { timeOffset, clockIds = ['CLOCK_REALTIME'] } = spec;
   const offsetMs = readDuration(timeOffset);
   if (!offsetMs) throw new NoCounterpartError('has no timeOffset');
-  if (!clockIds.includes('CLOCK_REALTIME'))
-    throw new NoCounterpartError('only the clock CLOCK_REALTIME can be set here');
+  if (!clockIds.includes('CLOCK_REALTIME')) throw new NoCounterpartError('only CLOCK_REALTIME can be shifted');
   const node = nodeOf(spec);
   differs('the clock of the whole node that runs most of these pods');
   ignoreFields(spec, 'containerNames');
@@ -167,7 +167,7 @@ function convertTimeChaos(spec: ChaosSpec, { differs }: ConversionContext): Stor
 /** Returns the node of the selected pods, for faults that only machines have. */
 function nodeOf(spec: ChaosSpec) {
   const most = labelSelectorOf(spec.selector ?? {});
-  if (most === '') throw new NoCounterpartError('only machines have this fault: select the pods by a label');
+  if (most === '') throw new NoCounterpartError('this fault applies only to machines: select the pods by label');
   // The report says which node is meant instead of these pods.
   ignoreFields(spec, 'mode', 'value');
   ignoreFields(spec.selector, 'namespaces', 'podPhaseSelectors');

@@ -25,8 +25,8 @@ const partsMax = 10_000;
 
 /** Parts that do something other than break the cluster. They take no time here. */
 const otherWork: Readonly<Record<string, string>> = {
-  Task: 'its container does not run, it takes no time, and its conditional branches are left out',
-  StatusCheck: 'write what it checks under expect; it takes no time here',
+  Task: 'its container is not run, it takes no time, and its conditional branches are skipped',
+  StatusCheck: 'put its checks under expect; it takes no time here',
 };
 
 /** Returns the experiments of a workflow at the times when it would begin them. @throws NoCounterpartError */
@@ -79,7 +79,7 @@ function problemOf(
 ): string | undefined {
   if (template === undefined) return 'the workflow has no such template';
   if (isNested) return 'it contains itself';
-  if (atMs === Number.POSITIVE_INFINITY) return 'it never begins: what comes before it has no deadline';
-  if (atMs >= endMs) return `it never begins: the deadline after ${formatMs(endMs)} comes first`;
+  if (atMs === Number.POSITIVE_INFINITY) return 'it never starts: the step before it has no deadline';
+  if (atMs >= endMs) return `it never starts: the deadline expires first, after ${formatMs(endMs)}`;
   return otherWork[template.templateType ?? ''];
 }

@@ -62,7 +62,7 @@ export function readPart<Part extends object>(form: object, part: unknown): Part
 export function readDuration(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : parseDuration(text);
   if (text !== undefined && ms === undefined)
-    throw new NoCounterpartError(`${text} is no duration: write it as 30s or 1m30s`);
+    throw new NoCounterpartError(`${text} is not a duration: use one such as 30s or 1m30s`);
   return ms;
 }
 
@@ -92,5 +92,5 @@ export function planExperiment(
 /** Checks that nothing is left that nobody has read. @throws NoCounterpartError */
 export function checkUnread(fields: readonly string[]): void {
   if (fields.length > 0)
-    throw new NoCounterpartError(`${fields.join(', ')} ${fields.length === 1 ? 'has' : 'have'} no counterpart here`);
+    throw new NoCounterpartError(`${fields.join(', ')} ${fields.length === 1 ? 'has' : 'have'} no equivalent here`);
 }

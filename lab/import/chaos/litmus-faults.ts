@@ -27,11 +27,11 @@ export const litmusFaults: Readonly<Record<string, (experiment: LitmusExperiment
   },
   'container-kill': (one) => {
     const signal = one.settings.text('SIGNAL', 'SIGKILL');
-    if (signal !== 'SIGKILL') one.differs(`killed at once, and not with ${signal}`);
+    if (signal !== 'SIGKILL') one.differs(`killed immediately, not with ${signal}`);
     const pod = podOf(one);
     const actions = repeated(one, { crash: { pod, container: containerOf(one) } }, 'the container has restarted');
     if (typeof pod !== 'string' && pod.pick !== 'all' && actions[0]?.times !== 1)
-      one.differs('the pods are chosen anew each time, while Litmus keeps to those that it chose first');
+      one.differs('the pods are picked again each time, whereas Litmus keeps the ones it picked first');
     return actions;
   },
   'pod-network-loss': (one) =>
@@ -42,12 +42,12 @@ export const litmusFaults: Readonly<Record<string, (experiment: LitmusExperiment
     lasting(one, { duplicate: { ...packetsOf(one), share: percentOf(one, 'NETWORK_PACKET_DUPLICATION_PERCENTAGE') } }),
   'pod-network-latency': (one) => {
     const by = formatMs(one.settings.number('NETWORK_LATENCY', 2000));
-    if (one.settings.number('JITTER', 0) > 0) one.differs(`no jitter: all packets are late by ${by}`);
+    if (one.settings.number('JITTER', 0) > 0) one.differs(`no jitter: all packets are delayed by ${by}`);
     return lasting(one, { slow: { ...packetsOf(one), by } });
   },
   'pod-network-rate-limit': (one) => {
     one.settings.ignore('BURST', 'LIMIT', 'MIN_BURST', 'PEAK_RATE');
-    one.differs('no burst or limit: packets above the rate wait, however many there are');
+    one.differs('no burst or limit: packets above the rate are queued without limit');
     return lasting(one, {
       throttle: { ...packetsOf(one), rate: rateOf(one.settings.text('NETWORK_BANDWIDTH', '1mbit')) },
     });
@@ -100,11 +100,11 @@ function repeated(
   recovery: string,
 ): TimedAction[] {
   const everyMs = Math.max(1, settings.number('CHAOS_INTERVAL', 10)) * 1000;
-  if (settings.text('RANDOMNESS') === 'true') differs(`always every ${formatMs(everyMs)}, and not at random`);
+  if (settings.text('RANDOMNESS') === 'true') differs(`always every ${formatMs(everyMs)}, not at random intervals`);
   const times = Math.max(1, Math.ceil(lengthMs / everyMs));
   if (times > 1) {
     differs(
-      `it runs every ${formatMs(everyMs)}, ${times} times in all, while Litmus also waits each time until ${recovery}; if recovery takes longer than the interval, the story does more harm than the experiment`,
+      `it runs every ${formatMs(everyMs)}, ${times} times in total, whereas Litmus also waits each time until ${recovery}; if recovery takes longer than the interval, the story does more harm than the experiment`,
     );
   }
   return [{ atMs: 0, action, everyMs, times }];
@@ -116,10 +116,10 @@ function packetsOf(one: LitmusExperiment) {
   // All containers of a pod share its network.
   settings.ignore('TARGET_CONTAINER');
   if (settings.text('DESTINATION_IPS') + settings.text('DESTINATION_HOSTS') !== '')
-    throw new NoCounterpartError('names the destination by its address: name pods in the story instead');
+    throw new NoCounterpartError('specifies the destination by address: select pods in the story instead');
   if (settings.text('NETWORK_INTERFACE', 'eth0') !== 'eth0')
-    throw new NoCounterpartError('pods have no device but eth0 here');
-  if (settings.number('CORRELATION', 0) > 0) differs('no correlation: each packet is chosen by itself');
+    throw new NoCounterpartError('pods only have the device eth0 here');
+  if (settings.number('CORRELATION', 0) > 0) differs('no correlation: each packet is picked independently');
   return { from: { pod: podOf(one) }, message: 'packet.forward' };
 }
 
@@ -130,7 +130,7 @@ function percentOf({ settings }: LitmusExperiment, name: string): string {
 /** The experiment makes a NetworkPolicy for all pods with the label, which allows nothing but what it names. */
 function partitionOf({ application, settings }: LitmusExperiment): StoryAction {
   if (typeof application === 'string' || application.matching === undefined)
-    throw new NoCounterpartError('needs the label of an application');
+    throw new NoCounterpartError('needs an application label');
   const allowed = ['POD_SELECTOR', 'NAMESPACE_SELECTOR', 'PORTS', 'DESTINATION_IPS', 'DESTINATION_HOSTS'];
   if (allowed.some((name) => settings.text(name) !== ''))
     throw new NoCounterpartError('allows some peers: apply its NetworkPolicy in the story');

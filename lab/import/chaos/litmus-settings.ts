@@ -65,7 +65,7 @@ export class LitmusSettings {
   number(name: string, fallback: number): number {
     const text = this.text(name, String(fallback));
     if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-    throw new NoCounterpartError(`${name} is ${text}: write one number`);
+    throw new NoCounterpartError(`${name} is ${text}: use a single number`);
   }
 
   /** Notes settings as known which change nothing, or which the report names. */

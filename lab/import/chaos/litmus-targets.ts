@@ -36,21 +36,23 @@ export function applicationOf({ appinfo = {}, selectors }: EngineTargets, engine
 
 function kindOf(name: string): string {
   const kind = findByAnyName(name);
-  if (kind === undefined) throw new NoCounterpartError(`there is no kind ${name} here`);
+  if (kind === undefined) throw new NoCounterpartError(`the kind ${name} is not supported`);
   return kind.singular;
 }
 
 function labelOf(labels: string): { matching?: string } {
   if (labels === '') return {};
   if (labels.includes(','))
-    throw new NoCounterpartError(`${labels} means pods with one of the labels, or with all, by the version: write one`);
+    throw new NoCounterpartError(
+      `${labels} means pods with any of the labels or with all of them, depending on the version: use one label`,
+    );
   return { matching: labels };
 }
 
 function onlyOne<T>(items: readonly T[], what: string): T {
   const [one] = items;
   if (one !== undefined && items.length === 1) return one;
-  throw new NoCounterpartError(`names ${one === undefined ? 'no' : 'several'} ${what}: select them by a label`);
+  throw new NoCounterpartError(`names ${one === undefined ? 'no' : 'several'} ${what}: select them by label`);
 }
 
 function listOf(text: string): string[] {
@@ -71,8 +73,8 @@ export function podsOf(application: EngineApplication, settings: LitmusSettings,
   }
   if (typeof application === 'string') return application;
   const label = settings.text('NODE_LABEL');
-  if (label !== '') differs(`the nodes of the story need the label ${label}: write it under cluster.nodes`);
-  if (percentage > 0 && sequence !== 'parallel') differs('all pods at once, and not one after the other');
+  if (label !== '') differs(`the nodes of the story need the label ${label}: add it under cluster.nodes`);
+  if (percentage > 0 && sequence !== 'parallel') differs('all pods at once, not one after the other');
   // Litmus rounds down, and takes at least one.
   const pick = percentage > 0 ? shareOf(percentage) : 'random';
   return { ...application, ...(label !== '' && { node: label }), pick };
@@ -89,7 +91,7 @@ export function nodeOf(application: EngineApplication, settings: LitmusSettings,
   if (name !== '') return name;
   if (label !== '') return { matching: label, pick: 'random' };
   const most = typeof application === 'string' ? undefined : application.matching;
-  if (most === undefined) throw new NoCounterpartError('names no node, and no label of an application');
-  differs('the node that runs most of these pods, and not that of a random one');
+  if (most === undefined) throw new NoCounterpartError('names neither a node nor an application label');
+  differs('the node that runs most of these pods, not the node of a random one');
   return { most };
 }

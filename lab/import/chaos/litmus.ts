@@ -70,7 +70,7 @@ export function planChaosEngine(
     if ((engine.engineState ?? 'active') !== 'active')
       throw new NoCounterpartError(`does not run: its engineState is ${engine.engineState}`);
     if (String(engine.annotationCheck) === 'true')
-      differs('also applications without the annotation litmuschaos.io/chaos');
+      differs('includes applications without the annotation litmuschaos.io/chaos');
     const application = applicationOf(engine, namespace);
     const own: ExperimentPlan = { actions: [], leftOut: [], differences: [] };
     for (const experiment of engine.experiments ?? [])
@@ -106,8 +106,8 @@ function planEngineExperiment(
     const beginMs = atMs + rampMs;
     endMs = beginMs + lengthMs + rampMs;
     const convert = Object.hasOwn(litmusFaults, name) ? litmusFaults[name] : undefined;
-    if (convert === undefined) throw new NoCounterpartError('there is no such fault here');
-    if ((spec?.probe ?? []).length > 0) differs('its probes are not followed: write them under expect');
+    if (convert === undefined) throw new NoCounterpartError('this fault is not supported');
+    if ((spec?.probe ?? []).length > 0) differs('its probes are not imported: add them under expect');
     const actions = convert({ application, settings, lengthMs, differs });
     checkUnread(settings.unread);
     return actions.map((one) => ({ ...one, atMs: beginMs + one.atMs }));

@@ -20,7 +20,7 @@ export function convertNetworkChaos(spec: ChaosSpec, context: ConversionContext)
   const { action = '', externalTargets = [], device = podDevice, targetDevice = podDevice } = spec;
   if (externalTargets.length > 0) throw new NoCounterpartError('names targets outside the cluster');
   if (device !== podDevice || targetDevice !== podDevice)
-    throw new NoCounterpartError(`pods have no device but ${podDevice} here`);
+    throw new NoCounterpartError(`pods only have the device ${podDevice} here`);
   const packets = packetsOf(spec, context);
   if (action === 'partition') {
     ignoreFields(spec, 'delay', 'loss', 'duplicate', 'corrupt', 'rate', 'bandwidth');
@@ -31,17 +31,17 @@ export function convertNetworkChaos(spec: ChaosSpec, context: ConversionContext)
     return [bandwidthOf(spec, packets, context)];
   }
   if (!netemActions.includes(action))
-    throw new NoCounterpartError(action === '' ? 'has no action' : `there is no action ${action}`);
+    throw new NoCounterpartError(action === '' ? 'has no action' : `unknown action ${action}`);
   ignoreFields(spec, 'bandwidth');
   const actions = emulatedFaults(spec, packets, context);
-  if (actions.length === 0) throw new NoCounterpartError(`has the action ${action}, but not its field`);
+  if (actions.length === 0) throw new NoCounterpartError(`has the action ${action}, but no field of that name`);
   return actions;
 }
 
 /** Returns the packets of an experiment: those between two groups of pods, or all of one. */
 function packetsOf(spec: ChaosSpec, context: ConversionContext): LinkSelector {
   const { direction = 'to', target, action } = spec;
-  if (!['to', 'from', 'both'].includes(direction)) throw new NoCounterpartError(`there is no direction ${direction}`);
+  if (!['to', 'from', 'both'].includes(direction)) throw new NoCounterpartError(`unknown direction ${direction}`);
   const one = { pod: podChoiceOf(spec, context) };
   if (target === undefined) {
     if (direction !== 'to' && action !== 'partition')
@@ -60,8 +60,8 @@ function emulatedFaults(spec: ChaosSpec, packets: LinkSelector, { differs }: Con
   const { loss, corrupt, duplicate, rate } = spec;
   const delay = spec.delay === undefined ? undefined : readPart<DelaySpec>(delayForm, spec.delay);
   const correlations = [loss, corrupt, duplicate, delay, delay?.reorder].map((one) => Number(one?.correlation ?? 0));
-  if (correlations.some((percentage) => percentage > 0)) differs('no correlation: each packet is chosen by itself');
-  if (duplicate !== undefined && delay !== undefined) differs('packets that are sent twice are not late');
+  if (correlations.some((percentage) => percentage > 0)) differs('no correlation: each packet is picked independently');
+  if (duplicate !== undefined && delay !== undefined) differs('duplicated packets are not delayed');
   return [
     ...shareOf(loss?.loss).map((share) => ({ lose: { ...packets, ...share } })),
     ...shareOf(corrupt?.corrupt).map((share) => ({ corrupt: { ...packets, ...share } })),
@@ -75,13 +75,13 @@ function emulatedFaults(spec: ChaosSpec, packets: LinkSelector, { differs }: Con
 function shareOf(percentage: string | undefined): { share: string }[] {
   const percent = Number(percentage ?? 0);
   if (Number.isNaN(percent) || percent < 0 || percent > 100)
-    throw new NoCounterpartError(`${percentage} is no percentage`);
+    throw new NoCounterpartError(`${percentage} is not a percentage`);
   return percent === 0 ? [] : [{ share: `${percent}%` }];
 }
 
 function lateness(delay: DelaySpec, packets: LinkSelector, differs: ConversionContext['differs']): StoryAction[] {
   const by = formatMs(readDuration(delay.latency) ?? 0);
-  if ((readDuration(delay.jitter) ?? 0) > 0) differs(`no jitter: all packets are late by ${by}`);
+  if ((readDuration(delay.jitter) ?? 0) > 0) differs(`no jitter: all packets are delayed by ${by}`);
   if (delay.reorder === undefined) return [{ slow: { ...packets, by } }];
   // As tc-netem(8): this share of every gap-th packet is sent at once, and all others are late.
   const { reorder, gap = 0 } = delay.reorder;
@@ -92,16 +92,16 @@ function lateness(delay: DelaySpec, packets: LinkSelector, differs: ConversionCo
 
 function bandwidthOf(spec: ChaosSpec, packets: LinkSelector, { differs }: ConversionContext): StoryAction {
   const { bandwidth } = spec;
-  if (bandwidth === undefined) throw new NoCounterpartError('has the action bandwidth, but not its field');
+  if (bandwidth === undefined) throw new NoCounterpartError('has the action bandwidth, but no field of that name');
   ignoreFields(bandwidth, 'limit', 'buffer', 'peakrate', 'minburst');
-  differs('no limit, buffer or peak: packets above the rate wait, however many there are');
+  differs('no limit, buffer or peak: packets above the rate are queued without limit');
   return { throttle: { ...packets, rate: rateOf(bandwidth.rate) } };
 }
 
 /** Converts a rate of `tc`: `1mbps` is a megabyte per second, `8mbit` is one too. */
 export function rateOf(text: string): string {
   const [, amount = '', prefix = '', unit = ''] = /^([\d.]+)\s*([kmgt]?)(bps|bit)$/i.exec(text.trim()) ?? [];
-  if (amount === '') throw new NoCounterpartError(`the rate ${text} cannot be read`);
+  if (amount === '') throw new NoCounterpartError(`cannot parse the rate ${text}`);
   const suffix = prefix.toLowerCase() === 'k' ? 'k' : prefix.toUpperCase();
   return `${unit.toLowerCase() === 'bit' ? Number(amount) / 8 : amount}${suffix}/s`;
 }

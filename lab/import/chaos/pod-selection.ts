@@ -34,19 +34,22 @@ export function podChoiceOf(
 ): PodChoice {
   const pick = pickOf(mode, value, differs);
   const named = Object.values(selector.pods ?? {}).flat();
-  if (named.length > 1) throw new NoCounterpartError('names several pods: select them by a label');
+  if (named.length > 1) throw new NoCounterpartError('names several pods: select them by label');
   if (named[0] !== undefined) return named[0];
   const matching = labelSelectorOf(selector);
   const [inNamespace = namespace, otherNamespace] = selector.namespaces ?? [];
   const nodeLabels = Object.entries(selector.nodeSelectors ?? {}).map(([key, value]) => `${key}=${value}`);
   if (nodeLabels.length > 0)
-    differs(`the nodes of the story need the label ${nodeLabels.join(',')}: write it under cluster.nodes`);
+    differs(`the nodes of the story need the label ${nodeLabels.join(',')}: add it under cluster.nodes`);
   const [node, otherNode] = [...(selector.nodes ?? []), ...(nodeLabels.length > 0 ? [nodeLabels.join(',')] : [])];
   const { podPhaseSelectors = [] } = selector;
-  if (otherNamespace !== undefined) throw new NoCounterpartError('selects pods of several namespaces');
-  if (otherNode !== undefined) throw new NoCounterpartError('selects pods of several nodes: name one, or a label');
+  if (otherNamespace !== undefined) throw new NoCounterpartError('selects pods in several namespaces');
+  if (otherNode !== undefined)
+    throw new NoCounterpartError('selects pods on several nodes: name one node, or use a label');
   if (podPhaseSelectors.length > 0 && !podPhaseSelectors.includes('Running'))
-    throw new NoCounterpartError(`selects pods that are ${podPhaseSelectors.join(' or ')}, and those here run`);
+    throw new NoCounterpartError(
+      `selects pods that are ${podPhaseSelectors.join(' or ')}, but only running pods can be selected here`,
+    );
   return {
     ...(matching !== '' && { matching }),
     namespace: inNamespace,
@@ -62,7 +65,7 @@ export function labelSelectorOf({ labelSelectors = {}, expressionSelectors = [] 
     if (operator === 'Exists') return key;
     if (operator === 'DoesNotExist') return `!${key}`;
     if (operator !== 'In' && operator !== 'NotIn')
-      throw new NoCounterpartError(`there is no operator ${operator}: write In, NotIn, Exists or DoesNotExist`);
+      throw new NoCounterpartError(`unknown operator ${operator}: use In, NotIn, Exists or DoesNotExist`);
     return `${key} ${operator === 'NotIn' ? 'notin' : 'in'} (${values.join(',')})`;
   });
   return [...labels, ...expressions].join(',');
@@ -76,11 +79,11 @@ function pickOf(
   if (mode === 'all') return 'all';
   if (mode === 'one') return 'random';
   if (!['fixed', 'fixed-percent', 'random-max-percent'].includes(mode))
-    throw new NoCounterpartError(mode === '' ? 'has no mode' : `there is no mode ${mode}`);
+    throw new NoCounterpartError(mode === '' ? 'has no mode' : `unknown mode ${mode}`);
   const isPercentage = mode !== 'fixed';
   const count = /^\d+$/.test(value ?? '') ? Number(value) : 0;
   if (count === 0 || (isPercentage && count > 100))
     throw new NoCounterpartError(`the mode ${mode} needs a number as its value, such as "50"`);
-  if (mode === 'random-max-percent') differs(`always ${count}% of the pods, and not a random share up to that`);
+  if (mode === 'random-max-percent') differs(`always ${count}% of the pods, not a random share up to that`);
   return isPercentage ? `${count}%` : count;
 }

@@ -42,8 +42,8 @@ export async function readExperiments(source: RecordingFile): Promise<Experiment
   const reasons = plan.leftOut.map(({ experiment, text }) => `\n    ${experiment}: ${text}`).join('');
   throw importError(
     source.path,
-    `has no experiment that can be played${reasons}`,
-    'see docs/guides/importing.md for those that can',
+    `has no supported experiment${reasons}`,
+    'docs/guides/importing.md lists the supported ones',
   );
 }
 
@@ -62,7 +62,7 @@ function planObject(plan: ExperimentPlan, object: KubernetesObject, defaults: Li
   else if (isArgoWorkflow(object)) planArgoWorkflow(plan, object, defaults);
   else if (!apiVersion.startsWith(litmusGroup) || litmusSupport.includes(kind)) return;
   else if (kind === 'ChaosEngine') planChaosEngine(plan, object, defaults);
-  else plan.leftOut.push({ experiment: `${kind} ${metadata.name}`, text: 'there is no such kind here' });
+  else plan.leftOut.push({ experiment: `${kind} ${metadata.name}`, text: 'this kind is not supported' });
 }
 
 /** Returns the settings that the ChaosExperiments among some objects give, by the name of each. */

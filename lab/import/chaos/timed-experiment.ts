@@ -43,7 +43,7 @@ export function placeExperiment(
     : defaultLengthMs;
   const actions = convertChaos(kind, spec, lengthMs, context);
   if (!isLimited && actions.some((action) => action.for === formatMs(defaultLengthMs)))
-    context.differs('it has no duration, and ends after 5m here');
+    context.differs('it has no duration, so it ends after 5m here');
   return actions.map((action) => ({ atMs, action }));
 }
 
@@ -60,9 +60,10 @@ export function repeatExperiment(record: unknown, { limitMs, ...placement }: Pla
   const skipped = concurrencyPolicy === 'Allow' ? 0 : Math.floor(lengthMs / intervalMs);
   const everyMs = intervalMs * (skipped + 1);
   if (skipped > 0)
-    placement.differs(`it is repeated every ${formatMs(everyMs)}: concurrencyPolicy Forbid skips the times between`);
+    placement.differs(`it is repeated every ${formatMs(everyMs)}: concurrencyPolicy Forbid skips the runs in between`);
   const times = Math.min(maxTimes, Math.max(1, Math.floor((limitMs ?? scheduleLengthMs) / everyMs)));
-  if (limitMs === undefined || times === maxTimes) placement.differs(`it begins at once, ${times} times in all`);
+  if (limitMs === undefined || times === maxTimes)
+    placement.differs(`it starts immediately, and runs ${times} times in total`);
   return actions.map((one) => ({ ...one, everyMs, times }));
 }
 
@@ -82,7 +83,7 @@ function intervalOf(text: string): number {
   const second = nextTime(schedule, first, utc);
   const third = second && nextTime(schedule, second, utc);
   if (second === undefined || third === undefined || third - second !== second - first)
-    throw new NoCounterpartError(`the schedule ${text} has no even intervals`);
+    throw new NoCounterpartError(`the schedule ${text} has uneven intervals`);
   return second - first;
 }
 
@@ -91,6 +92,6 @@ function parseCron(text: string) {
     return parseSchedule(text);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new NoCounterpartError(`the schedule ${text} cannot be read: ${error.message}`);
+    throw new NoCounterpartError(`cannot parse the schedule ${text}: ${error.message}`);
   }
 }

@@ -55,7 +55,7 @@ export async function readAuditLog(source: RecordingFile): Promise<ImportedRecor
   }
   if (!Number.isFinite(recording.fromMs))
     for (const stage of otherStages)
-      recording.skipped.add('as only the stage ResponseComplete tells what happened', `stage ${stage}`);
+      recording.skipped.add('because only the ResponseComplete stage shows what happened', `stage ${stage}`);
   return recording;
 }
 
@@ -85,12 +85,12 @@ function parseEvents(path: string, text: string, line?: number): readonly AuditE
   try {
     value = parseJson(text);
   } catch {
-    const what = line === undefined ? 'is no whole JSON' : 'the line is no whole JSON';
-    throw importError(path, what, 'it may be cut off: take it out, or copy the log again', place);
+    const what = line === undefined ? 'is not valid JSON' : 'the line is not valid JSON';
+    throw importError(path, what, 'it may be truncated: remove it, or copy the log again', place);
   }
   const events = auditEventsIn(value);
   if (events !== undefined) return events;
-  throw importError(path, 'is no version of audit.k8s.io', 'take the line out', { ...place, field: 'apiVersion' });
+  throw importError(path, 'is not a version of audit.k8s.io', 'remove the line', { ...place, field: 'apiVersion' });
 }
 
 /** Returns the write that an Event reports; undefined for one that changed nothing that Troupe has. */
@@ -98,7 +98,7 @@ function writeOf(recording: ImportedRecording, event: AuditEvent): AuditedWrite 
   const { stage, verb = '', objectRef = {}, requestURI = '', responseStatus, stageTimestamp = '' } = event;
   if (stage !== 'ResponseComplete') return undefined;
   if (!isRfc3339(stageTimestamp)) {
-    recording.skipped.add('as their stageTimestamp is no time such as 2026-05-01T08:00:00Z', `${verb} events`);
+    recording.skipped.add('because their stageTimestamp is not a time such as 2026-05-01T08:00:00Z', `${verb} events`);
     return undefined;
   }
   const atMs = fromRfc3339(stageTimestamp);
@@ -107,12 +107,12 @@ function writeOf(recording: ImportedRecording, event: AuditEvent): AuditedWrite 
   if (!writeVerbs.has(verb) || resource === undefined) return undefined;
   const isRefused = (responseStatus?.code ?? 200) >= 400 || responseStatus?.status === 'Failure';
   if (isRefused || isDryRun(event)) {
-    const why = isRefused ? 'as the API server refused them' : 'as dry runs change nothing';
+    const why = isRefused ? 'because the API server rejected them' : 'because dry runs change nothing';
     recording.skipped.add(why, `${verb} ${resource}`);
     return undefined;
   }
   const kind = findAuditedResource(resource, apiGroup);
-  if (kind === undefined) recording.skipped.add('as Troupe does not have such kinds', resource);
+  if (kind === undefined) recording.skipped.add('because Troupe does not support these kinds', resource);
   if (kind === undefined || kind.verbs !== undefined) return undefined;
   const identity = { kind, namespace: kind.namespaced ? namespace : '', name };
   const isNew = verb === 'create' || responseStatus?.code === 201;
@@ -154,7 +154,7 @@ class AuditReader {
     const { identity, subresource, verb } = write;
     if (isOwnerKind(identity.kind.kind) && isOrphaning(write.sent))
       this.#recording.skipped.add(
-        'as their pods would end with them here',
+        'because their pods would be deleted with them here',
         `${verb} ${identity.kind.resource} --cascade=orphan`,
       );
     else if (verb === 'deletecollection') this.#deleteAll(write);
@@ -165,7 +165,7 @@ class AuditReader {
       this.handleControlPlaneWrite(write);
     else if (!unchangingSubresources.has(subresource))
       this.#recording.skipped.add(
-        'as stories have no such requests',
+        'because stories do not support these requests',
         `${verb} ${identity.kind.resource}/${subresource}`,
       );
   }
@@ -199,9 +199,9 @@ class AuditReader {
     if (!isCompleteObject(after)) {
       const why =
         sent === undefined
-          ? 'as the log does not say what was written'
-          : 'as the log does not say what they were before';
-      recording.skipped.add(`${why} (level Request, or RequestResponse, would)`, `${verb} ${identity.kind.resource}`);
+          ? 'because the log does not show what was written'
+          : 'because the log does not show their previous state';
+      recording.skipped.add(`${why} (the Request or RequestResponse level would)`, `${verb} ${identity.kind.resource}`);
       return;
     }
     const { name = '', generateName = '' } = after.metadata as Partial<KubernetesObject['metadata']>;
@@ -220,7 +220,7 @@ class AuditReader {
     const { replicas } = (scaled as { spec?: { replicas?: number } } | undefined)?.spec ?? {};
     if (before === undefined || replicas === undefined) {
       this.#recording.skipped.add(
-        'as the log does not say what they were before',
+        'because the log does not show their previous state',
         `${verb} ${identity.kind.resource}/scale`,
       );
     } else this.#recording.recordVersion(atMs, { ...before, spec: { ...before.spec, replicas } } as KubernetesObject);
@@ -230,7 +230,10 @@ class AuditReader {
     const target = this.#recording.find(identity) === undefined ? this.#findGenerated(identity) : identity;
     if (target !== undefined) this.#recording.recordDeletion(atMs, identityOnly(target));
     else
-      this.#recording.skipped.add('as the log does not say what they were before', `${verb} ${identity.kind.resource}`);
+      this.#recording.skipped.add(
+        'because the log does not show their previous state',
+        `${verb} ${identity.kind.resource}`,
+      );
   }
 
   /** Deletes all objects of a kind in a namespace that match the selectors in the request's URI. */
@@ -242,7 +245,7 @@ class AuditReader {
     };
     const selection = selectionOf(kind, { namespace, ...selectors });
     if (uri === '' || !('labels' in selection)) {
-      const why = uri === '' ? 'as the log does not say which' : 'as their selector is not valid';
+      const why = uri === '' ? 'because the log does not show which objects' : 'because their selector is invalid';
       this.#recording.skipped.add(why, `deletecollection ${kind.resource}`);
       return;
     }

@@ -49,31 +49,31 @@ export async function readRecording(
   const format = from === undefined ? Object.values(formats).find(({ is }) => is(source.head)) : formats[from];
   if (format === undefined) throw unknownFormat(source, from);
   if (others.length > 0 && format !== formats.kwok)
-    throw importError(source.path, 'is a recording, which is read alone', 'name one file only');
+    throw importError(source.path, 'is a recording, which cannot be combined with other files', 'pass only one file');
   const recording = await format.read(source, others);
   if (Number.isFinite(recording.fromMs)) return recording;
   const reasons = recording.skipped.lines.map((text) => `\n    left out: ${text}`).join('');
-  throw importError(source.path, `nothing happened in it${reasons}`, 'name another file, or record again');
+  throw importError(source.path, `nothing happened in it${reasons}`, 'pass another file, or record again');
 }
 
 function unknownFormat(source: RecordingFile, from: string | undefined): Error {
   if (from !== undefined) {
     const close = closestWord(from, formatNames);
     const fix = close === undefined ? `the formats are ${formatNames.join(', ')}` : `did you mean "${close}"?`;
-    return importError(`--from ${from}`, 'is no format', fix);
+    return importError(`--from ${from}`, 'is not a known format', fix);
   }
   if (source.head.subarray(0, 12).toString('latin1') === 'TROUPE TRACE')
     return importError(
       source.path,
-      "is a trace of Troupe's own",
-      `it needs no import: troupe walk ${shellQuote(source.path)} opens it`,
+      'is a Troupe trace',
+      `it needs no import: open it with troupe trace walk ${shellQuote(source.path)}`,
     );
   const foreign = foreignExperiment(decodeBeginning(source.head));
   if (foreign !== undefined) return new InputError([{ file: source.path, ...foreign }]);
-  if (source.head.length === 0) return importError(source.path, 'is empty', 'name another file');
+  if (source.head.length === 0) return importError(source.path, 'is empty', 'pass another file');
   return importError(
     source.path,
-    'is in no format that is known here',
-    `name one of ${[...formatNames, experimentsFormat].join(', ')} with --from`,
+    'is not in a known format',
+    `pass one of ${[...formatNames, experimentsFormat].join(', ')} to --from`,
   );
 }

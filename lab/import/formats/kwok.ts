@@ -156,7 +156,7 @@ export async function readKwok(source: RecordingFile, others: readonly string[] 
 }
 
 async function readFile(recording: ImportedRecording, source: RecordingFile): Promise<void> {
-  if (source.head.length === 0) recording.skipped.add('as it is empty', `file ${source.path}`);
+  if (source.head.length === 0) recording.skipped.add('because it is empty', `file ${source.path}`);
   if (isPrintedUse(decodeBeginning(source.head))) return readPrintedUses(recording, source);
   for await (const { line, text } of documentsOf(source)) {
     if (text.trim() !== '' && !ignoredKinds.test(text)) readDocument(recording, source.path, line, text);
@@ -170,11 +170,11 @@ function readDocument(recording: ImportedRecording, path: string, line: number, 
     | null;
   if (value === null || value === undefined) return;
   if (typeof value !== 'object')
-    recording.skipped.add('as it is neither an API object nor the output of kubectl top pods', `text in ${path}`);
+    recording.skipped.add('because it is neither an API object nor the output of kubectl top pods', `text in ${path}`);
   else if (typeof value.apiVersion !== 'string' || !value.apiVersion.startsWith(actionGroup)) {
     for (const object of itemsOf(value)) recordInitialObject(recording, path, line, object);
   } else if (value.kind === 'ResourcePatch') recordPatch(recording, path, line, value);
-  else recording.skipped.add('as Troupe does not have such kinds', String(value.kind));
+  else recording.skipped.add('because Troupe does not support these kinds', String(value.kind));
 }
 
 /** Parses JSON or YAML. JSON is valid YAML too, but the JSON parser is much faster. */
@@ -186,7 +186,7 @@ function parseText(path: string, line: number, text: string): unknown {
       // The YAML parser reports where the mistake is.
     }
   }
-  const refuse = (message: string, at: number, fix = 'the file may be cut off: take out what follows') =>
+  const refuse = (message: string, at: number, fix = 'the file may be truncated: remove everything from here on') =>
     importError(path, `not valid YAML: ${message}`, fix, { line: at });
   try {
     const document = parseOnlyDocument(text, yamlOptions);
@@ -212,7 +212,7 @@ const metricsForm = fieldsOf({
 });
 
 function recordPodMetrics(recording: ImportedRecording, path: string, line: number, metrics: PodMetrics): void {
-  const refuse = (what: string) => importError(path, what, 'take this PodMetrics out, or measure again', { line });
+  const refuse = (what: string) => importError(path, what, 'remove this PodMetrics, or measure again', { line });
   const error = findFormError(metricsForm, metrics);
   if (error !== undefined) throw refuse(error);
   try {
@@ -225,13 +225,13 @@ function recordPodMetrics(recording: ImportedRecording, path: string, line: numb
 
 /** Reads what `kubectl top pods` printed. With `--containers`, a pod has a line for each container. */
 async function readPrintedUses(recording: ImportedRecording, source: RecordingFile): Promise<void> {
-  const fix = 'write what kubectl top pods -A prints into a file of its own';
+  const fix = 'save the output of kubectl top pods -A in a separate file';
   const hasNamespaces = decodeBeginning(source.head).startsWith('NAMESPACE');
   const pods = new Map<string, PodMetrics>();
   for await (const { line, text } of linesOf(source)) {
     if (line === 1 || text.trim() === '') continue;
     const metrics = readPrintedUse(text, hasNamespaces);
-    if (metrics === undefined) throw importError(source.path, 'is no measurement of a pod', fix, { line });
+    if (metrics === undefined) throw importError(source.path, 'is not a pod measurement', fix, { line });
     const key = objectKey(metrics);
     pods.set(key, { ...metrics, containers: [...(pods.get(key)?.containers ?? []), ...(metrics.containers ?? [])] });
   }
@@ -239,20 +239,20 @@ async function readPrintedUses(recording: ImportedRecording, source: RecordingFi
 }
 
 function recordPatch(recording: ImportedRecording, path: string, line: number, patch: ResourcePatch): void {
-  const fix = 'take this ResourcePatch out, or record again';
+  const fix = 'remove this ResourcePatch, or record again';
   const error = findFormError(patchForm, patch);
   if (error !== undefined) throw importError(path, error, fix, { line });
   recording.nameUnknownFields(patchForm, patch);
   const { resource: { group = '', resource = '' } = {}, target: { name, namespace = '' } = {}, method } = patch;
   const makeError = (field: string, what: string) => importError(path, what, fix, { line, field });
   if (!name) throw makeError('target.name', 'is missing');
-  if (typeof patch.durationNanosecond !== 'number') throw makeError('durationNanosecond', 'is no number');
-  if (!methods.includes(method ?? '')) throw makeError('method', `is none of ${methods.join(', ')}`);
+  if (typeof patch.durationNanosecond !== 'number') throw makeError('durationNanosecond', 'is not a number');
+  if (!methods.includes(method ?? '')) throw makeError('method', `is not one of ${methods.join(', ')}`);
   const atMs = patch.durationNanosecond / 1e6;
   recording.extendTo(atMs);
   const kind = findResource(group === '' ? resource : `${resource}.${group}`);
   if (kind === undefined) {
-    recording.skipped.add('as Troupe does not have such kinds', resource);
+    recording.skipped.add('because Troupe does not support these kinds', resource);
     return;
   }
   if (kind.kind === 'Pod') recording.podLifetimes.recordedKinds.add('all');

@@ -31,8 +31,9 @@ export async function readSchedulerRecord(source: RecordingFile): Promise<Import
     recording.nameUnknownFields(lineForm, record);
     const { time = '', event = '', resource } = record;
     if (!events.includes(event))
-      throw importError(source.path, `is none of ${events.join(', ')}`, 'take the line out', { line, field: 'event' });
-    if (!isRfc3339(time)) throw importError(source.path, 'is no time', 'take the line out', { line, field: 'time' });
+      throw importError(source.path, `is not one of ${events.join(', ')}`, 'remove the line', { line, field: 'event' });
+    if (!isRfc3339(time))
+      throw importError(source.path, 'is not a timestamp', 'remove the line', { line, field: 'time' });
     checkObject(source.path, resource, { line, field: 'resource' });
     if (resource.kind === 'Pod') recording.podLifetimes.recordedKinds.add('all');
     if (event === 'Delete') recording.recordDeletion(fromRfc3339(time), resource);
@@ -46,11 +47,11 @@ function parseLine(path: string, line: number, text: string): SchedulerRecordLin
   try {
     record = parseJson(text);
   } catch {
-    throw importError(path, 'the line is no whole JSON', 'it may be cut off: take it out, or copy the file again', {
+    throw importError(path, 'the line is not valid JSON', 'it may be truncated: remove it, or copy the file again', {
       line,
     });
   }
   const error = findFormError(lineForm, record);
-  if (error !== undefined) throw importError(path, error, 'take the line out', { line });
+  if (error !== undefined) throw importError(path, error, 'remove the line', { line });
   return record as SchedulerRecordLine;
 }

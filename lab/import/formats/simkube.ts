@@ -51,7 +51,7 @@ export async function readSimKube({ path, head, chunks }: RecordingFile): Promis
   const trace = unpackTrace(path, Buffer.concat(parts));
   if (trace?.version !== supportedVersion) throw versionError(path, trace?.version);
   if (!Array.isArray(trace.events))
-    throw importError(path, 'is no list: this is no trace of SimKube', 'name another file', { field: 'events' });
+    throw importError(path, 'is not a list: this is not a SimKube trace', 'pass another file', { field: 'events' });
   const error = findFormError(traceForm, trace);
   if (error !== undefined) throw importError(path, error, 'export the trace again');
   const recording = new ImportedRecording(`SimKube trace, version ${supportedVersion}`, { isDated: true });
@@ -60,7 +60,7 @@ export async function readSimKube({ path, head, chunks }: RecordingFile): Promis
     recording.nameUnknownFields(eventForm, event);
     const atMs = event.ts * 1000;
     if (!Number.isSafeInteger(atMs))
-      throw importError(path, 'is no number of seconds', 'export the trace again', { field: `events[${i}].ts` });
+      throw importError(path, 'is not a number of seconds', 'export the trace again', { field: `events[${i}].ts` });
     recording.extendTo(atMs);
     for (const object of checkedObjects(path, event.applied_objs, `events[${i}].applied_objs`))
       recording.recordVersion(atMs, object);
@@ -72,13 +72,13 @@ export async function readSimKube({ path, head, chunks }: RecordingFile): Promis
 }
 
 function checkedObjects(path: string, list: readonly KubernetesObject[], field: string): readonly KubernetesObject[] {
-  if (!Array.isArray(list)) throw importError(path, 'is no list of objects', 'export the trace again', { field });
+  if (!Array.isArray(list)) throw importError(path, 'is not a list of objects', 'export the trace again', { field });
   for (const [i, object] of list.entries()) checkObject(path, object, { field: `${field}[${i}]` });
   return list;
 }
 
 function versionError(path: string, found: unknown): Error {
-  const what = `is a SimKube trace of version ${found}, and only version ${supportedVersion} can be read`;
+  const what = `is a SimKube trace of version ${found}, but only version ${supportedVersion} can be read`;
   return importError(path, what, 'export it again with SimKube 2 (skctl export)');
 }
 
@@ -103,7 +103,7 @@ function readPodLifetimes(
     for (const lifecycle of byHash instanceof Map ? [...byHash.values()].flat() : []) {
       const times = timesOf(lifecycle);
       if (times === undefined) {
-        const what = `${owner} has ${JSON.stringify(lifecycle)}, which is no life of a pod`;
+        const what = `${owner} has ${JSON.stringify(lifecycle)}, which is not a pod lifecycle`;
         throw importError(path, what, 'export the trace again', { field: 'pod_lifecycles' });
       }
       const [from, to] = times.map((seconds) => seconds * 1000);
@@ -133,8 +133,8 @@ function unpackTrace(path: string, bytes: Buffer): SimKubeTrace | undefined {
   } catch (error) {
     const { message } = error as Error;
     const isCut = /unexpected end|out of range|outside/i.test(message);
-    const what = isCut ? `is cut off after ${bytes.length} bytes` : `is no whole MessagePack: ${message}`;
-    throw importError(path, what, 'copy the trace again, whole');
+    const what = isCut ? `is truncated after ${bytes.length} bytes` : `is not valid MessagePack: ${message}`;
+    throw importError(path, what, 'copy the complete trace again');
   }
 }
 

@@ -19,8 +19,8 @@ export const boundOnce: Invariant = {
         const [is, was] = [(write.now as Pod).spec.nodeName, nodeBefore(write.now as Pod, write.before as Pod)];
         if (is === was) return;
         checked();
-        if (was !== undefined) violated(`pod ${write.key} was bound to ${was}, and is now to ${is ?? 'none'}`);
-        else if (!isKnownNode(is ?? '')) violated(`pod ${write.key} is bound to ${is}, and there is no such node`);
+        if (was !== undefined) violated(`pod ${write.key} was bound to ${was}, and is now bound to ${is ?? 'none'}`);
+        else if (!isKnownNode(is ?? '')) violated(`pod ${write.key} is bound to ${is}, which does not exist`);
       },
     };
   },

@@ -22,7 +22,7 @@ interface Informer {
 
 export const cacheConsistency: Invariant = {
   name: "every informer's cache equals etcd at its revision",
-  checks: 'one cache after the other, at most ten a second',
+  checks: 'one cache at a time, at most ten per second',
   watch: ({ log, stateOf }, { checked, violated }) => {
     const informers = new Map<string, Informer>();
     /** The informers still to check in this round, and the number of checks to skip after a large one. */
@@ -39,7 +39,7 @@ export const cacheConsistency: Invariant = {
       checksToSkip = Math.floor((kvs.length + objects.size) / objectsPerCheck);
       const prefixLength = collectionPrefix(input.resource, '').length;
       const expected = kvs.filter(({ value }) => informer.asked(value as KubernetesObject));
-      const who = `${address}, which knows ${input.resource} until revision ${version},`;
+      const who = `${address}, which has cached ${input.resource} up to revision ${version},`;
       for (const kv of expected) {
         const name = kv.key.slice(prefixLength);
         const fault = faultOf(objects.get(name), kv);
@@ -48,7 +48,7 @@ export const cacheConsistency: Invariant = {
       if (objects.size <= expected.length) return;
       const names = new Set(expected.map((kv) => kv.key.slice(prefixLength)));
       const surplus = [...objects.keys()].filter((name) => !names.has(name));
-      violated(`${who} has ${surplus.join(', ')}, which is not there`);
+      violated(`${who} has ${surplus.join(', ')}, which does not exist`);
     }
 
     return {
@@ -74,12 +74,12 @@ export const cacheConsistency: Invariant = {
 
 /** Describes how a cached object differs from the stored one; returns undefined where it does not. */
 function faultOf(known: KubernetesObject | undefined, { value, modRevision }: KeyValue): string | undefined {
-  if (known === undefined) return 'does not know';
+  if (known === undefined) return 'is missing';
   const { resourceVersion } = known.metadata;
   if (resourceVersion !== String(modRevision)) return `has revision ${resourceVersion}, not ${modRevision}, of`;
   const [is, was] = [known, value] as { spec?: unknown; status?: unknown }[];
   const isSame = isEqual(is?.spec, was?.spec) && isEqual(is?.status, was?.status);
-  return isSame ? undefined : `has at revision ${modRevision} another content of`;
+  return isSame ? undefined : `has different content at revision ${modRevision} for`;
 }
 
 /** Compares by reference first, since the objects are nearly always identical. */

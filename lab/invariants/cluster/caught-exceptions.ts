@@ -8,7 +8,7 @@ import type { Invariant } from './invariant.ts';
 
 export const caughtExceptions: Invariant = {
   name: 'no request and no object ends in an exception',
-  checks: 'every exception that a component catches: it ends only one request, but the answer is wrong',
+  checks: 'every exception that a component catches: it fails only one request, but the response is wrong',
   watch: (_context, { checked, violated }) => ({
     logged: (address, message, fields = {}) => {
       if (message !== exceptionCaught) return;

@@ -5,7 +5,7 @@ import type { Invariant } from './invariant.ts';
 
 export const durableWrites: Invariant = {
   name: 'what was written stays written',
-  checks: 'the logs of all members of etcd, also after a restart',
+  checks: 'the logs of all etcd members, including after a restart',
   watch: ({ log }, { checked, violated }) => {
     let seen = 0;
     return {
@@ -21,7 +21,7 @@ export const durableWrites: Invariant = {
 };
 
 function wordsOf(change: KeyValue | undefined): string {
-  if (change === undefined) return 'not there';
+  if (change === undefined) return 'absent';
   const { key, version, modRevision } = change;
   return version === 0 ? `the deletion of ${key}` : `version ${version} of ${key} (revision ${modRevision})`;
 }

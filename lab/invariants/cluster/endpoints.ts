@@ -15,7 +15,7 @@ const resource = 'endpointslices.discovery.k8s.io';
 
 export const endpoints: Invariant = {
   name: 'endpoints hold only ready pods that match',
-  checks: 'an address that is wrong for a minute while the controller manager works',
+  checks: 'an address that stays wrong for a minute while the controller manager is working',
   watch: ({ objects, leaderLeases, forbiddenWrites, now }, { checked, violated }) => {
     const wrongAddresses = new LastingConditions();
     /** The slices that have a pod as ready, by the pod's key, and the slices of each Service. */
@@ -32,7 +32,7 @@ export const endpoints: Invariant = {
       const fault = endpoint && service && faultOf(endpoint, objects.of<Pod>('pods').get(pod), service);
       wrongAddresses.set(
         `${key} ${pod}`,
-        fault && `endpoints ${serviceKey} have ${endpoint.addresses[0]} of pod ${pod}, which ${fault}`,
+        fault && `endpoints ${serviceKey} contain ${endpoint.addresses[0]} of pod ${pod}, which ${fault}`,
         now(),
       );
     }

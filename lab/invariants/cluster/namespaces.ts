@@ -15,7 +15,7 @@ export const namespaces: Invariant = {
       for (const other of objects.resources) {
         for (const remaining of objects.of(other).keys()) {
           if (remaining.startsWith(`${key}/`))
-            violated(`namespace ${key} was deleted, and ${other} ${remaining} is there`);
+            violated(`namespace ${key} was deleted, but ${other} ${remaining} still exists`);
         }
       }
     },

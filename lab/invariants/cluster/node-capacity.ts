@@ -24,7 +24,7 @@ interface PodOnNode {
 export const nodeCapacity: Invariant = {
   name: "no node's requests exceed its allocatable",
   checks:
-    'each binding, against what its scheduler must know: its own bindings at once, those of others after a minute',
+    'each binding, against what its scheduler must know: its own bindings immediately, those of others after a minute',
   watch: ({ objects, leaderLeases, now }, { checked, violated }) => {
     const podsByNode = new Map<string, Map<string, PodOnNode>>();
 
@@ -52,7 +52,7 @@ export const nodeCapacity: Invariant = {
         const [requested, allocatable] = [sum[name] ?? 0, has[name] ?? Number.POSITIVE_INFINITY];
         if (requested <= allocatable) continue;
         violated(
-          `pod ${key} was bound to ${node}, which is asked for ${requested} of ${name} by that and has ${allocatable}`,
+          `pod ${key} was bound to ${node}, which brings its ${name} requests to ${requested} with only ${allocatable} allocatable`,
         );
       }
     }

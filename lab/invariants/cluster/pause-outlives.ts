@@ -8,7 +8,7 @@ import { podTitle, podUidOf } from './pod-process.ts';
 
 export const pauseOutlives: Invariant = {
   name: 'the pause container outlives its business containers',
-  checks: 'each pause container that ends before an app container of its pod, unless it was killed',
+  checks: 'each pause container that stops before an app container of its pod, unless it was killed',
   watch: ({ objects }, { checked, violated }) => {
     /** The running app containers of each pause container, by address. */
     const containersOfPause = new Map<string, Set<string>>();
@@ -28,7 +28,7 @@ export const pauseOutlives: Invariant = {
         // After a crash of the pause container, the kubelet ends the others.
         if (reason !== 'crashed' && remaining.length > 0) {
           const names = remaining.map((one) => one.slice(one.lastIndexOf('.') + 1)).join(', ');
-          violated(`the pause container of ${podTitle(podUidOf(address), objects)} was ended before ${names}`);
+          violated(`the pause container of ${podTitle(podUidOf(address), objects)} was stopped before ${names}`);
         }
       },
     };

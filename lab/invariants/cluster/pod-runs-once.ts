@@ -6,7 +6,7 @@ import { podTitle, podUidOf } from './pod-process.ts';
 
 export const podRunsOnce: Invariant = {
   name: 'no pod runs twice at once',
-  checks: 'the uid of a pod has one pause container in the whole cluster; a replacement on another node is another pod',
+  checks: 'each pod UID has one pause container in the whole cluster; a replacement on another node is a different pod',
   watch: ({ objects }, { checked, violated }) => {
     /** The pause container of each pod, by the pod's uid. */
     const pauseByPod = new Map<string, string>();
@@ -17,7 +17,9 @@ export const podRunsOnce: Invariant = {
         const uid = podUidOf(address);
         const otherPause = pauseByPod.get(uid);
         if (otherPause !== undefined) {
-          violated(`${podTitle(uid, objects)} runs on ${nodeOf(address)}, and on ${nodeOf(otherPause)} still`);
+          violated(
+            `${podTitle(uid, objects)} is running on ${nodeOf(address)} while it is still running on ${nodeOf(otherPause)}`,
+          );
         }
         pauseByPod.set(uid, address);
       },

@@ -54,8 +54,8 @@ export const replacedVersions: Invariant = {
       const what = `revision ${written} of ${key} was confirmed to ${client}`;
       const other = writers.get(written);
       writers.set(written, client);
-      if (other !== undefined) violated(`${what}, and to ${other}`);
-      if (replaced !== replaces) violated(`${what}, which replaced ${replaces}, but it replaced ${replaced}`);
+      if (other !== undefined) violated(`${what}, and also to ${other}`);
+      if (replaced !== replaces) violated(`${what} as replacing ${replaces}, but it replaced ${replaced}`);
     }
 
     return {

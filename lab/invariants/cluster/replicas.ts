@@ -63,7 +63,7 @@ export const replicas: Invariant = {
         (one) => one.by === by || now() - one.atMs > watchDelayMaxMs,
       ).length;
       if (known <= desiredMax) return;
-      violated(`pod ${key} is number ${known} of ${owner.kind} ${owner.name}, which is to have ${desiredMax}`);
+      violated(`pod ${key} is number ${known} of ${owner.kind} ${owner.name}, which should have ${desiredMax}`);
     }
 
     return {

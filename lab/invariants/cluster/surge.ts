@@ -28,7 +28,7 @@ export const surge: Invariant = {
       }
       if (sum <= allowed) return;
       violated(
-        `ReplicaSet ${key} is to have ${replicasOf(set)}: with it, Deployment ${owner.name} has ${sum} of ${allowed}`,
+        `ReplicaSet ${key} is scaled to ${replicasOf(set)}, which gives Deployment ${owner.name} ${sum} replicas with only ${allowed} allowed`,
       );
     }
 

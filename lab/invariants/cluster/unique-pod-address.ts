@@ -20,7 +20,7 @@ export const uniquePodAddress: Invariant = {
         const owner = owners.get(ip);
         if (owner !== undefined) {
           const [one, other] = [owner, address].map((pod) => podTitle(podUidOf(pod), objects));
-          violated(`${other} was given ${ip}, which ${one} has`);
+          violated(`${other} was given ${ip}, which ${one} already has`);
         }
         owners.set(ip, address);
         addresses.set(address, ip);

@@ -11,7 +11,7 @@ import { podUidOf } from './pod-process.ts';
 
 export const uniquePodName: Invariant = {
   name: 'no two pods of a StatefulSet have one name at once',
-  checks: 'the same for all pods that ever had the name, except pods that were deleted by force',
+  checks: 'the same for all pods that ever had the name, except pods that were force-deleted',
   watch: (_, { checked, violated }) => {
     /** The names of StatefulSet pods, by uid. */
     const names = new Map<string, string>();
@@ -33,7 +33,9 @@ export const uniquePodName: Invariant = {
       const other = latestByName.get(name) ?? address;
       latestByName.set(name, address);
       if (other === address || !runningPauses.has(other) || forceDeleted.has(name)) return;
-      violated(`pod ${name} runs on ${nodeOf(address)}, and another of that name on ${nodeOf(other)} still`);
+      violated(
+        `pod ${name} is running on ${nodeOf(address)} while another pod of that name is still running on ${nodeOf(other)}`,
+      );
     }
 
     return {

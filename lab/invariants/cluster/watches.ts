@@ -58,7 +58,7 @@ export const watchDelivery: Invariant = {
       checked();
       const { reader, resource, asked } = watch;
       const isBookmark = type === 'BOOKMARK';
-      const who = `${reader}, which watches ${resource}, was told`;
+      const who = `${reader}, which watches ${resource}, received`;
       if (revision < watch.told || (revision === watch.told && !isBookmark)) {
         violated(`${who} revision ${revision} (${type} ${key}) after ${watch.told}`);
         return;
@@ -66,7 +66,7 @@ export const watchDelivery: Invariant = {
       const missed = changes.firstOf(resource, asked, watch.told, isBookmark ? revision + 1 : revision);
       watch.told = revision;
       if (missed === undefined) return;
-      const what = isBookmark ? `that all until ${revision} was told` : `revision ${revision} (${type} ${key})`;
+      const what = isBookmark ? `a bookmark at revision ${revision}` : `revision ${revision} (${type} ${key})`;
       violated(`${who} ${what}, but not ${missed.revision} (${missed.key})`);
     }
 

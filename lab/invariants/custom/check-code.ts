@@ -26,7 +26,7 @@ export function makeCheckCode(checkFunction: CheckFunction, vocabulary: CelEnvir
 /** Evaluates a function as a condition. It holds for `true`; a text describes what was observed instead. */
 export function evaluateCode(code: CheckCode, activation: Activation): ConditionResult {
   const result = callFunction(code, activation);
-  if (result instanceof Error) return { holds: false, seen: `it has failed: ${result.message}` };
+  if (result instanceof Error) return { holds: false, seen: `it failed: ${result.message}` };
   if (typeof result === 'string') return { holds: false, seen: result };
   return { holds: result === true, seen: result === true ? 'it is true' : 'it is false' };
 }
@@ -57,9 +57,7 @@ function lookUp(code: CheckCode, activation: Activation, name: string): unknown 
   if (name === 'now') return activation.now();
   if (name === 'traffic') return trafficProxy(activation);
   const suggestion = closestWord(name, types.keys());
-  throw new Error(
-    `there is no "${name}" to look at${suggestion === undefined ? '' : `: did you mean "${suggestion}"?`}`,
-  );
+  throw new Error(`there is no "${name}" to read${suggestion === undefined ? '' : `: did you mean "${suggestion}"?`}`);
 }
 
 function trafficProxy({ flow }: Activation): object {

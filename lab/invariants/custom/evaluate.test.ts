@@ -65,12 +65,12 @@ test.each<[string, boolean, string]>([
   ["pods.all(p, p.status.phase == 'Running')", false, 'shop/web: "Pending" == "Running" is not so'],
   ["pods.all(p, p.metadata.labels.app != 'db')", false, 'not true of db-0, -1'],
   ["!pods.exists(p, p.metadata.namespace == 'shop')", false, 'shop/web: "shop" == "shop"'],
-  ['pods.exists(p, has(p.metadata.deletionTimestamp))', false, 'true of none of 3'],
-  ['pods.all(p, p.status.containerStatuses.all(c, c.restartCount == 0))', true, 'true of all 3'],
+  ['pods.exists(p, has(p.metadata.deletionTimestamp))', false, 'true for none of 3'],
+  ['pods.all(p, p.status.containerStatuses.all(c, c.restartCount == 0))', true, 'true for all 3'],
   ['traffic.shop__dash__users.success >= 0.99 && pods.size() > 1', false, '0.9 >= 0.99 is not so'],
   ["traffic.shop__dash__users.p90 < duration('50ms')", false, '90ms < 50ms is not so'],
   ["widgets.all(w, w.spec.max__dash__size < 5) || now < timestamp('2025-01-01T00:00:00Z')", false, expect.any(String)],
-  ['pods[5].status.phase == "Running"', false, 'it cannot be worked out: index out of bounds: 5'],
+  ['pods[5].status.phase == "Running"', false, 'it cannot be evaluated: index out of bounds: 5'],
 ])('%s', (text, holds, seen) => {
   expect(look(text)).toEqual([holds, seen]);
 });
@@ -78,7 +78,7 @@ test.each<[string, boolean, string]>([
 test('an expression that takes too long is aborted', () => {
   const many = `[${'1, '.repeat(99)}1]`;
   const text = `${many}.all(a, ${many}.all(b, ${many}.all(c, ${many}.all(d, a + b + c + d > 0))))`;
-  expect(look(text)).toEqual([false, 'it takes too long to work out: it looks at too much for each object']);
+  expect(look(text)).toEqual([false, 'it takes too long to evaluate: it reads too much for each object']);
 });
 
 test('a later write changes the result, while cached values of other objects are reused', () => {
@@ -105,7 +105,7 @@ test.each([
   ['pods.fliter(p, true).size() > 1', 11, 'there is no "fliter"', 'did you mean "filter"?'],
   ['widgets.all(w, w.spec.size > 1)', 21, 'there is no "size"', 'there is max-size, max__dash__size'],
   ['pods.size()', 0, 'gives int, not true or false', 'compare it with something'],
-  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'docs/concepts/invariants.md shows expressions'],
+  ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'see docs/concepts/invariants.md for examples'],
 ])('%s is refused', (text, at, what, fix) => {
   expect(compile(text, vocabulary, 'truth')).toEqual({ at, what, fix });
 });

@@ -56,9 +56,8 @@ function tryEvaluate<Result>(compute: () => Result): { readonly value: Result } 
   try {
     return { value: compute() };
   } catch (error) {
-    if (error instanceof CostExceededError)
-      return 'it takes too long to work out: it looks at too much for each object';
-    if (error instanceof EvaluationError) return `it cannot be worked out: ${error.message}`;
+    if (error instanceof CostExceededError) return 'it takes too long to evaluate: it reads too much for each object';
+    if (error instanceof EvaluationError) return `it cannot be evaluated: ${error.message}`;
     throw error;
   }
 }

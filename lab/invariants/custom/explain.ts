@@ -60,7 +60,7 @@ class Explanation {
     const words = `${formatValue(this.#valueOf(first, scope))} ${name.slice(1, -1)} ${formatValue(this.#valueOf(second, scope))}`;
     const counted = [first, second].flatMap((side) => this.#countedIn(side, scope));
     const names = counted.length === 0 ? '' : ` (${listTitles(counted)})`;
-    return `${words}${holds ? '' : ' is not so'}${names}`;
+    return `${words}${holds ? '' : ' is false'}${names}`;
   }
 
   /** Returns the objects that `....size()` has counted. */
@@ -80,8 +80,8 @@ class Explanation {
       (item) => this.#valueOf(one.body, { ...scope, [one.variable]: item }) === decidingValue,
     );
     const [first] = deciding;
-    if (first === undefined) return decidingValue ? `true of none of ${items.length}` : `true of all ${items.length}`;
-    if (deciding.length > 1) return `${decidingValue ? 'true' : 'not true'} of ${listTitles(deciding)}`;
+    if (first === undefined) return decidingValue ? `true for none of ${items.length}` : `true for all ${items.length}`;
+    if (deciding.length > 1) return `${decidingValue ? 'true' : 'not true'} for ${listTitles(deciding)}`;
     return `${titleOf(first)}: ${this.why(one.body, { ...scope, [one.variable]: first }, decidingValue)}`;
   }
 }

@@ -46,11 +46,11 @@ export function compile(text: string, vocabulary: CelEnvironment, type: Expressi
   if (cached !== undefined) return cached;
   const program = checkExpression(text, vocabulary.types);
   if (!('root' in program)) {
-    const [first = { at: 0, message: 'it is no expression' }] = program.toSorted((a, b) => a.at - b.at);
+    const [first = { at: 0, message: 'it is not an expression' }] = program.toSorted((a, b) => a.at - b.at);
     return problemOf(first);
   }
   if (!allowedKinds[type].includes(program.type.kind)) {
-    const what = `gives ${formatType(program.type)}, not ${type === 'truth' ? 'true or false' : 'a number or a duration'}`;
+    const what = `returns ${formatType(program.type)}, not ${type === 'truth' ? 'true or false' : 'a number or a duration'}`;
     return {
       at: 0,
       what,
@@ -67,7 +67,7 @@ export function compile(text: string, vocabulary: CelEnvironment, type: Expressi
 
 function problemOf({ at, message, unknown }: ExpressionIssue): ExpressionError {
   if (unknown === undefined)
-    return { at, what: readableMessage(message), fix: 'docs/concepts/invariants.md shows expressions' };
+    return { at, what: readableMessage(message), fix: 'see docs/concepts/invariants.md for examples' };
   const known = [...unknown.known].filter((name) => !/^[_@]/.test(name));
   const suggestion = closestWord(unknown.word, known);
   const some = known.slice(0, 12).join(', ');
@@ -76,7 +76,7 @@ function problemOf({ at, message, unknown }: ExpressionIssue): ExpressionError {
     what: `there is no "${unknown.word}"`,
     fix:
       suggestion === undefined
-        ? `there ${known.length > 12 ? 'are, among others,' : 'is'} ${some}`
+        ? `available${known.length > 12 ? ', among others' : ''}: ${some}`
         : `did you mean "${suggestion}"?`,
   };
 }

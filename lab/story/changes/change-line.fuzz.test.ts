@@ -8,7 +8,7 @@ test.each([
   [{ create: { apiVersion: {}, kind: 'Pod' } }, 'create.apiVersion must be a text'],
   [{ create: { apiVersion: 'v1', kind: 'Pod', metadata: { name: [] } } }, 'create.metadata.name must be a text'],
   [{ patch: { 'pod/a': 5 } }, 'patch.pod/a must be an object'],
-  [{ delete: { toString: 1 } }, 'names no object'],
+  [{ delete: { toString: 1 } }, 'does not name an object'],
   [{ programs: 5 }, 'programs must be an object'],
 ])('%j', (change, message) => {
   const read = () => readChangeLine(JSON.stringify({ at: '5s', ...change }));

@@ -48,7 +48,7 @@ export class LineError extends Error {
 }
 
 const fields = ['at', 'create', 'patch', 'delete', 'running', 'programs'];
-const example = 'write one such as {"at":"90s","delete":"shop/deployment/web"}';
+const example = 'write a line such as {"at":"90s","delete":"shop/deployment/web"}';
 const duration = new RegExp(valuePatterns.duration);
 
 const text = { type: 'string' };
@@ -81,9 +81,9 @@ export function readChangeLine(text: string): ChangeEntry {
   const { at, create, patch, running, programs } = line;
   const deletedObject = line.delete;
   if (typeof at !== 'string' || !duration.test(at))
-    throw new LineError(`at: ${JSON.stringify(at) ?? 'nothing'} is not a duration`, 'write one such as "1m30s"');
+    throw new LineError(`at: ${JSON.stringify(at) ?? 'nothing'} is not a duration`, 'use one such as "1m30s"');
   if (parseMs(at) > maxStoryMs) throw new LineError(`at: ${at} is too late`, `write at most ${formatMs(maxStoryMs)}`);
-  if (Object.keys(line).length > 2) throw new LineError('does more than one thing', 'write a line for each');
+  if (Object.keys(line).length > 2) throw new LineError('does more than one thing', 'use one line for each');
   const error = findSchemaError(lineForm, line);
   if (error !== undefined) throw new LineError(error, example);
   if (running !== undefined) checkCount(running);
@@ -112,17 +112,17 @@ function parseJsonObject(text: string): ChangeLine {
   try {
     value = parseJson(text);
   } catch {
-    throw new LineError('is not JSON', `the line may be cut off; ${example}`);
+    throw new LineError('is not JSON', `the line may be truncated; ${example}`);
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as ChangeLine;
-  throw new LineError('is no JSON object', example);
+  throw new LineError('is not a JSON object', example);
 }
 
 function createChangeOf(object: KubernetesObject): ObjectChange {
   const kind = findKind(object.apiVersion, object.kind);
   if (kind === undefined) {
     const message = `create: there is no kind "${object.kind}" in "${object.apiVersion}"`;
-    throw new LineError(message, 'take the line out');
+    throw new LineError(message, 'remove the line');
   }
   const { name, namespace = 'default' } = object.metadata ?? {};
   if (!name) throw new LineError(`create: the ${object.kind} has no name`, 'give it a metadata.name');
@@ -136,7 +136,7 @@ function parseTarget(text: string) {
   if (reference === undefined || reference.name === '') {
     const shown = typeof text === 'string' ? text : JSON.stringify(text);
     const reason = shown.includes('/') ? `: there is no kind "${kindWordOf(shown)}"` : '';
-    const message = `"${shown}" names no object${reason}`;
+    const message = `"${shown}" does not name an object${reason}`;
     throw new LineError(message, 'write namespace/kind/name, such as shop/deployment/web');
   }
   const { kind, namespace, name } = reference;
@@ -146,7 +146,7 @@ function parseTarget(text: string) {
 
 function checkCount(running: unknown): void {
   if (Number.isSafeInteger(running) && Number(running) >= 0) return;
-  throw new LineError(`running: ${JSON.stringify(running)} is no number of pods`, 'write a whole number');
+  throw new LineError(`running: ${JSON.stringify(running)} is not a number of pods`, 'write a whole number');
 }
 
 function checkPrograms(lists: Readonly<Record<string, readonly ContainerProgram[]>>): void {
@@ -155,7 +155,7 @@ function checkPrograms(lists: Readonly<Record<string, readonly ContainerProgram[
       throw new LineError(`programs: "${name}" is empty`, 'write a list such as [{"exitAfterMs":30000}]');
     for (const program of programs) {
       const read = parseProgram(JSON.stringify(program));
-      if (typeof read === 'string') throw new LineError(`programs: one of "${name}" ${read}`, 'write another');
+      if (typeof read === 'string') throw new LineError(`programs: one of "${name}" ${read}`, 'correct that program');
     }
   }
 }

@@ -45,16 +45,16 @@ test.each(['utf8', 'utf16le'] as const)('a file of changes may be in %s with a b
 
 describe('a file of changes is refused with line and fix when', () => {
   test.each([
-    ['{"at":"1s","create":{"apiVers', 'is not JSON -> the line may be cut off'],
-    ['[]', 'is no JSON object -> write one such as'],
+    ['{"at":"1s","create":{"apiVers', 'is not JSON -> the line may be truncated'],
+    ['[]', 'is not a JSON object -> write one such as'],
     ['{"at":"1s","remove":"shop/pod/a"}', 'there is no field "remove" -> the fields are at, create,'],
     ['{"at":"10001h"}', 'at: 10001h is too late -> write at most 10000h'],
-    ['{"at":1,"delete":"shop/pod/a"}', 'at: 1 is not a duration -> write one such as "1m30s"'],
-    ['{"at":"1s","delete":"shop/pod/a","running":1}', 'does more than one thing -> write a line for each'],
-    ['{"at":"1s","delete":"shop/pood/a"}', '"shop/pood/a" names no object: there is no kind "pood" -> '],
+    ['{"at":1,"delete":"shop/pod/a"}', 'at: 1 is not a duration -> use one such as "1m30s"'],
+    ['{"at":"1s","delete":"shop/pod/a","running":1}', 'does more than one thing -> use one line for each'],
+    ['{"at":"1s","delete":"shop/pood/a"}', '"shop/pood/a" does not name an object: there is no kind "pood" -> '],
     ['{"at":"1s","create":{"apiVersion":"v1","kind":"Pood"}}', 'create: there is no kind "Pood" in "v1" -> '],
     ['{"at":"1s","create":{"apiVersion":"v1","kind":"Pod"}}', 'create: the Pod has no name -> '],
-    ['{"at":"1s","running":-1}', 'running: -1 is no number of pods -> '],
+    ['{"at":"1s","running":-1}', 'running: -1 is not a number of pods -> '],
     ['{"at":"1s","programs":{"x":[{"exitAfter":1}]}}', 'programs: one of "x" has no field "exitAfter"; '],
   ])('a line is %s', (line, words) => {
     expect(mistakesOf('{"at":"0s"}', '', line)).toEqual([expect.stringContaining(`a.jsonl:3 ${words}`)]);
@@ -62,10 +62,10 @@ describe('a file of changes is refused with line and fix when', () => {
 
   test('its lines are not in the order of time, or it does not exist', () => {
     expect(mistakesOf('{"at":"5s"}', '{"at":"1s"}')).toEqual([
-      'a.jsonl:2 comes after a line at 5s -> put the lines in the order of time',
+      'a.jsonl:2 comes after a line at 5s -> sort the lines by time',
     ]);
     expect(() => parseStory(story().replace('a.jsonl', 'b.jsonl'), { file: 'a.yaml', folder })).toThrow(
-      /a\.yaml:7:11: story\[0\]\.play: there is no file .*b\.jsonl\n {4}fix: name one that troupe import has written/,
+      /a\.yaml:7:11: story\[0\]\.play: there is no file .*b\.jsonl\n {4}fix: pass a file written by troupe import/,
     );
   });
 });

@@ -39,7 +39,7 @@ function checkLines(path: string, mistakes: Mistake[], files: Files): ChangesFil
     if (found.length >= mistakesMax) break;
     try {
       const { atMs, changes } = readChangeLine(text);
-      if (atMs < lastMs) refuse(line, `comes after a line at ${lastMs / 1000}s`, 'put the lines in the order of time');
+      if (atMs < lastMs) refuse(line, `comes after a line at ${lastMs / 1000}s`, 'sort the lines by time');
       lastMs = Math.max(lastMs, atMs);
       count += changes.length;
     } catch (error) {

@@ -51,7 +51,7 @@ export default {
   const { verdicts, measures } = playStory(structuredClone(script), silentReporter);
   expect(verdicts.map(({ expected, holds, seen }) => [expected, holds, seen])).toEqual([
     ['one runs', false, 'a and b'],
-    ['few run', true, expect.stringMatching(/^so at each of \d+ looks$/)],
+    ['few run', true, expect.stringMatching(/^true at all \d+ checks$/)],
   ]);
   expect(measures).toEqual([{ name: 'at a time', value: 2, unit: 'number', worst: 'most' }]);
 });
@@ -64,12 +64,12 @@ test('a YAML story can refer to functions; a claim fails with the reason if its 
   const { verdicts } = playStory(loadStory([path]), silentReporter);
   expect(verdicts.map(({ expected, holds, seen }) => [expected, holds, seen])).toEqual([
     ['oneAtMost', false, 'a and b'],
-    ['b', false, 'it has failed: there is no "podz" to look at: did you mean "pods"?'],
+    ['b', false, 'it failed: there is no "podz" to read: did you mean "pods"?'],
   ]);
 });
 
 test.each([
-  ['export default 3;', 'its default export is no experiment'],
+  ['export default 3;', 'its default export is not an experiment'],
   ['export default {;', 'cannot be read: ParseError'],
   ['export default { name: "a", clustr: {} };', 'clustr: there is no such field\n    fix: did you mean "cluster"?'],
   [

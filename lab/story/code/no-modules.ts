@@ -4,7 +4,7 @@ import type { Mistake } from '../../../deploy/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
 
 export function functionAt(reference: string): CheckFunction | undefined {
-  throw new Error(`${reference} is a function in a file, which a browser does not run`);
+  throw new Error(`${reference} is a function in a file, which cannot run in a browser`);
 }
 
 export function sourcesOf(): readonly string[] {
@@ -13,7 +13,7 @@ export function sourcesOf(): readonly string[] {
 
 export function problemOfFunction(reference: string): Pick<Mistake, 'what' | 'fix'> {
   return {
-    what: `${reference} is a function in a file, which a browser does not run`,
-    fix: 'write an expression in its place, or play the story with "troupe run"',
+    what: `${reference} is a function in a file, which cannot run in a browser`,
+    fix: 'use an expression instead, or run the story with "troupe run"',
   };
 }

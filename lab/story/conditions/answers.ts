@@ -12,7 +12,7 @@ import { type ConditionDefinition, type EvaluationStart, timePassing } from './d
 
 export const answers: ConditionDefinition<string | readonly string[]> = {
   schema: textListSchema(
-    'What answers a request sent from outside through the data path: `all` Services, or targets.',
+    'What must answer a request sent from outside through the data path: `all` Services, or a list of targets.',
     'all',
     'http://frontend',
   ),
@@ -25,13 +25,13 @@ export const answers: ConditionDefinition<string | readonly string[]> = {
 
   evaluate(context, requestedTargets, since) {
     const isAll = [requestedTargets].flat().includes('all');
-    if (isAll && context.applied.size === 0) return { holds: false, seen: 'nothing was applied yet' };
+    if (isAll && context.applied.size === 0) return { holds: false, seen: 'nothing has been applied yet' };
     const services = isAll ? serviceTargets(context) : { targets: [], absent: [] };
     if (services.absent.length > 0)
-      return combineResults(services.absent.map((name) => ({ holds: false, seen: `svc/${name} is not there` })));
+      return combineResults(services.absent.map((name) => ({ holds: false, seen: `svc/${name} does not exist` })));
     const targets = [requestedTargets].flat().flatMap((target) => (target === 'all' ? services.targets : [target]));
     // A Job or a worker answers nobody.
-    if (targets.length === 0) return { holds: true, seen: 'there is no Service to ask' };
+    if (targets.length === 0) return { holds: true, seen: 'there is no Service to call' };
     const parts = targets.map((target) => evaluateTarget(context, target, since, services.targets.includes(target)));
     const failed = parts.filter(({ holds }) => !holds);
     if (failed.length > 0) return combineResults(failed.map(({ holds, seen = '' }) => ({ holds, seen })));
@@ -65,13 +65,13 @@ function evaluateTarget(
 ): TargetResult {
   const name = target.replace(/^http:\/\//, '');
   const answer = context.probes.resultOf(target, answersMs);
-  if (answer === undefined) return { holds: false, name, seen: `${name} was not answered yet` };
+  if (answer === undefined) return { holds: false, name, seen: `${name} has not answered yet` };
   // A server that has no page at `/` still answers: an ingress controller without routes does so with 404.
   if (isOfAll && /^status 4/.test(answer.why)) return { holds: true, name };
   const policies = answer.ok ? [] : policiesAround(context, target).map((policy) => `NetworkPolicy ${policy}`);
   if (policies.length > 0 && isOfAll)
     return { holds: true, closed: `${name} is closed to visitors by ${policies.join(' and ')}` };
-  const why = policies.length === 0 ? answer.why : `${policies.join(' and ')} keeps visitors out`;
+  const why = policies.length === 0 ? answer.why : `${policies.join(' and ')} blocks visitors`;
   return { holds: answer.ok, name, seen: `${name} does not answer (${why})` };
 }
 

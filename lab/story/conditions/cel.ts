@@ -12,7 +12,7 @@ import type { ConditionDefinition, ConditionDependencies } from './definition.ts
 
 export const cel: ConditionDefinition<string> = {
   schema: textSchema(
-    'An expression in CEL over the objects (by their plurals), `traffic` and `now`.',
+    'A CEL expression over the objects (by plural name), `traffic` and `now`.',
     "pods.filter(p, p.metadata.labels.app == 'db' && p.status.phase == 'Running').size() <= 1",
     'traffic.visitors.success >= 0.99',
   ),

@@ -43,5 +43,5 @@ test('a condition about clients names an API server that exists, and says what t
   expect(() => read(`${story}  - clientsSee: { server: 3, ready: all }\n`)).toThrow(
     'clientsSee.server: there is no API server 3\n    fix: the last of 3 is 2',
   );
-  expect(() => read(`${story}  - clientsSee: { server: 1 }\n`)).toThrow('says nothing of what they see');
+  expect(() => read(`${story}  - clientsSee: { server: 1 }\n`)).toThrow('has no condition');
 });

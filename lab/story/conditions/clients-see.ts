@@ -36,9 +36,9 @@ export interface ClientViewCondition extends ValuesOf<typeof objectConditions> {
 export const clientsSee: ConditionDefinition<ClientViewCondition> = {
   schema: {
     ...objectSchema(
-      'What clients see. They know what an API server knows, which is old while that server is cut off from etcd.',
+      'What clients see: the view of an API server, which is stale while that server is cut off from etcd.',
       {
-        server: integerSchema('The replica of their API server, from 0; by default every one must show it.'),
+        server: integerSchema('The index of their API server, from 0; by default every API server must show it.'),
         ...Object.fromEntries(
           Object.keys(objectConditions).map((name): [string, Schema] => [
             name,
@@ -55,8 +55,7 @@ export const clientsSee: ConditionDefinition<ClientViewCondition> = {
     if (server !== undefined && server >= count)
       validator.refuse([...path, 'server'], `there is no API server ${server}`, `the last of ${count} is ${count - 1}`);
     const parts = partsOf(objectConditions, seen);
-    if (parts.length === 0)
-      validator.refuse(path, 'says nothing of what they see', 'add ready, pods, nodes or endpoints');
+    if (parts.length === 0) validator.refuse(path, 'has no condition', 'add ready, pods, nodes or endpoints');
     checkParts(parts, validator, path);
   },
 
@@ -71,7 +70,7 @@ export const clientsSee: ConditionDefinition<ClientViewCondition> = {
     if (chosen.length === 0)
       return {
         holds: false,
-        seen: server === undefined ? 'no API server serves' : `API server ${server} does not serve`,
+        seen: server === undefined ? 'no API server is serving' : `API server ${server} is not serving`,
       };
     const parts = partsOf(objectConditions, seen);
     return combineResults(

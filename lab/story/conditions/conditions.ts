@@ -60,8 +60,8 @@ export function checkCondition(validator: StoryValidator, path: YamlPath, condit
   checkParts(conditionParts(condition), validator, path);
   const { over, traffic, cel } = condition;
   if (over === undefined || traffic !== undefined || /\btraffic\b/.test(cel ?? '')) return;
-  const what = '"over" says how far back traffic reaches, and there is none here';
-  validator.refuse([...path, 'over'], what, 'leave it out', 'key');
+  const what = '"over" sets the time window for traffic, but this condition does not use traffic';
+  validator.refuse([...path, 'over'], what, 'remove it', 'key');
 }
 
 /** Describes a condition in words. */

@@ -19,8 +19,8 @@ export const event: ConditionDefinition<EventCondition> = {
     'An Event was recorded.',
     {
       reason: textSchema('Its reason.', 'FailedScheduling'),
-      about: textSchema('What it is about; `*` stands for any text.', 'pod/frontend-*', 'node/node-1'),
-      message: textSchema('What its message contains.'),
+      about: textSchema('The object it is about; `*` matches any text.', 'pod/frontend-*', 'node/node-1'),
+      message: textSchema('Text that its message contains.'),
       count: count('How often; at least once by default.'),
     } satisfies FieldSchemas<EventCondition>,
     ['reason'],

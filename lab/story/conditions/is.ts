@@ -9,8 +9,9 @@ export const is: ConditionDefinition<string> = {
   schema: {
     type: 'string',
     pattern: referenceForm,
-    title: 'a function of a module, such as checks.ts#oneDatabase',
-    description: 'A function over the same, exported by a module: `file#name`, the file relative to the story.',
+    title: 'a function in a module, such as checks.ts#oneDatabase',
+    description:
+      'A function over the same values, exported by a module: `file#name`, with the file relative to the story.',
   },
   describe: (reference) => reference.replace(/^.*#/, ''),
 };

@@ -30,10 +30,10 @@ export interface MessagesCondition {
 
 export const messages: ConditionDefinition<MessagesCondition> = {
   schema: objectSchema('This many matching messages have arrived since the start.', {
-    type: textSchema('Their type; `*` stands for any text.', 'object.create', 'packet.*'),
+    type: textSchema('Their type; `*` matches any text.', 'object.create', 'packet.*'),
     from: target('Their sender.'),
     to: target('Their receiver.'),
-    about: reference('The object they are about; `*` in its name stands for any text.'),
+    about: reference('The object they are about; `*` in its name matches any text.'),
     field: textSchema('Only messages that have this field.', 'resource'),
     value: { type: ['string', 'number', 'boolean', 'null'], description: 'The value of the field; any by default.' },
     count: count('How many; at least one by default.'),
@@ -47,7 +47,7 @@ export const messages: ConditionDefinition<MessagesCondition> = {
       if (pod === undefined && typeof node !== 'object') continue;
       validator.refuse(
         [...path, side, pod === undefined ? 'node' : 'pod'],
-        'messages are counted from the beginning, when nobody knows yet whom this will mean',
+        'messages are counted from the start of the run, before this target can be resolved',
         'name a component or a node',
         'key',
       );
@@ -98,7 +98,7 @@ export class MessageCounter {
   /** Returns how many messages a condition has matched. @throws StoryError where they were not counted */
   countOf(condition: MessagesCondition): number {
     const counted = this.#counters.get(condition);
-    if (counted === undefined) throw new StoryError('messages are counted from the beginning, and nobody did');
+    if (counted === undefined) throw new StoryError('messages must be counted from the start of the run, but were not');
     return counted.count;
   }
 

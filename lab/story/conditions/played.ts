@@ -28,18 +28,18 @@ export interface PlaybackCondition {
 const defaultLag = '10s';
 
 export const played: ConditionDefinition<PlaybackCondition> = {
-  schema: objectSchema('The progress of changes that steps play from files.', {
+  schema: objectSchema('The progress of changes that steps replay from files.', {
     left: count('Changes still to come.'),
-    refused: count('Changes that the API server refused.'),
-    pods: percentageComparison('Share of the time in which as many pods ran as where the changes were recorded.'),
-    lag: duration('How much sooner or later they may run; 10s by default.'),
+    refused: count('Changes that the API server rejected.'),
+    pods: percentageComparison('The share of time in which as many pods ran as in the recording.'),
+    lag: duration('How much earlier or later they may run; 10s by default.'),
   } satisfies FieldSchemas<PlaybackCondition>),
 
   check(validator, path, { left, refused, pods }) {
     if (allActions(validator.story).every(([, { play }]) => play === undefined))
-      validator.refuse(path, 'the story plays no changes', 'add a step with "play: ..."', 'key');
+      validator.refuse(path, 'the story replays no changes', 'add a step with "play: ..."', 'key');
     if (left === undefined && refused === undefined && pods === undefined)
-      validator.refuse(path, 'says nothing of them', 'add left, refused or pods');
+      validator.refuse(path, 'has no condition', 'add left, refused or pods');
   },
 
   describe({ left, refused, pods }) {
@@ -79,7 +79,8 @@ function evaluatePodCounts(
   lagMs: number,
 ): ConditionResult {
   const { startMs, recorded } = changes;
-  if (startMs === undefined || recorded.length === 0) return { holds: false, seen: 'nothing recorded was played yet' };
+  if (startMs === undefined || recorded.length === 0)
+    return { holds: false, seen: 'no recorded change has been replayed yet' };
   const share = matchingShare(running.counts, recorded, { fromMs: startMs, toMs: engine.now(), lagMs });
   return {
     holds: satisfies(parseComparison(expectedShare), share),

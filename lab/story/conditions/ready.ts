@@ -13,7 +13,7 @@ import { type ConditionDefinition, writesTo } from './definition.ts';
 
 export const ready: ConditionDefinition<string | readonly string[]> = {
   schema: textListSchema(
-    '`all` that was applied, or objects: a workload has all its replicas ready, a Job has completed, a Service has an address, a node or pod is Ready.',
+    '`all` that was applied, or a list of objects: a workload has all replicas ready, a Job has completed, a Service has an address, a node or pod is Ready.',
     'all',
     'rc/frontend',
     'node/node-1',
@@ -34,7 +34,7 @@ const checkedResources = builtInKinds
 type ReadinessContext = Pick<ConditionContext, 'view' | 'applied' | 'addresses' | 'isServed'>;
 
 /** The result of a condition about objects while no API server serves. */
-export const unservedResult: ConditionResult = { holds: false, seen: 'the API server does not answer' };
+export const unservedResult: ConditionResult = { holds: false, seen: 'the API server is not responding' };
 
 /** Evaluates the readiness of the named objects; `all` means everything that was applied. */
 export function evaluateReadiness(context: ReadinessContext, names: string | readonly string[]): ConditionResult {
@@ -43,7 +43,7 @@ export function evaluateReadiness(context: ReadinessContext, names: string | rea
     const reference = parseObjectName(text);
     return reference === undefined ? [] : [reference];
   });
-  if (references.length === 0) return { holds: false, seen: 'nothing was applied yet' };
+  if (references.length === 0) return { holds: false, seen: 'nothing has been applied yet' };
   if (!context.isServed()) return unservedResult;
   const parts = references.map((reference) => evaluateObject(context, reference));
   return combineResults(
@@ -66,9 +66,9 @@ export function evaluateObject(
   const resource = groupResource(kind);
   const title = `${shortKind(kind.kind)}/${name}`;
   const { checkReadiness } = findBuiltInKind(resource) ?? {};
-  if (checkReadiness === undefined) return { holds: true, seen: `${title} is there` };
+  if (checkReadiness === undefined) return { holds: true, seen: `${title} exists` };
   const object = view.find(resource, namespace, name) ?? view.findExpired?.(resource, namespace, name);
-  if (object === undefined) return { holds: false, seen: `${title} is not there` };
+  if (object === undefined) return { holds: false, seen: `${title} does not exist` };
   const { holds, seen } = checkReadiness(object, (service) =>
     addresses.countOf(service.metadata.namespace ?? '', service.metadata.name),
   );

@@ -13,7 +13,7 @@ import { evaluateReadiness } from './ready.ts';
 
 export const stable: ConditionDefinition<DurationText> = {
   schema: duration(
-    'All that was applied is ready, and every container has run for this long without a restart; longer if its probes need that to fail.',
+    'Everything applied is ready, and every container has run for this long without a restart; longer if its probes need that to fail.',
   ),
   check: () => {},
   describe: () => 'no container keeps restarting',

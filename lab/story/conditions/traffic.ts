@@ -52,7 +52,7 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
     if (condition.of !== undefined) validator.expectKnown([...path, 'of'], condition.of, 'traffic', names);
     else if (names.length === 0) validator.refuse(path, 'the story has no traffic', 'add "traffic: ..."', 'key');
     if (['success', 'failed', 'p50', 'p99'].every((part) => !(part in condition)))
-      validator.refuse(path, 'says nothing of it', 'add success, failed, p50 or p99');
+      validator.refuse(path, 'has no condition', 'add success, failed, p50 or p99');
   },
 
   describe({ of = 'traffic', during, success, failed, p50, p99 }) {

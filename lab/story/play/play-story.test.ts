@@ -68,7 +68,7 @@ expect:
     [true, '2 objects are ready'],
     [true, expect.stringMatching(/^100% of \d+ requests answered$/)],
   ]);
-  expect(lines).toContain('all that was applied is ready again');
+  expect(lines).toContain('everything applied is ready again');
   expect(outcome.traffic.map(({ phase }) => phase)).toEqual(['before', 'fault', 'after']);
 });
 
@@ -87,7 +87,7 @@ story:
 expect:
   - answers: all
 `);
-  expect(outcome).toMatchObject({ passed: true, verdicts: [{ holds: true, seen: 'there is no Service to ask' }] });
+  expect(outcome).toMatchObject({ passed: true, verdicts: [{ holds: true, seen: 'there is no Service to call' }] });
 });
 
 test('without a fault all requests are in one phase', () => {
@@ -322,7 +322,7 @@ expect: [{ answers: ${answers}, within: 30s }]
   expect(seen(from, 'all')).toEqual([true, closed]);
   expect(seen('{ ports: [{ port: 80 }] }', 'all')).toEqual([true, 'db.default:80, shop.default:80 answer']);
   // Who names the Service wants an answer.
-  expect(seen(from, '"http://db"')).toEqual([false, 'db does not answer (NetworkPolicy only-shop keeps visitors out)']);
+  expect(seen(from, '"http://db"')).toEqual([false, 'db does not answer (NetworkPolicy only-shop blocks visitors)']);
 });
 
 const quota = `name: a

@@ -156,7 +156,7 @@ function functionResolver(folder: string, vocabulary: () => CelEnvironment): (re
     const existing = codeByReference.get(reference);
     if (existing !== undefined) return existing;
     const checkFunction = functionAt(reference, folder);
-    if (checkFunction === undefined) throw new Error(`the function ${reference} is there no more`);
+    if (checkFunction === undefined) throw new Error(`the function ${reference} no longer exists`);
     const code = makeCheckCode(checkFunction, vocabulary());
     codeByReference.set(reference, code);
     return code;

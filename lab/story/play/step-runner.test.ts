@@ -103,7 +103,7 @@ test('a group that waits in vain stops the story, and the message has the number
         within: 10s
 end: 30s
 `);
-  expect(stop).toMatch(/^step 1\.2 waited 10s in vain for this: /);
+  expect(stop).toMatch(/^step 1\.2 waited 10s for this and timed out: /);
 });
 
 test('a swizzle affects its targets one by one, and heals them one by one in another order', () => {
@@ -168,7 +168,7 @@ test('a mistake within a group is reported with its position', () => {
       "story[0].swizzle: the first target would be healed before the last is affected; add "for", at least 10s",
       "story[0].swizzle: there are no targets to affect one by one; choose targets of a lasting fault: { node: { pick: 50% } }",
       "story[0].for: "for" says how long a fault lasts, and there is none here; faults that last are crash, cut, forget, slow, hold, lose, corrupt, duplicate, reorder, throttle, refuse, flushRoutes, lag, skew, disk, fill, pause, breakGpu, hang, leak, failProbes, registry, soldOut, failCloud, slowCloud, outage",
-      "story[0].every: "abuot 1m" is not a duration such as 1m, or "about 1m"; here stands: repeats the action at this interval while the story continues; with \`about\`, at random intervals with this mean",
+      "story[0].every: "abuot 1m" is not a duration such as 1m, or "about 1m"; expected: repeats the action at this interval while the story continues; with \`about\`, at random intervals with this mean",
     ]
   `);
 });

@@ -83,6 +83,6 @@ function requestOf(object: KubernetesObject): unknown {
 }
 
 function describeUnstarted({ name, from }: TrafficPlan): Omission {
-  const reason = from === undefined ? 'it waits until all that was applied is ready' : `the story ended before ${from}`;
-  return { name: 'traffic', subject: name, text: `the traffic "${name}" never began: ${reason}` };
+  const reason = from === undefined ? 'it waits until everything applied is ready' : `the story ended before ${from}`;
+  return { name: 'traffic', subject: name, text: `the traffic "${name}" never started: ${reason}` };
 }

@@ -26,6 +26,6 @@ export function printAssumptions(output: TextOutput, lines: readonly AssumptionL
     print(`  ${colours.dim(name)}${beside}`);
     for (const part of parts) print(indent + part);
   }
-  print(colours.dim('  → docs/concepts/assumptions.md says how to resolve or accept each one'));
+  print(colours.dim('  → docs/concepts/assumptions.md explains how to resolve or accept each one'));
   print('');
 }

@@ -95,13 +95,13 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const paper = { print, width, colours };
   for (const { expected, holds, seen, atMs } of verdicts) printJudgement(paper, holds, atMs, `${expected}: ${seen}`);
   for (const { expected, seen, atMs } of sometimes) {
-    if (atMs !== undefined) printJudgement(paper, true, atMs, `${expected}, as is so sometimes: ${seen}`);
-    else print(colours.yellow(`! not so in this run: ${expected}: ${seen}`));
+    if (atMs !== undefined) printJudgement(paper, true, atMs, `${expected} (sometimes): ${seen}`);
+    else print(colours.yellow(`! never true in this run: ${expected}: ${seen}`));
   }
   for (const { what, atMs, touched } of faults) {
-    if (touched === 0) print(colours.yellow(`! ${formatElapsed(atMs)}  took no effect: ${what}`));
+    if (touched === 0) print(colours.yellow(`! ${formatElapsed(atMs)}  had no effect: ${what}`));
   }
-  if (stop !== undefined) printJudgement(paper, false, stop.atMs, `the story could not go on: ${stop.what}`);
+  if (stop !== undefined) printJudgement(paper, false, stop.atMs, `the story could not continue: ${stop.what}`);
   for (const { invariant, atMs, what } of violations) printJudgement(paper, false, atMs, `${invariant}: ${what}`);
   if (outcome.impact !== undefined) {
     print('');

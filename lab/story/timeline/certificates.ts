@@ -26,7 +26,7 @@ export class CertificateEvents {
       weight: 'bad',
       before: 'refuses',
       subject,
-      after: `, as the certificate ${certificate} is not valid`,
+      after: `, because the certificate ${certificate} is not valid`,
     };
   }
 }

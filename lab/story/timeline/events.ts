@@ -75,10 +75,10 @@ const describers: Readonly<Record<string, (event: KubernetesEvent, name: string)
     const provisioner = /external provisioner '([^']*)'/.exec(message)?.[1];
     return provisioner === localPathProvisioner
       ? undefined
-      : { weight: 'plain', before: '', subject: name, after: ` waits for a volume of ${provisioner}` };
+      : { weight: 'plain', before: '', subject: name, after: ` is waiting for a volume from ${provisioner}` };
   },
   SuccessfulAttachVolume: (_event, name) => ({ weight: 'plain', before: 'attached a volume for', subject: name }),
-  ProvisioningSucceeded: (_event, name) => ({ weight: 'plain', before: 'made a volume for', subject: name }),
+  ProvisioningSucceeded: (_event, name) => ({ weight: 'plain', before: 'provisioned a volume for', subject: name }),
   ScalingReplicaSet: ({ message = '' }, name) => {
     const [, direction, set, to] = /^Scaled (up|down) replica set (\S+) (?:from \d+ )?to (\d+)/.exec(message) ?? [];
     return direction === undefined
@@ -97,7 +97,7 @@ const describers: Readonly<Record<string, (event: KubernetesEvent, name: string)
   NodeNotReady: ({ involvedObject }, name) =>
     involvedObject.kind === 'Node'
       ? { weight: 'bad', before: '', subject: name, after: ' NotReady' }
-      : { weight: 'bad', before: 'marked', subject: name, after: ' not ready, as their node is' },
+      : { weight: 'bad', before: 'marked', subject: name, after: ' not ready, because the node is NotReady' },
   TaintManagerEviction: ({ message = '' }, name) =>
     message.startsWith('Cancel')
       ? { weight: 'good', before: 'spared', subject: name, after: ' from eviction' }

@@ -12,5 +12,5 @@ export function electionEventOf(
   const member = /\.master\.etcd\.(\d+)$/.exec(address)?.[1];
   if (member === undefined || message !== 'became leader') return undefined;
   const { term } = fields as { term: number };
-  return { atMs, who: 'etcd', weight: 'plain', before: '', subject: `etcd-${member} leads, as term ${term} has it` };
+  return { atMs, who: 'etcd', weight: 'plain', before: '', subject: `etcd-${member} leads in term ${term}` };
 }

@@ -41,7 +41,7 @@ export function DroppedFiles() {
     <>
       {isOver.value && (
         <div class="drop-place">
-          <p>Drop manifests to apply them, or a story to play it.</p>
+          <p>Drop manifests to apply them, or a story to run it.</p>
         </div>
       )}
       {offered.value !== undefined && <FileDialog offer={offered.value} />}
@@ -64,10 +64,10 @@ function FileDialog({ offer: { files, objects, mistakes } }: { offer: OfferedFil
   return (
     <dialog ref={dialog} class="dropped" aria-labelledby="dropped-title" onClose={() => (offered.value = undefined)}>
       <h2 id="dropped-title">{files.length === 0 ? 'Nothing to apply' : title}</h2>
-      {!isWrong && story !== undefined && <p>This is a story. Playing it ends the cluster that runs now.</p>}
+      {!isWrong && story !== undefined && <p>This is a story. Running it replaces the current cluster.</p>}
       {!isWrong && objects.length > 0 && (
         <>
-          <p>Applying it creates or changes in the cluster that runs now:</p>
+          <p>Applying it creates or changes these objects in the running cluster:</p>
           <ul>
             {objects.map((object) => (
               <li key={object}>{object}</li>

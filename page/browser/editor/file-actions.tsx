@@ -20,7 +20,7 @@ export function FileActions({ file }: { file: OpenFile }) {
           <button type="button" onClick={() => closeFile(name)}>
             Close without saving
           </button>
-          <p>kubectl waits for it.</p>
+          <p>kubectl is waiting for it.</p>
         </>
       )}
       {(role === 'story' || role === 'part') && (
@@ -33,9 +33,11 @@ export function FileActions({ file }: { file: OpenFile }) {
           Apply
         </button>
       )}
-      {role === 'story' && <p>{isChanged ? 'Changed since it was played.' : 'Starts the story from its beginning.'}</p>}
-      {role === 'part' && <p>Play starts the story anew. Apply changes the cluster that runs.</p>}
-      {role === 'manifest' && <p>Changes the cluster that runs.</p>}
+      {role === 'story' && (
+        <p>{isChanged ? 'Changed since the last run.' : 'Restarts the story from the beginning.'}</p>
+      )}
+      {role === 'part' && <p>Play restarts the story. Apply changes the running cluster.</p>}
+      {role === 'manifest' && <p>Changes the running cluster.</p>}
     </footer>
   );
 }

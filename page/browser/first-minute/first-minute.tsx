@@ -32,7 +32,7 @@ export function FirstMinute() {
     <section class="first-minute" aria-label="First minute">
       <header>
         <h2>Your first minute</h2>
-        {isReadOnly.value && <p>This page may only watch. The commands work in a terminal.</p>}
+        {isReadOnly.value && <p>This page is read-only. Run the commands in a terminal.</p>}
         <button type="button" onClick={closeFirstMinute}>
           Close
         </button>
@@ -54,21 +54,21 @@ function firstSteps(): FirstStep[] {
   return [
     {
       title: 'Start a shop with visitors',
-      result: 'Six pods start, and 20 requests a second reach them.',
+      result: 'Six pods start, and 20 requests per second reach them.',
       commands: shopCommands,
-      ...(hasShop && { waitsFor: 'The shop is there.' }),
+      ...(hasShop && { waitsFor: 'The shop is running.' }),
       act: startShop,
     },
     {
       title: 'Kill its busiest node',
       result: 'The node still counts as Ready, and some visitors get no answer.',
       commands: [crashNode(node ?? 'node-1').command],
-      ...((!hasShop || node === undefined) && { waitsFor: 'The shop comes first.' }),
+      ...((!hasShop || node === undefined) && { waitsFor: 'Start the shop first.' }),
       act: () => inject([crashNode(node ?? '')]),
     },
     {
       title: 'Lose etcd’s quorum',
-      result: 'Nobody can change the cluster. What runs goes on.',
+      result: 'The cluster cannot be changed. Running pods keep running.',
       commands: quorum.map(({ command }) => command),
       act: () => inject(quorum),
     },
@@ -89,7 +89,7 @@ function Step({ step }: { step: FirstStep }) {
     );
     setState({ isBusy: false, problem });
   };
-  const note = isPast ? 'This is the past. Go back to now first.' : waitsFor;
+  const note = isPast ? 'You are viewing the past. Go back to now first.' : waitsFor;
   return (
     <li>
       <div>
@@ -108,7 +108,7 @@ const idle = { isBusy: false, problem: '' };
 
 /** A cluster that stands still answers when it goes on. */
 function describeWaiting(): string {
-  return clock.value?.isPaused === true ? 'The cluster is paused: it begins when time goes on.' : 'It begins…';
+  return clock.value?.isPaused === true ? 'The cluster is paused: this starts when you resume.' : 'Starting…';
 }
 
 /** How often it is looked whether the pods are ready, in ms. */

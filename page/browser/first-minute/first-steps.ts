@@ -41,7 +41,7 @@ export const shopCommands = [
   `kubectl create deployment shop --image nginx:1.27 --replicas ${shopReplicas} --port 80`,
   'kubectl expose deployment shop --port 80',
   'kubectl rollout status deployment/shop',
-  `troupe traffic ${visitors.to} --rate ${visitors.ratePerSecond}/s`,
+  `troupe cluster traffic ${visitors.to} --rate ${visitors.ratePerSecond}/s`,
 ];
 
 /** A fault with its command. */

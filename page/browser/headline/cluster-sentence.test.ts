@@ -35,8 +35,8 @@ const pods: ClusterChange['pods'] = [
 const noImage = reason('pod/1', 'The image nginx:nope does not exist');
 
 const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange>])[] = [
-  ['The cluster starts', { nodes: [] }],
-  ['Both nodes are ready, and nothing runs on them yet', {}],
+  ['The cluster is starting', { nodes: [] }],
+  ['Both nodes are ready, and nothing is running on them yet', {}],
   ['Both nodes and the pod are ready, and all requests are answered', { pods: [pods[1]!], requests: requests(9, 0) }],
   [
     'node-3 is dead and still counts as Ready for 41 s; 1 in 4 requests fails',
@@ -65,7 +65,7 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
       ],
       reasons: [
         reason('pod/1', 'No node fits: 1 node has a taint', { sinceMs: 20_000 }),
-        reason('pod/2', 'Its deletion cannot finish, as its node node-3 has no power'),
+        reason('pod/2', 'Its deletion cannot finish, because its node node-3 has no power'),
       ],
     },
   ],
@@ -83,23 +83,29 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
     { pods: [pods[1]!], requests: [...requests(0, 9, { atMs: 15_000 }), ...requests(9, 0)] },
   ],
   [
-    'etcd has lost its quorum, so nobody can change the cluster',
+    'etcd has lost its quorum, so the cluster cannot be changed',
     { nodes: [dark], replicas: replicas('etcd', 'follower', 'dead', 'dead') },
   ],
   [
-    'etcd has lost its quorum, so nobody can change the cluster',
+    'etcd has lost its quorum, so the cluster cannot be changed',
     { replicas: replicas('etcd', 'paused', 'paused', 'candidate') },
   ],
   ['metrics-server-0 is dead', { replicas: replicas('metrics-server', 'dead') }],
   [
-    'etcd has had no leader for 20 s: nobody can change the cluster',
+    'etcd has had no leader for 20 s: the cluster cannot be changed',
     { replicas: replicas('etcd', 'follower', 'candidate', 'follower') },
   ],
-  ['No API server runs: kubectl and all controllers get no answer', { replicas: replicas('apiserver', 'dead') }],
-  ['No kube-scheduler has led for 20 s: new pods get no node', { replicas: replicas('scheduler', 'dead', 'standby') }],
+  [
+    'No API server is running: kubectl and all controllers get no response',
+    { replicas: replicas('apiserver', 'dead') },
+  ],
+  [
+    'No kube-scheduler has led for 20 s: new pods are not scheduled',
+    { replicas: replicas('scheduler', 'dead', 'standby') },
+  ],
   ['etcd-1 is dead, and the rest does its work', { replicas: replicas('etcd', 'leader', 'dead', 'follower') }],
   [
-    'Every request fails, as none of its 3 pods is ready',
+    'Every request fails, because none of its 3 pods is ready',
     { requests: requests(0, 9), reasons: [reason('Service default/shop', 'None of its 3 pods is ready')] },
   ],
   ['web-1 is not ready: the image nginx:nope does not exist', { pods, reasons: [noImage] }],
@@ -109,14 +115,12 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
   ],
   [
     '2 pods are not ready, for 2 reasons',
-    { pods, reasons: [noImage, reason('pod/2', 'Its container ended with exit code 3')] },
+    { pods, reasons: [noImage, reason('pod/2', 'Its container exited with code 3')] },
   ],
   [
     '2 pods are missing: the quota compute allows no more',
     {
-      reasons: [
-        reason('Deployment default/web', 'The quota compute allows no more: 1 of 1 pods in use', { missing: 2 }),
-      ],
+      reasons: [reason('Deployment default/web', 'The quota compute is exhausted: 1 of 1 pods in use', { missing: 2 })],
     },
   ],
   ['Deployment web: its rollout is stuck', { reasons: [reason('Deployment default/web', 'Its rollout is stuck: x')] }],

@@ -20,7 +20,7 @@ const reactionMs = 5_000;
 
 /** Describes a cluster at a moment, in ms since the start of the run. The first that applies is what matters most. */
 export function describeCluster(cluster: DescribedCluster, atMs: number): string {
-  if (isStarting(cluster)) return 'The cluster starts';
+  if (isStarting(cluster)) return 'The cluster is starting';
   const failures = describeFailures(cluster, atMs);
   const cause =
     describeEtcd(cluster, atMs) ??
@@ -59,13 +59,13 @@ function describeEtcd(cluster: DescribedCluster, atMs: number): string | undefin
   const members = replicasOf(cluster, 'etcd');
   const running = members.filter(works).length;
   if (members.length > 0 && running <= members.length / 2) {
-    if (members.length === 1) return `etcd is ${members[0]?.role}: nobody can change the cluster`;
-    return 'etcd has lost its quorum, so nobody can change the cluster';
+    if (members.length === 1) return `etcd is ${members[0]?.role}: the cluster cannot be changed`;
+    return 'etcd has lost its quorum, so the cluster cannot be changed';
   }
   const leaderless = leaderlessMs(members, atMs);
   return leaderless === undefined
     ? undefined
-    : `etcd has had no leader${describeSpan(leaderless)}: nobody can change the cluster`;
+    : `etcd has had no leader${describeSpan(leaderless)}: the cluster cannot be changed`;
 }
 
 /** Returns for how long no replica has led; undefined where one does, or an election may still be going on. */
@@ -79,7 +79,7 @@ function leaderlessMs(replicas: readonly ShownReplica[], atMs: number): number |
 function describeApiServers(cluster: DescribedCluster): string | undefined {
   const servers = replicasOf(cluster, 'apiserver');
   if (servers.length === 0 || servers.some(works)) return undefined;
-  return 'No API server runs: kubectl and all controllers get no answer';
+  return 'No API server is running: kubectl and all controllers get no response';
 }
 
 /** Describes nodes that are dead or silent while the API calls them Ready. */
@@ -109,13 +109,13 @@ function describeLostNodes(cluster: DescribedCluster, atMs: number): string | un
       : 'are not ready'
     : describePower(lost);
   const text = `${nameNodes(lost)} ${state}`;
-  if (leftMs > 0) return `${text}; ${isOne ? 'its' : 'their'} pods are replaced in ${formatSpan(leftMs)}`;
+  if (leftMs > 0) return `${text}; ${isOne ? 'its' : 'their'} pods will be replaced in ${formatSpan(leftMs)}`;
   const homeless = countHomeless(
     cluster,
     Math.min(...lost.map(({ silentToMs = Number.POSITIVE_INFINITY }) => silentToMs)) - reactionMs,
   );
   if (homeless > 0)
-    return `${text}, and the ${homeless === 1 ? 'replacement of a pod fits' : `replacements of ${formatCount(homeless)} pods fit`} on no node`;
+    return `${text}, and the ${homeless === 1 ? 'replacement for a pod fits' : `replacements for ${formatCount(homeless)} pods fit`} on no node`;
   const unready = describeUnreadyPods(cluster, atMs, new Set(lost.map(({ name }) => name)));
   return unready === undefined ? text : `${text}; ${unready}`;
 }
@@ -137,13 +137,14 @@ function describePower(nodes: readonly ShownNode[]): string {
 
 const controllers: readonly (readonly [component: string, consequence: string])[] = [
   ['controller-manager', 'nothing is replaced, scaled or rolled out'],
-  ['scheduler', 'new pods get no node'],
+  ['scheduler', 'new pods are not scheduled'],
 ];
 
 function describeControllers(cluster: DescribedCluster, atMs: number): string | undefined {
   for (const [component, consequence] of controllers) {
     const leaderless = leaderlessMs(replicasOf(cluster, component), atMs);
-    if (leaderless !== undefined) return `No ${programs[component]} has led${describeSpan(leaderless)}: ${consequence}`;
+    if (leaderless !== undefined)
+      return `${programs[component]} has had no leader${describeSpan(leaderless)}: ${consequence}`;
   }
   return undefined;
 }
@@ -153,12 +154,12 @@ function describeDeadReplicas({ replicas }: DescribedCluster): string | undefine
   const [first] = stopped;
   if (first === undefined) return undefined;
   const names = stopped.map(({ component, index }) => `${programs[component] ?? component}-${index}`).sort(byName);
-  const shown = names.length > namedNodesMax ? `${names.length} processes of the control plane` : names.join(' and ');
+  const shown = names.length > namedNodesMax ? `${names.length} control plane processes` : names.join(' and ');
   const state = stopped.every(({ role }) => role === first.role) ? first.role : 'stopped';
   const isReplaced = stopped.every(({ component }) =>
     [...replicas.values()].some((replica) => replica.component === component && works(replica)),
   );
-  const rest = isReplaced ? `, and the ${names.length === 1 ? 'rest does its' : 'others do their'} work` : '';
+  const rest = isReplaced ? ', and the other replicas do the work' : '';
   return `${shown} ${names.length === 1 ? 'is' : 'are'} ${state}${rest}`;
 }
 
@@ -170,12 +171,13 @@ function describeHealth({ nodes, podCounts, requests, faults }: DescribedCluster
   const allNodes =
     nodes.size === 1 ? 'The node' : nodes.size === 2 ? 'Both nodes' : `All ${formatCount(nodes.size)} nodes`;
   const nodeCount = `${allNodes} ${nodes.size === 1 ? 'is' : 'are'} ready`;
-  if (starting > 0) return `${nodeCount}; ${starting === 1 ? 'a pod starts' : `${formatCount(starting)} pods start`}`;
-  if (ready === 0) return `${nodeCount}, and nothing runs on ${nodes.size === 1 ? 'it' : 'them'} yet`;
+  if (starting > 0)
+    return `${nodeCount}; ${starting === 1 ? 'a pod is starting' : `${formatCount(starting)} pods are starting`}`;
+  if (ready === 0) return `${nodeCount}, and nothing is running on ${nodes.size === 1 ? 'it' : 'them'} yet`;
   const pods = ready === 1 ? 'the pod' : `${formatCount(ready)} pods`;
   const all = `${allNodes} and ${pods}`;
   const [fault] = faults.values();
-  if (fault !== undefined) return `${all} are ready, in spite of this fault: ${fault.text}`;
+  if (fault !== undefined) return `${all} are ready, despite this fault: ${fault.text}`;
   if (requests.size === 0) return `${all} are ready`;
   const isAgain = [...requests.values()].flat().some(({ failed }) => failed > 0);
   return `${all} are ready, and all requests are answered${isAgain ? ' again' : ''}`;

@@ -25,7 +25,7 @@ export function describeFailures({ requests, reasons }: DescribedCluster, atMs: 
   }
   const to = asked.length === 1 ? '' : ` to ${worst.service.replace(/^default\//, '')}`;
   const reason = reasons.get(`Service ${worst.service}`);
-  const why = reason === undefined ? '' : `, as ${shortReason(reason.text)}`;
+  const why = reason === undefined ? '' : `, because ${shortReason(reason.text)}`;
   return `${describeShare(worst.failed, worst.answered + worst.failed, to)}${why}`;
 }
 

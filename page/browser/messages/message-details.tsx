@@ -110,9 +110,9 @@ function Causes({ events, event }: EventProps) {
   const hidden = isWhole ? 0 : Math.max(0, causes.length - causesMax);
   return (
     <section>
-      <h3>What it came of</h3>
-      {isCut && <p>The first cause is not in this file.</p>}
-      {causes.length === 0 && !isCut && <p>It came from outside, or from the start of its sender.</p>}
+      <h3>Causes</h3>
+      {isCut && <p>The root cause is not in this file.</p>}
+      {causes.length === 0 && !isCut && <p>It came from outside, or was sent when its sender started.</p>}
       {hidden > 0 && (
         <button type="button" class="link" onClick={() => setWhole(true)}>
           {hidden} earlier steps
@@ -132,7 +132,7 @@ function Effects({ events, event }: EventProps) {
   const overUs = untilUs - events.atUs[event]!;
   return (
     <section>
-      <h3>{count === 0 ? 'Nothing came of it' : 'What came of it'}</h3>
+      <h3>{count === 0 ? 'No effects' : 'Effects'}</h3>
       {count > 0 && (
         <p>
           {formatCount(count)} {count === 1 ? 'message or timer' : 'messages and timers'} over{' '}

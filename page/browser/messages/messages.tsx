@@ -20,7 +20,7 @@ export function Messages() {
   const [events, setEvents] = useState<RecordedEvents>();
   useEffect(() => void loadEvents().then(setEvents), []);
   const { value } = openedMessage;
-  if (events === undefined) return <p class="hint">The messages are read from the file.</p>;
+  if (events === undefined) return <p class="hint">Loading messages from the file…</p>;
   const event = value === undefined ? noEvent : events.find(value);
   if (event !== noEvent) return <MessageDetails key={value} events={events} event={event} />;
   return <MessageList events={events} />;

@@ -17,11 +17,9 @@ export function StoryOutcome() {
   return (
     <section class={`story-outcome ${passed ? 'passed' : 'failed'}`} role="status">
       <header>
-        <h2>
-          {passed ? `The story has passed${assumptionsSuffix(assumptions.length, ', ')}` : 'The story has failed'}
-        </h2>
+        <h2>{passed ? `The story passed${assumptionsSuffix(assumptions.length, ', ')}` : 'The story failed'}</h2>
         <span>
-          {held} of {verdicts.length} expectations are met. The cluster lives on.
+          {held} of {verdicts.length} expectations are met. The cluster keeps running.
         </span>
         <button type="button" onClick={() => (outcome.value = undefined)}>
           Close

@@ -15,7 +15,7 @@ export function ActiveFaults({ selected }: { selected: Selection }) {
   if (faults.length === 0) return null;
   return (
     <section class="break-it">
-      <h3>In force</h3>
+      <h3>Active faults</h3>
       {faults.map((fault) => (
         <div key={fault.id}>
           <p>
@@ -31,7 +31,7 @@ export function ActiveFaults({ selected }: { selected: Selection }) {
                   disabled={!isFollowing.value}
                   onClick={async () => setProblem(await endFault(fault))}
                 >
-                  End it now
+                  Heal it now
                 </button>
               </p>
             </>

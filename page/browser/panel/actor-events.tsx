@@ -20,7 +20,7 @@ export function ActorEvents() {
       {run.value?.lacks !== undefined && <p class="hint">{run.value.lacks}</p>}
       {transitions.length > 0 && (
         <section>
-          <h3>Last transitions</h3>
+          <h3>Recent transitions</h3>
           <ul class="events">
             {transitions
               .map((event, i) => <Transition key={`${event.atMs} ${i}`} event={event} before={transitions[i - 1]} />)
@@ -31,7 +31,7 @@ export function ActorEvents() {
       )}
       {messages.length > 0 && (
         <section>
-          <h3>Last messages</h3>
+          <h3>Recent messages</h3>
           <ul class="events">
             {messages
               .map((event, i) => <Message key={`${event.atMs} ${i}`} event={event} />)
@@ -73,7 +73,7 @@ function Message({ event: { atMs, is, event, peer = '', about, number } }: { eve
         )}{' '}
         {about}
         <small>
-          {is === 'received' ? 'from' : is === 'sent' ? 'to' : 'passes on to'} <Peer address={peer} />
+          {is === 'received' ? 'from' : is === 'sent' ? 'to' : 'forwards to'} <Peer address={peer} />
         </small>
       </p>
     </li>

@@ -20,5 +20,5 @@ export async function endFault({ healId = '' }: ShownFault): Promise<string> {
     what?: string;
     unknown?: readonly string[];
   };
-  return answer.error ?? answer.what ?? (answer.unknown?.includes(healId) ? 'It is over already.' : '');
+  return answer.error ?? answer.what ?? (answer.unknown?.includes(healId) ? 'It has already ended.' : '');
 }

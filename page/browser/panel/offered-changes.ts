@@ -24,13 +24,13 @@ const nodesMax = 12;
 const settings: readonly OfferedChange[] = [
   {
     group: 'Other settings',
-    name: 'a silent node is given up after',
+    name: 'a silent node becomes NotReady after',
     change: { set: 'kube-controller-manager.node-monitor-grace-period=' },
     value: '20s',
   },
   {
     group: 'Other settings',
-    name: 'pods stay on a silent node for seconds',
+    name: 'seconds until pods are evicted from a silent node',
     change: { set: 'kube-apiserver.default-unreachable-toleration-seconds=' },
     value: '30',
   },

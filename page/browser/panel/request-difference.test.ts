@@ -29,10 +29,10 @@ test.each([
     12,
     3,
     '--set kube-controller-manager.node-monitor-grace-period=20s',
-    'With node-monitor-grace-period=20s 12 of 4,310 requests fail; in the run as it was 412 did.',
+    'With node-monitor-grace-period=20s 12 of 4,310 requests fail; in the original run 412 did.',
   ],
-  [0, 1, 3, '--fault crash: { node: node-2 }', '1 of 4,310 requests fails; in the run as it was none did.'],
-  [7, 7, 0, '--without-fault', '7 of 4,310 requests fail, as many as in the run as it was.'],
+  [0, 1, 3, '--fault crash: { node: node-2 }', '1 of 4,310 requests fails; in the original run none did.'],
+  [7, 7, 0, '--without-fault', '7 of 4,310 requests fail, the same as in the original run.'],
 ])('%i failed before and %i do now', (before, after, moved, option, text) => {
   const sumOf = (failed: number) => ({ all: 4310, failed });
   expect(describeDifference({ before: sumOf(before), after: sumOf(after), moved, option })).toBe(text);

@@ -45,13 +45,13 @@ interface RunDifference {
 export function describeDifference({ before, after, moved, option }: RunDifference): string {
   if (before.all + after.all === 0) {
     if (moved === 0) return 'Nothing is different.';
-    return `${moved === 1 ? 'One thing happens' : `${formatCount(moved)} things happen`} at another time or in one run alone.`;
+    return `${moved === 1 ? 'One thing happens' : `${formatCount(moved)} things happen`} at a different time or in only one run.`;
   }
   const all = formatCount(after.all);
   const sum = `${formatCount(after.failed)} of ${all} requests ${after.failed === 1 ? 'fails' : 'fail'}`;
   // A setting is short, and says what it is about: `With node-monitor-grace-period=20s`.
   const [, setting] = /^--set [^.]+\.(\S+)$/.exec(option) ?? [];
   const text = setting === undefined ? sum : `With ${setting} ${sum}`;
-  if (after.failed === before.failed) return `${text}, as many as in the run as it was.`;
-  return `${text}; in the run as it was ${before.failed === 0 ? 'none' : formatCount(before.failed)} did.`;
+  if (after.failed === before.failed) return `${text}, the same as in the original run.`;
+  return `${text}; in the original run ${before.failed === 0 ? 'none' : formatCount(before.failed)} did.`;
 }

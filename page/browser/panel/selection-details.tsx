@@ -170,7 +170,7 @@ function ActorChoice() {
   if (actors.length < 2) return null;
   return (
     <section class="actor-choice">
-      <h3>Look at</h3>
+      <h3>Inspect</h3>
       <fieldset aria-label="Actor">
         {programs.map(({ address, name }) => (
           <button type="button" key={address} aria-pressed={address === shown} onClick={() => selectPart(address)}>

@@ -58,7 +58,7 @@ export function EnlargedStatechart({ of }: { of: string }) {
       <header>
         <h2>{title}</h2>
         <button type="button" aria-pressed={!isFullSize} onClick={() => (isFullSized.value = !isFullSize)}>
-          All at once
+          Fit to screen
         </button>
         <button type="button" onClick={() => (enlargedChart.value = undefined)}>
           Close

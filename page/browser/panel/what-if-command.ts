@@ -14,7 +14,7 @@ export function commandOf({ atMs, fault, set }: WantedChange, recording: ShownRe
   const { file = '', madeBy } = recording ?? {};
   const changed = fault === undefined ? `--set ${quote(set ?? '')}` : `--fault ${quote(fault)}`;
   const option = fault === undefined && set === undefined ? '--without-fault' : changed;
-  const whatIf = `troupe whatif ${quote(file)} --at ${atMs / 1000}s ${option}`;
+  const whatIf = `troupe trace whatif ${quote(file)} --at ${atMs / 1000}s ${option}`;
   return madeBy === undefined ? whatIf : `${madeBy}\n${whatIf}`;
 }
 

@@ -22,7 +22,7 @@ export function ChangeResult({ change }: { change: ChangedRun }) {
       </p>
       {sums[0].all + sums[1].all > 0 && (
         <figure class="curves">
-          <RequestCurve name="As it was" shown={before} sum={sums[0]} atMs={atMs} top={topOf(before, track)} />
+          <RequestCurve name="Original" shown={before} sum={sums[0]} atMs={atMs} top={topOf(before, track)} />
           <RequestCurve name="What if" shown={track} sum={sums[1]} atMs={atMs} top={topOf(before, track)} />
         </figure>
       )}
@@ -92,13 +92,13 @@ function MovedTable({ moved }: Pick<ChangedRun, 'moved'>) {
         {formatTime(ms)}
       </button>
     );
-  if (moved.length === 0) return <p>Nothing else happened at another time.</p>;
+  if (moved.length === 0) return <p>No other event moved in time.</p>;
   return (
     <table>
       <thead>
         <tr>
           <th>What happened</th>
-          <th>As it was</th>
+          <th>Original</th>
           <th>What if</th>
         </tr>
       </thead>

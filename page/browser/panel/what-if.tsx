@@ -64,7 +64,7 @@ function ChangeForm() {
     ...(change.value !== undefined && { set: `${change.change.set}${value ?? change.value}` }),
   };
   const play = async () => {
-    setOutcome('The run is played again…');
+    setOutcome('Rerunning…');
     const answer = (await request({ do: 'whatif', ...wanted })) as { error?: string; run?: number };
     setOutcome(answer.error ?? '');
     if (answer.run === undefined) return;
@@ -112,7 +112,7 @@ function ChangeForm() {
       {inputs.value.length === 0 && <Command text={commandOf(wanted, run.value?.recording)} />}
       <p>
         <button type="button" class="do" disabled={outcome.endsWith('…')} onClick={play}>
-          Play it
+          Run it
         </button>{' '}
         <button type="button" onClick={() => (whatIfMs.value = undefined)}>
           Close

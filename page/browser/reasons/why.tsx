@@ -34,7 +34,7 @@ export function Why({ selected }: { selected: Selection }) {
   if (concerning.length === 0) return null;
   return (
     <section class="why">
-      <h3>{selected.is === 'service' ? 'What does not answer, and why?' : 'What is held up, and why?'}</h3>
+      <h3>{selected.is === 'service' ? 'What is not responding, and why?' : 'What is stuck, and why?'}</h3>
       {concerning.slice(0, shownMax).map((reason) => (
         <p key={reason.of} class="reason">
           <ReasonSubject of={reason.of} />: {reason.text}.
@@ -53,7 +53,9 @@ function describeWithoutReason({ health, runs, node }: ShownPod): string | undef
   if (health === 'starting') return 'It is starting.';
   if (health !== 'ready' || runs) return undefined;
   const { power } = playhead.snapshot.nodes.get(node) ?? { power: 'on' };
-  return power === 'no power' ? `It does not run, as ${node} has no power. The API does not know that yet.` : undefined;
+  return power === 'no power'
+    ? `It is not running, because ${node} has no power. The API does not know that yet.`
+    : undefined;
 }
 
 /** The name of what is not ready. A pod and a Service can be selected. */

@@ -19,7 +19,7 @@ interface ReportProps {
 /** Returns the lab's result, as in its last line on a terminal. */
 function describeResult({ missing, summary: { played, failed, sometimes, assumptions } }: ReportContents) {
   const all = played === 1 ? 'the seed' : `all ${countOf(played, 'seed')}`;
-  const rest = missing > 0 ? `; ${missing.toLocaleString('en')} were not played` : '';
+  const rest = missing > 0 ? `; ${missing.toLocaleString('en')} were not run` : '';
   if (failed > 0) {
     const those = failed === played ? all : `${countOf(failed, 'seed')} of ${played.toLocaleString('en')}`;
     return { word: '✗ Failed', look: 'has-failed', how: `${those} failed${rest}` };
@@ -28,7 +28,7 @@ function describeResult({ missing, summary: { played, failed, sometimes, assumpt
   const unseen = sometimes.filter(({ trials }) => trials === 0).map(({ what }) => what);
   if (unseen.length === 0)
     return { word: '✓ Passed', look: 'has-passed', how: `${all} passed${assumptionsSuffix(assumptions.length, ', ')}` };
-  const how = `no seed broke it, but none has shown what is so sometimes: ${unseen.join(', ')}`;
+  const how = `no seed failed, but these "sometimes" conditions were never true: ${unseen.join(', ')}`;
   return { word: '✗ Failed', look: 'has-failed', how };
 }
 
@@ -53,7 +53,7 @@ export function Verdict({ report }: ReportProps) {
           {countOf(summary.score.claims.length, 'expectation')}, by weight
         </Tile>
         {recovery !== undefined && (
-          <Tile name="Recovery" value={recovery.median === 0 ? 'at once' : formatLength(recovery.median)}>
+          <Tile name="Recovery" value={recovery.median === 0 ? 'immediately' : formatLength(recovery.median)}>
             median; {describeSlowest(recovery)}
           </Tile>
         )}
@@ -100,7 +100,7 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
             {seeds.length > seedsListed && ` and ${countOf(seeds.length - seedsListed, 'other')}`}
           </p>
           <Command text={replay} />
-          {lookAt(run, `Look at seed ${seeds[0]}`)}
+          {lookAt(run, `View seed ${seeds[0]}`)}
           {smallest !== undefined && (
             <>
               <h4>The smallest story that fails for the same reason</h4>
@@ -110,7 +110,7 @@ export function Failures({ report, show }: ReportProps & { show: (run: number) =
               {/* The first lines of the text repeat what the page already says. */}
               <pre>{smallest.text.replace(/^(#.*\n)+\n/, '')}</pre>
               <Command text={smallest.command} />
-              {lookAt(smallest.run, 'Look at it')}
+              {lookAt(smallest.run, 'View it')}
             </>
           )}
         </article>
@@ -181,7 +181,7 @@ export function Coverage({ report }: ReportProps) {
               <SeenShare count={states} unit="states" />
               <SeenShare count={transitions} unit="transitions" />
             </summary>
-            {never.length === 0 ? 'All of it was seen.' : 'Never seen:'}
+            {never.length === 0 ? 'Everything was covered.' : 'Never covered:'}
             <ul>
               {never.map((what) => (
                 <li key={what}>{what}</li>

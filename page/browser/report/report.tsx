@@ -52,7 +52,7 @@ function RunSection({ report: { runs } }: { report: ReportContents }) {
   const run = runs[shownRun.value];
   return (
     <section>
-      <h2>One run, over its time</h2>
+      <h2>One run over time</h2>
       <label>
         Run{' '}
         <select value={shownRun.value} onChange={(event) => void openRun(event.currentTarget.selectedIndex)}>
@@ -112,7 +112,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {failures.length > 0 && (
         <Section
           title="Why seeds failed"
-          about="Seeds that failed for the same reason are together. The command plays the smallest of them again, exactly as it was."
+          about="Seeds are grouped by the reason they failed. The command repeats the smallest of them exactly."
         >
           <Failures report={report} show={show} />
         </Section>
@@ -120,7 +120,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {summary.score.claims.length > 0 && (
         <Section
           title="What was expected"
-          about="The resilience score is the share of these that held, by their weight, as the mean over all seeds. A run that could not be played to its end counts as 0%."
+          about="The resilience score is the weighted share of these that held, averaged over all seeds. A run that could not finish counts as 0%."
         >
           <Expectations report={report} />
         </Section>
@@ -128,7 +128,7 @@ function ReportPage({ report }: { report: ReportContents }) {
       {runs.length > 0 && <RunSection report={report} />}
       {summary.measures.length > 0 && (
         <Section
-          title={summary.played < 2 ? 'What was measured' : 'Over all seeds'}
+          title={summary.played < 2 ? 'What was measured' : 'Across all seeds'}
           about="Recovery is the time from the end of the last fault until the cluster had healed; “never” means not before the story ended. Orange: seeds that failed."
         >
           {summary.played > 1 && (
@@ -143,14 +143,14 @@ function ReportPage({ report }: { report: ReportContents }) {
       )}
       <Section
         title="What was done to the cluster"
-        about={summary.faults.length > 0 ? 'Faults that took effect, in all seeds together.' : 'No fault was injected.'}
+        about={summary.faults.length > 0 ? 'Faults that took effect, summed over all seeds.' : 'No fault was injected.'}
       >
         {summary.faults.length > 0 && <Faults report={report} />}
       </Section>
       {all > 0 && (
         <Section
           title="What was exercised"
-          about={`The states and transitions of the components: ${formatPercent(seen / all)} of them came up. Open a component to see what never did: no seed has tested that.`}
+          about={`The states and transitions of the components: ${formatPercent(seen / all)} of them were covered. Open a component to see what no seed has tested.`}
         >
           <Coverage report={report} />
         </Section>

@@ -9,8 +9,8 @@ export function RefusedStory() {
   if (crash.value !== undefined) {
     return (
       <section class="refused" role="alert">
-        <h2>The program of the cluster has failed: {crash.value}</h2>
-        <p>This is a bug of Troupe. Please report it with the address of this page, which has all that was done.</p>
+        <h2>The simulator crashed: {crash.value}</h2>
+        <p>This is a bug in Troupe. Please report it with the URL of this page, which records everything you did.</p>
         <p>
           Reload the page to try again, or <a href={location.pathname}>open the start page</a>.
         </p>
@@ -19,7 +19,7 @@ export function RefusedStory() {
   }
   return (
     <section class="refused" role="alert">
-      <h2>This story cannot be played</h2>
+      <h2>This story cannot be run</h2>
       <ul>
         {(refusal.value ?? []).map(({ file, line, field, what, fix }) => (
           <li key={`${file} ${line} ${field} ${what}`}>
@@ -38,7 +38,7 @@ export function RefusedStory() {
           <a href={location.pathname}>Open the start page</a>
         </p>
       ) : (
-        <p>The run before it goes on.</p>
+        <p>The previous run continues.</p>
       )}
     </section>
   );

@@ -26,8 +26,8 @@ test('an address without a run names none, also one of a live or an exported pag
 test('a link that was cut off or changed says so', async () => {
   const text = await formatRun({ story: { name: 'a', text: 'name: a', files: {} }, inputs });
   const cut = text.replace(/own=([^&]+)/, (_, packed: string) => `own=${packed.slice(0, -9)}`);
-  await expect(parseRun(cut)).rejects.toThrow(/^The story in this link cannot be read\. It was cut off/);
-  await expect(parseRun(text.slice(0, -9))).rejects.toThrow(/^What was done by hand/);
+  await expect(parseRun(cut)).rejects.toThrow(/^The story in this link cannot be read\. It was truncated/);
+  await expect(parseRun(text.slice(0, -9))).rejects.toThrow(/^The manual actions/);
   for (const wrong of [null, 1, [{ atMs: 'x', line: 'a' }], [{ atMs: 1 }], [{ atMs: 1, request: null }]])
     await expect(parseRun(`story=a&done=${await packValue(wrong)}`)).rejects.toThrow(AddressError);
   for (const wrong of [[], { name: 'a' }, { name: 'a', text: 'b', files: { c: 1 } }])

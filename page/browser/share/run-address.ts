@@ -22,7 +22,7 @@ export class AddressError extends Error {
   override readonly name = 'AddressError';
 }
 
-const wasCut = 'It was cut off or changed on its way. Ask for it again, or for the run as a file.';
+const wasCut = 'It was truncated or altered on the way. Ask for the link again, or for the run as a file.';
 
 /** Writes the run. */
 export async function formatRun({ story, seed, variant, inputs, liveMs }: AddressedRun): Promise<string> {
@@ -43,7 +43,7 @@ export async function parseRun(hash: string): Promise<AddressedRun | undefined> 
   const name = fields.get('story');
   if (!name && !own) return undefined;
   const story = own ? await unpack(own, isStoryFiles, 'The story in this link cannot be read.') : name!;
-  const inputs = done ? await unpack(done, isInputs, 'What was done by hand in this link cannot be read.') : [];
+  const inputs = done ? await unpack(done, isInputs, 'The manual actions in this link cannot be read.') : [];
   const liveMs = Number(live ?? Number.NaN);
   return {
     story,

@@ -36,8 +36,8 @@ export function Share() {
   }, []);
   return (
     <dialog ref={dialog} class="share" aria-labelledby="share-title" onClose={() => togglePart('Share', false)}>
-      <h2 id="share-title">{isCopied ? 'The link is copied' : 'Copy this link'}</h2>
-      <p>Whoever opens it sees this moment in a cluster of their own, and can go on from there. It has in it:</p>
+      <h2 id="share-title">{isCopied ? 'Link copied' : 'Copy this link'}</h2>
+      <p>Anyone who opens it sees this moment in their own cluster, and can continue from there. It contains:</p>
       <ul>
         <li>
           {typeof run.story === 'string' ? 'the experiment' : 'the text of your story'} <b>{name}</b>, with seed{' '}
@@ -45,13 +45,13 @@ export function Share() {
           {run.variant !== undefined && ` and the variant ${run.variant}`}
         </li>
         <li>the moment when you pressed Share: {formatTime(view.atMs)}</li>
-        {run.inputs.length > 0 && <li>what was done by hand: {run.inputs.flatMap(describeInput).join('; ')}</li>}
+        {run.inputs.length > 0 && <li>your manual actions: {run.inputs.flatMap(describeInput).join('; ')}</li>}
       </ul>
       <input readOnly aria-label="Link" value={link} onFocus={({ currentTarget }) => currentTarget.select()} />
       {link.length > linkMax && (
         <p class="waiting">
-          The link has {formatCount(link.length)} characters, and some chats cut off so long ones. Send the file
-          instead: it is opened by dropping it into this page.
+          The link has {formatCount(link.length)} characters, and some chat apps truncate links this long. Send the file
+          instead: drop it onto this page to open it.
         </p>
       )}
       <p>

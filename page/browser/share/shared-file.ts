@@ -19,7 +19,7 @@ export function sharedFileText(run: AddressedRun, view: SharedView): string {
 export async function openShared(file: Pick<File, 'name' | 'text'>): Promise<void> {
   const shared = readShared(await file.text());
   if (shared === undefined) {
-    addressProblem.value = `${file.name} has no run that Troupe has saved, or was changed since.`;
+    addressProblem.value = `${file.name} is not a run saved by Troupe, or has been modified.`;
     return;
   }
   location.hash = formatAddress({ token: await formatRun(shared), ...shared.view });

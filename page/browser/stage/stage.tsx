@@ -82,7 +82,7 @@ function WaitingPods() {
   if (pods.length === 0) return null;
   return (
     <section class="waiting-pods">
-      <h3>Without a node</h3>
+      <h3>Unscheduled</h3>
       <PodButtons pods={pods} most={podsShown} />
     </section>
   );

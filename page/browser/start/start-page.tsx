@@ -81,11 +81,10 @@ function describeStart(): { readonly text: string; readonly isReady: boolean } {
   snapshotVersion.value;
   const { nodes, requests } = playhead.snapshot;
   const ready = [...nodes.values()].filter(({ status }) => status === 'Ready').length;
-  if (run.value === undefined)
-    return { text: 'The program of the cluster is being loaded. The shop is not open yet.', isReady: false };
+  if (run.value === undefined) return { text: 'Loading the simulator. The shop is not open yet.', isReady: false };
   if (ready === 0) return { text: 'The machines are starting. The shop is not open yet.', isReady: false };
   if (requests.size === 0) return { text: `${ready} machines are ready. The shop opens in a moment.`, isReady: false };
-  return { text: `This is it: ${ready} machines, and a shop with visitors.`, isReady: true };
+  return { text: `Up and running: ${ready} machines, and a shop with visitors.`, isReady: true };
 }
 
 function Experiments() {

@@ -36,7 +36,7 @@ function suggestedCommands(): (readonly [command: string, about: string])[] {
     ['kubectl create deployment web --image=nginx --replicas=3', 'three new pods'],
     ...(missing === undefined
       ? []
-      : [[`kubectl create deployment oops --image=${missing}`, 'an image that is missing'] as const]),
+      : [[`kubectl create deployment oops --image=${missing}`, 'a missing image'] as const]),
     ...(node === undefined ? [] : [[`kubectl drain ${node.name} --ignore-daemonsets`, 'its pods move'] as const]),
     ['kubectl get events --watch', 'until Ctrl-C'],
   ];

@@ -19,11 +19,11 @@ export function TerminalNote() {
         <>
           <span>
             {isPaused
-              ? 'The cluster is paused, so kubectl waits.'
-              : `The stage shows ${formatTime(shownMs.value)}. kubectl talks to the cluster as it is now.`}
+              ? 'The cluster is paused, so kubectl is waiting.'
+              : `The page shows ${formatTime(shownMs.value)}. kubectl talks to the cluster as it is now.`}
           </span>
           <button type="button" onClick={goOn}>
-            {isPaused ? 'Go on' : 'Back to now'}
+            {isPaused ? 'Resume' : 'Back to now'}
           </button>
         </>
       )}

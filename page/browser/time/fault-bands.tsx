@@ -25,8 +25,8 @@ export function FaultBands({ xOf }: { xOf: (ms: number) => number }) {
             key={fault.id}
             class="fault-band"
             style={{ left: `${left}px`, width: `${Math.max(40, xOf(track.endMs) - left)}px` }}
-            aria-label={`End the fault: ${fault.text}`}
-            title={`End it: ${endCommand(fault)}`}
+            aria-label={`Heal the fault: ${fault.text}`}
+            title={`Heal it: ${endCommand(fault)}`}
             onPointerDown={(event) => event.stopPropagation()}
             onKeyDown={(event) => event.stopPropagation()}
             onClick={() => end(fault)}

@@ -73,27 +73,27 @@ export async function goToNextEvent(): Promise<void> {
 
 export async function goToNextMessage(): Promise<void> {
   if (isFollowing.value) await stepCluster({ message: messageType.value });
-  else await find({ message: messageType.value }, `no ${messageType.value} follows`);
+  else await find({ message: messageType.value }, `no more ${messageType.value} messages`);
 }
 
 export async function goToNextTransition(): Promise<void> {
   const address = actorEvents.value?.address;
   if (address === undefined) stepProblem.value = 'select a node, a pod or a replica first';
   else if (isFollowing.value) await stepCluster({ transition: address });
-  else await find({ transition: address }, 'it makes no more transition');
+  else await find({ transition: address }, 'it has no later transition');
 }
 
 /** Goes to the last transition of the selected actor before the shown moment. */
 export function goToLastTransition(): void {
   const transitions = (actorEvents.value?.events ?? []).filter(({ is }) => is === 'transition');
   const last = transitions.findLast(({ atMs }) => atMs < nowMs.value - 0.0005);
-  stepProblem.value = last === undefined ? 'no earlier transition of it is known' : '';
+  stepProblem.value = last === undefined ? 'it has no known earlier transition' : '';
   if (last !== undefined) stayAt(last.atMs);
 }
 
 async function find(goal: Pick<FindRequest, 'message' | 'transition'>, nothing: string): Promise<void> {
   if (run.value?.source === 'live' && run.value.recording === undefined) {
-    stepProblem.value = 'only events are known of the past of a live cluster: go back to now';
+    stepProblem.value = 'a live cluster keeps only events for the past: go back to now';
     return;
   }
   stepProblem.value = '…';
@@ -117,12 +117,12 @@ export async function changeClock(wanted: TimeRequest): Promise<void> {
 
 async function stepCluster(until: StepGoal): Promise<void> {
   if (isReadOnly.value) {
-    stepProblem.value = 'this page may only watch';
+    stepProblem.value = 'this page is read-only';
     return;
   }
   const answer = (await request({ do: 'step', until })) as Partial<TimeAnswer> & { error?: string };
   const { error, isCutShort, message, now = 0 } = answer;
-  stepProblem.value = error ?? (isCutShort ? 'it has not come yet: once more goes on' : '');
+  stepProblem.value = error ?? (isCutShort ? 'it has not happened yet: press again to continue' : '');
   const atMs = now - (run.value?.epochMs ?? 0);
   reachedMessage.value = message && { atMs, ...message };
 }

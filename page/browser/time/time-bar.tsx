@@ -47,7 +47,12 @@ export function TimeBar() {
         <output>{nowText}</output>
         <Pace />
         <div class="buttons">
-          <button type="button" aria-label="Last event" title="Last event (Shift ←)" onClick={() => step(-1, hasNews)}>
+          <button
+            type="button"
+            aria-label="Previous event"
+            title="Previous event (Shift ←)"
+            onClick={() => step(-1, hasNews)}
+          >
             <Icon name="last" />
           </button>
           <button
@@ -72,7 +77,7 @@ export function TimeBar() {
         <NextMessage />
         <Legend />
         {canChange() && (
-          <button type="button" class="what-if" title="Play it again with a change (w)" onClick={openWhatIf}>
+          <button type="button" class="what-if" title="Rerun with a change (w)" onClick={openWhatIf}>
             What if…
           </button>
         )}
@@ -197,7 +202,7 @@ function Legend() {
       <li class="well">■ Ready</li>
       <li class="waiting">● starting</li>
       <li class="wrong">◆ not ready</li>
-      <li>□ does not run</li>
+      <li>□ not running</li>
     </ul>
   );
 }

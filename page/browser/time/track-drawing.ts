@@ -181,7 +181,7 @@ export class TrackDrawing {
   /** Draws where the sentences of a changed run stood before, each with a line to where it stands now. */
   #drawMoved(moved: readonly MovedSentence[], y: number): void {
     const context = this.#context;
-    this.#name('As it was', y + 10);
+    this.#name('Original', y + 10);
     const isInside = (x: number) => x >= TrackDrawing.left && x <= TrackDrawing.left + this.#width;
     context.strokeStyle = colourOf('fault');
     for (const { beforeMs, afterMs } of moved) {

@@ -50,7 +50,7 @@ export class BlockedEvictions {
     const pod = this.#objects.find('pods', namespace, name) as Pod | undefined;
     const node = pod?.spec.nodeName;
     const of = `PodDisruptionBudget ${namespace}/${budget}`;
-    const text = `${name} cannot be evicted${node === undefined ? '' : ` from ${node}`}: ${budget} wants ${needed} healthy pods, and there are ${healthy}`;
+    const text = `${name} cannot be evicted${node === undefined ? '' : ` from ${node}`}: ${budget} needs ${needed} healthy pods, and there are ${healthy}`;
     const sinceMs = this.#blocked.get(of)?.reason.sinceMs ?? atMs;
     const concerns = node === undefined ? [] : [`node/${node}`];
     this.#blocked.set(of, { reason: { of, text, message: cause, sinceMs, events: [], concerns }, lastMs: atMs });

@@ -16,7 +16,7 @@ export function explainClaims(pod: Pod, message: string, facts: ClusterFacts): R
   });
   const waiting = claims.find(({ status }) => status?.phase !== 'Bound');
   return waiting === undefined
-    ? { text: 'It waits for its volumes', message }
+    ? { text: 'It is waiting for its volumes', message }
     : { message, ...explainClaim(waiting, facts) };
 }
 
@@ -30,18 +30,18 @@ function claimsOf({ spec, metadata }: Pod): string[] {
 
 /** Explains why a claim has no volume. */
 function explainClaim({ metadata, spec, status }: PersistentVolumeClaim, facts: ClusterFacts): Reason {
-  const waits = `It waits for the volume ${metadata.name}`;
+  const waits = `It is waiting for the volume ${metadata.name}`;
   if (status?.phase === 'Lost') return { text: `The volume of its claim ${metadata.name} is lost` };
   const events = facts.eventsOf(metadata.uid);
   const className = spec?.storageClassName ?? '';
   const failed = lastEvent(events, 'ProvisioningFailed', 'FailedBinding')?.message;
-  if (className === '') return { text: `${waits}, which nobody provides`, ...(failed && { message: failed }) };
+  if (className === '') return { text: `${waits}, which nothing provisions`, ...(failed && { message: failed }) };
   const storageClass = facts.find('storageclasses.storage.k8s.io', '', className) as StorageClass | undefined;
   if (storageClass === undefined)
-    return { text: `${waits}, which nobody provides: there is no storage class ${className}` };
+    return { text: `${waits}, which nothing provisions: there is no storage class ${className}` };
   if (storageClass.provisioner === 'kubernetes.io/no-provisioner')
-    return { text: `${waits}: no free volume of the class ${className} fits`, ...(failed && { message: failed }) };
+    return { text: `${waits}: no free volume of class ${className} fits`, ...(failed && { message: failed }) };
   const external = lastEvent(events, 'ExternalProvisioning', 'ProvisioningFailed', 'Provisioning');
   if (external?.reason === 'ProvisioningFailed') return { text: `${waits}: ${external.message}` };
-  return { text: `${waits}, which ${storageClass.provisioner} has not made yet` };
+  return { text: `${waits}, which ${storageClass.provisioner} has not provisioned yet` };
 }

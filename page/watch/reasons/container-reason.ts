@@ -45,7 +45,7 @@ function explainContainer(pod: Pod, status: ContainerStatus, facts: ClusterFacts
   const { waiting, terminated, running } = state;
   if (running !== undefined) {
     if (isInit && container?.restartPolicy !== 'Always')
-      return { text: `${own} still runs; the others start after it`, isUsual: true };
+      return { text: `${own} is still running; the others start after it`, isUsual: true };
     return explainProbe(own, container, status, events, listeningMs(pod, status, facts));
   }
   const ended = terminated ?? lastState?.terminated;
@@ -57,7 +57,7 @@ function explainContainer(pod: Pod, status: ContainerStatus, facts: ClusterFacts
   if (reason === 'CreateContainerConfigError') return explainConfig(own, message);
   if (reason === 'ContainerCreating' || reason === 'PodInitializing' || reason === '')
     return explainCreation(events, container?.image ?? image);
-  return { text: message === '' ? `${own} waits: ${reason}` : `${own} cannot be started: ${message}` };
+  return { text: message === '' ? `${own} is waiting: ${reason}` : `${own} cannot be started: ${message}` };
 }
 
 /**
@@ -82,7 +82,7 @@ function explainConfig(own: string, message: string): Reason {
   if (key !== undefined)
     return { text: `The ${where} ${place.slice(place.indexOf('/') + 1)} has no key ${key}`, message };
   if (message.includes('runAsNonRoot'))
-    return { text: `${own} may not run as root, but its image would (runAsNonRoot)`, message };
+    return { text: `${own} must not run as root, but its image would (runAsNonRoot)`, message };
   return { text: `${own} cannot be configured: ${message}` };
 }
 
@@ -100,7 +100,7 @@ function explainSetup(message: string): Reason {
   const [, kind, name] = /^(secret|configmap) "([^"]+)" not found$/.exec(cause) ?? [];
   if (name !== undefined) {
     const title = kind === 'secret' ? 'Secret' : 'ConfigMap';
-    return { text: `The ${title} ${name} does not exist, which its volume ${volume} needs`, message };
+    return { text: `The ${title} ${name}, which its volume ${volume} needs, does not exist`, message };
   }
   if (cause !== '') return { text: `Its volume ${volume} cannot be mounted: ${cause}` };
   if (message.startsWith('Multi-Attach error'))
@@ -119,8 +119,8 @@ function explainEnd(
 ): Reason {
   const times = restartCount === 1 ? 'once' : `${restartCount} times`;
   const isGone = isOver && !isStartedAgain(pod, ended);
-  const after = isGone ? ', and is not started again' : restartCount === 0 ? '' : `, and was restarted ${times}`;
-  if (ended === undefined) return { text: `${own} ends again and again${after}` };
+  const after = isGone ? ', and will not be restarted' : restartCount === 0 ? '' : `, and was restarted ${times}`;
+  if (ended === undefined) return { text: `${own} keeps exiting${after}` };
   return { ...describeEnd(own, pod, name, ended, events, after) };
 }
 
@@ -140,7 +140,7 @@ function describeEnd(
   if (reason === 'OOMKilled') {
     const container = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find((one) => one.name === name);
     const limit = container?.resources?.limits?.memory ?? pod.spec.resources?.limits?.memory;
-    const why = limit === undefined ? `since ${pod.spec.nodeName} ran out of memory` : `for using more than ${limit}`;
+    const why = limit === undefined ? `because ${pod.spec.nodeName} ran out of memory` : `for using more than ${limit}`;
     return { text: `${own} was killed ${why}${after}`, ...details };
   }
   const killing = lastEvent(events, 'Killing');
@@ -148,16 +148,16 @@ function describeEnd(
   if (probe !== undefined && isAround(killing, finishedAt)) {
     const failure = events.findLast(({ message = '' }) => message.toLowerCase().startsWith(`${probe} probe failed`));
     return {
-      text: `${own} was stopped since its ${probe} probe failed${after}`,
+      text: `${own} was stopped because its ${probe} probe failed${after}`,
       ...(failure?.message !== undefined && { message: failure.message }),
     };
   }
   if (reason === 'StartError' || reason === 'ContainerCannotRun')
     return { text: `${own} cannot be started${message === undefined ? '' : `: ${message}`}` };
   if (reason === 'ContainerStatusUnknown')
-    return { text: `It is not known how ${own.replace('Its', 'its')} ended`, ...details };
-  if (exitCode === 0) return { text: `${own} ended by itself, without an error${after}`, ...details };
-  return { text: `${own} ended with exit code ${exitCode}${after}`, ...details };
+    return { text: `It is not known how ${own.replace('Its', 'its')} exited`, ...details };
+  if (exitCode === 0) return { text: `${own} exited without an error${after}`, ...details };
+  return { text: `${own} exited with code ${exitCode}${after}`, ...details };
 }
 
 /** Returns whether an Event was last seen at about the time when a container ended. */

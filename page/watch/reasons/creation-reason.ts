@@ -7,11 +7,14 @@ const quotaPattern = /exceeded quota: ([^,\s]+), requested: (\S+), used: (\S+), 
 
 /** What refuses a pod, and what that means; `$1` and `$2` are what the pattern has caught. */
 const refusals: readonly (readonly [pattern: RegExp, text: string])[] = [
-  [/failed quota: ([^:\s]+): must specify (.*)$/s, 'The quota $1 only takes pods that say their $2'],
-  [/violates PodSecurity "([^"]+)": (.*)$/s, 'The namespace only takes pods that are safe enough ($1): $2'],
+  [/failed quota: ([^:\s]+): must specify (.*)$/s, 'The quota $1 only admits pods that specify $2'],
+  [
+    /violates PodSecurity "([^"]+)": (.*)$/s,
+    'The namespace only admits pods that meet its Pod Security level ($1): $2',
+  ],
   [/error looking up service account \S+: serviceaccount "([^"]+)" not found/, 'The ServiceAccount $1 does not exist'],
-  [/admission webhook "([^"]+)" denied the request: (.*)$/s, 'The webhook $1 refuses its pods: $2'],
-  [/failed calling webhook "([^"]+)"/, 'The webhook $1 does not answer, and no pod is created without it'],
+  [/admission webhook "([^"]+)" denied the request: (.*)$/s, 'The webhook $1 denies its pods: $2'],
+  [/failed calling webhook "([^"]+)"/, 'The webhook $1 is not responding, and no pod can be created without it'],
   [/no PriorityClass with name (\S+) was found/, 'The PriorityClass $1 does not exist'],
 ];
 
@@ -33,7 +36,7 @@ function describeQuota([, name, requested = '', used = '', limited = '']: readon
     const more = resource === 'pods' ? '' : `, and one more pod needs ${needed.get(resource)}`;
     return `${usedAmounts.get(resource) ?? 0} of ${limit} ${resource} in use${more}`;
   });
-  return `The quota ${name} allows no more: ${parts.join('; ')}`;
+  return `The quota ${name} is exhausted: ${parts.join('; ')}`;
 }
 
 function parseAmounts(text: string): ReadonlyMap<string, string> {

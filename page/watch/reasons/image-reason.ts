@@ -7,20 +7,20 @@ import type { Reason } from './reason.ts';
 const causes: readonly (readonly [pattern: RegExp, text: string])[] = [
   [
     /pull access denied|may require authorization/,
-    'The image $image does not exist, or it can only be pulled with a login',
+    'The image $image does not exist, or pulling it requires credentials',
   ],
   [
     /unauthorized|authentication required|40[13] (?:Unauthorized|Forbidden)/i,
-    'The registry refuses $image without a valid login',
+    'The registry refuses $image without valid credentials',
   ],
-  [/toomanyrequests|too many requests/i, 'The registry refuses $image: it got too many requests'],
+  [/toomanyrequests|too many requests/i, 'The registry refuses $image: too many requests'],
   [/no space left on device/, '$node has no disk space left for the image $image'],
-  [/no match for platform/, 'The image $image does not exist for the processor of $node'],
+  [/no match for platform/, 'The image $image does not exist for the architecture of $node'],
   [
     /dial tcp|no such host|i\/o timeout|connection re(?:fused|set)|deadline exceeded|TLS handshake timeout/,
-    'The registry of $image does not answer',
+    'The registry of $image is not responding',
   ],
-  [/unexpected status.*: 5\d\d/, 'The registry fails to give out $image'],
+  [/unexpected status.*: 5\d\d/, 'The registry fails to serve $image'],
   [/: not found$|manifest unknown/, 'The image $image does not exist'],
 ];
 
@@ -31,9 +31,9 @@ export function explainImage(
   node: string,
   events: readonly KubernetesEvent[],
 ): Reason {
-  if (reason === 'InvalidImageName') return { text: `${image} is no name of an image`, message };
+  if (reason === 'InvalidImageName') return { text: `${image} is not a valid image name`, message };
   if (reason === 'ErrImageNeverPull')
-    return { text: `The image ${image} is not on ${node}, and the pod forbids to pull it (imagePullPolicy: Never)` };
+    return { text: `The image ${image} is not on ${node}, and the pod forbids pulling it (imagePullPolicy: Never)` };
   const failed = events.findLast((event) => event.message?.startsWith(`Failed to pull image "${image}": `));
   // Before Kubernetes 1.31, the message of a back-off did not have the cause.
   const cause = /^Back-off pulling image "[^"]*"$/.test(message) ? (failed?.message ?? message) : message;

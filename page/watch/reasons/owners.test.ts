@@ -12,14 +12,14 @@ import { WatchedReasons } from './watched-reasons.ts';
 test.each([
   [
     'pods "a" is forbidden: exceeded quota: compute, requested: pods=1, used: pods=3, limited: pods=3',
-    'The quota compute allows no more: 3 of 3 pods in use',
+    'The quota compute is exhausted: 3 of 3 pods in use',
   ],
   [
     'exceeded quota: q, requested: requests.cpu=500m, used: requests.cpu=1800m, limited: requests.cpu=2',
-    'The quota q allows no more: 1800m of 2 requests.cpu in use, and one more pod needs 500m',
+    'The quota q is exhausted: 1800m of 2 requests.cpu in use, and one more pod needs 500m',
   ],
   ['error looking up service account default/x: serviceaccount "x" not found', 'The ServiceAccount x does not exist'],
-  ['admission webhook "a.b" denied the request: no', 'The webhook a.b refuses its pods: no'],
+  ['admission webhook "a.b" denied the request: no', 'The webhook a.b denies its pods: no'],
   ['something new', 'Its pods cannot be created: something new'],
 ])('%s', (message, text) => {
   expect(explainCreationFailure(message).text).toBe(text);
@@ -98,7 +98,7 @@ test('a stuck rollout says what keeps its new pods from being ready', () => {
   expect(texts).toContainEqual(['pod/1', 'The image nginx:nope does not exist']);
   expect(texts).toContainEqual([
     'Deployment default/web',
-    'Its rollout is stuck, as a new pod is not ready: The image nginx:nope does not exist',
+    'Its rollout is stuck, because a new pod is not ready: The image nginx:nope does not exist',
   ]);
 });
 

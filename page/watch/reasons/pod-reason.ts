@@ -13,9 +13,9 @@ const lateEndMs = 5_000;
 /** Why a pod was evicted or removed, by the reason of its condition `DisruptionTarget`. */
 const disruptions: Readonly<Record<string, string>> = {
   PreemptionByScheduler: 'to make room for a pod of higher priority',
-  DeletionByTaintManager: 'since $node has a taint that it does not tolerate',
+  DeletionByTaintManager: 'because $node has a taint that it does not tolerate',
   EvictionByEvictionAPI: 'by a drain of $node, or another eviction',
-  DeletionByPodGC: 'since $node is gone',
+  DeletionByPodGC: 'because $node is gone',
 };
 
 /** Explains a pod that is not ready. */
@@ -36,16 +36,19 @@ function explainDeletion({ metadata, spec, status }: Pod, facts: ClusterFacts): 
   const hasEnded = deletionGracePeriodSeconds === 0 || /^(Succeeded|Failed)$/.test(status?.phase ?? '');
   if (hasEnded && finalizers.length > 0) {
     const names = `finalizer${finalizers.length === 1 ? '' : 's'} ${joinNames(finalizers)}`;
-    return { text: `It is deleted, but stays until its ${names} ${finalizers.length === 1 ? 'is' : 'are'} removed` };
+    return {
+      text: `It is being deleted, but remains until its ${names} ${finalizers.length === 1 ? 'is' : 'are'} removed`,
+    };
   }
   const node = facts.node(spec.nodeName ?? '');
   if (node !== undefined && (node.power !== 'on' || !node.status.startsWith('Ready')))
-    return { text: `Its deletion cannot finish, as ${describeNodeTrouble(node.name, node.power)}` };
+    return { text: `Its deletion cannot finish, because ${describeNodeTrouble(node.name, node.power)}` };
   const lateMs = facts.now - fromRfc3339(deletionTimestamp);
-  if (!hasEnded && lateMs > lateEndMs) return { text: 'It is deleted, but its containers have not ended in time' };
+  if (!hasEnded && lateMs > lateEndMs)
+    return { text: 'It is being deleted, but its containers have not stopped in time' };
   const why = textOf(conditionOf(status?.conditions, 'DisruptionTarget')?.reason);
   const because = disruptions[why]?.replace('$node', spec.nodeName ?? 'its node');
-  return { text: because === undefined ? 'It is being deleted' : `It is removed ${because}`, isUsual: true };
+  return { text: because === undefined ? 'It is being deleted' : `It is being removed ${because}`, isUsual: true };
 }
 
 /** Explains a pod that has ended for good. */
@@ -58,19 +61,19 @@ function explainFailure({ spec, status = {} }: Pod): Reason | undefined {
   if (/^OutOf/.test(reason)) {
     const resource = reason.slice('OutOf'.length);
     return {
-      text: `${node} refused it: ${resource === 'pods' ? 'it is full' : `it has too little ${resource} left`}`,
+      text: `${node} rejected it: ${resource === 'pods' ? 'it is full' : `it has too little ${resource} left`}`,
       ...details,
     };
   }
   if (reason === 'DeadlineExceeded')
     return { text: `It ran longer than its ${spec.activeDeadlineSeconds} s (activeDeadlineSeconds)`, ...details };
   if (reason === 'Terminated' || reason === 'NodeShutdown')
-    return { text: `It ended with ${node}, which was shut down`, ...details };
-  if (reason === 'Preempting') return { text: `${node} ended it to make room for a critical pod`, ...details };
+    return { text: `It was terminated when ${node} shut down`, ...details };
+  if (reason === 'Preempting') return { text: `${node} preempted it to make room for a critical pod`, ...details };
   const why = textOf(conditionOf(status.conditions, 'DisruptionTarget')?.reason);
   const because = disruptions[why]?.replace('$node', node);
   if (because !== undefined) return { text: `It was removed ${because}`, ...details };
-  return message === '' ? undefined : { text: reason === '' ? message : `${node} ended it: ${message}` };
+  return message === '' ? undefined : { text: reason === '' ? message : `${node} terminated it: ${message}` };
 }
 
 const shortResources: Readonly<Record<string, string>> = {
@@ -82,9 +85,9 @@ const shortResources: Readonly<Record<string, string>> = {
 
 function describeEviction(message: string, node: string): string {
   const resource = /^The node was low on resource: ([\w-]+)/.exec(message)?.[1];
-  if (resource !== undefined) return `Evicted since ${node} was short of ${shortResources[resource] ?? resource}`;
+  if (resource !== undefined) return `Evicted because ${node} was low on ${shortResources[resource] ?? resource}`;
   const condition = /^The node had condition: \[(\w+)\]/.exec(message)?.[1];
-  if (condition !== undefined) return `${node} refused it: it has ${condition}`;
+  if (condition !== undefined) return `${node} rejected it: it has ${condition}`;
   const limit = /exceed(?:s|ed)\b.*\blimit\D*"?(\d+(?:\.\d+)?\w*)/.exec(message)?.[1];
   if (limit !== undefined) {
     const amount = /^\d+$/.test(limit) ? formatBytes(Number(limit)) : limit;
@@ -100,18 +103,19 @@ function explainPlace(pod: Pod, facts: ClusterFacts): Reason | undefined {
   if (schedulingGates.length > 0) {
     const names = joinNames(schedulingGates.map(({ name }) => name));
     return {
-      text: `It waits until its scheduling gate${schedulingGates.length === 1 ? '' : 's'} ${names} ${schedulingGates.length === 1 ? 'is' : 'are'} removed`,
+      text: `It is waiting until its scheduling gate${schedulingGates.length === 1 ? '' : 's'} ${names} ${schedulingGates.length === 1 ? 'is' : 'are'} removed`,
     };
   }
   const nominated = pod.status?.nominatedNodeName ?? '';
-  if (nominated !== '') return { text: `It waits for room on ${nominated}, where pods of lower priority are ending` };
+  if (nominated !== '')
+    return { text: `It is waiting for room on ${nominated}, where lower-priority pods are terminating` };
   const condition = conditionOf(pod.status?.conditions, 'PodScheduled');
   const message = textOf(condition?.message);
   if (message !== '') return explainScheduling(pod, message, facts);
   if (schedulerName !== 'default-scheduler')
-    return { text: `It waits for the scheduler ${schedulerName}, which has chosen no node yet` };
+    return { text: `It is waiting for the scheduler ${schedulerName}, which has not picked a node yet` };
   if (facts.hasLeader('scheduler') === false)
-    return { text: 'No kube-scheduler leads, so nobody chooses a node for it' };
+    return { text: 'No kube-scheduler is the leader, so it cannot be scheduled' };
   return { text: 'The scheduler is choosing a node', isUsual: true };
 }
 
@@ -128,7 +132,7 @@ function explainNode({ spec: { nodeName = '' } }: Pod, facts: ClusterFacts): Rea
 
 function describeNodeTrouble(name: string, power: 'on' | 'no kubelet' | 'no power'): string {
   if (power === 'no power') return `its node ${name} has no power`;
-  return power === 'no kubelet' ? `the kubelet of ${name} does not run` : `its node ${name} is not ready`;
+  return power === 'no kubelet' ? `the kubelet of ${name} is not running` : `its node ${name} is not ready`;
 }
 
 /** A load balancer needs a few health checks until it opens the readiness gate of a new pod, in ms. */
@@ -139,7 +143,7 @@ function explainRest({ metadata, spec, status }: Pod, facts: ClusterFacts): Reas
   const isTrue = (type: string) => conditionOf(status?.conditions, type)?.status === 'True';
   const gates = (spec.readinessGates ?? []).map(({ conditionType }) => conditionType).filter((type) => !isTrue(type));
   if (gates.length > 0) {
-    const text = `It waits for its readiness gate${gates.length === 1 ? '' : 's'} ${joinNames(gates)}`;
+    const text = `It is waiting for its readiness gate${gates.length === 1 ? '' : 's'} ${joinNames(gates)}`;
     const since = textOf(conditionOf(status?.conditions, 'ContainersReady')?.lastTransitionTime);
     return { text, ...(since !== '' && facts.now - fromRfc3339(since) < usualGateMs && { isUsual: true }) };
   }
@@ -149,6 +153,6 @@ function explainRest({ metadata, spec, status }: Pod, facts: ClusterFacts): Reas
   // The kubelet has not seen yet that the gates are open.
   if (message !== '') return { text: message, ...(spec.readinessGates !== undefined && { isUsual: true }) };
   if (status?.containerStatuses === undefined)
-    return { text: `The kubelet of ${spec.nodeName} has not begun with it yet`, isUsual: true };
+    return { text: `The kubelet of ${spec.nodeName} has not started it yet`, isUsual: true };
   return { text: 'It is starting', isUsual: true };
 }

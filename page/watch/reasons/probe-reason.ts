@@ -58,7 +58,7 @@ function describeFailure(message: string): string {
   const status = /^HTTP probe failed with statuscode: (\d+)/.exec(cause)?.[1];
   if (status !== undefined) return `HTTP ${status}`;
   const port = /dial tcp \S*:(\d+): connect: connection refused/.exec(cause)?.[1];
-  if (port !== undefined) return `nothing listens on port ${port}`;
-  if (/context deadline exceeded|timed out|i\/o timeout/.test(cause)) return 'it got no answer in time';
+  if (port !== undefined) return `nothing is listening on port ${port}`;
+  if (/context deadline exceeded|timed out|i\/o timeout/.test(cause)) return 'it timed out';
   return cause;
 }

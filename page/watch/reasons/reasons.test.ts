@@ -99,14 +99,14 @@ describe('a pod says why it is not ready', () => {
         ...unplaced(`0/2 nodes are available: 2 Insufficient cpu.${noPreemption}`),
         container: { resources: { requests: { cpu: '64' } } },
       },
-      'No node has 64 free CPUs: the largest free room is 4 on node-1',
+      'No node has 64 free CPUs: the most available is 4 on node-1',
     ],
     [
       {
         ...unplaced('0/2 nodes are available: 2 Insufficient memory.'),
         container: { resources: { requests: { memory: '100Gi' } } },
       },
-      'No node has 100Gi of free memory: the largest free room is 8Gi on node-1',
+      'No node has 100Gi of free memory: the most available is 8Gi on node-1',
     ],
     [
       // There is room by now, and the scheduler will look again.
@@ -131,7 +131,7 @@ describe('a pod says why it is not ready', () => {
         ...unplaced('0/3 nodes are available: 1 Too many pods, 2 Insufficient cpu.'),
         container: { resources: { requests: { cpu: '2' } } },
       },
-      'No node fits: 1 node has as many pods as it may, 2 nodes have less than 2 free CPUs',
+      'No node fits: 1 node has reached the pod limit, 2 nodes have less than 2 free CPUs',
     ],
     [unplaced('0/2 nodes are available: 2 node(s) do something new.'), 'No node fits: node(s) do something new'],
     [unplaced('no nodes available to schedule pods'), 'The cluster has no nodes'],
@@ -141,15 +141,15 @@ describe('a pod says why it is not ready', () => {
     ],
     [
       { spec: { nodeName: undefined, schedulingGates: [{ name: 'example.com/quota' }] } },
-      'It waits until its scheduling gate example.com/quota is removed',
+      'It is waiting until its scheduling gate example.com/quota is removed',
     ],
     [
       { spec: { nodeName: undefined }, status: { nominatedNodeName: 'node-2' } },
-      'It waits for room on node-2, where pods of lower priority are ending',
+      'It is waiting for room on node-2, where lower-priority pods are terminating',
     ],
     [
       { spec: { nodeName: undefined, schedulerName: 'mine' } },
-      'It waits for the scheduler mine, which has chosen no node yet',
+      'It is waiting for the scheduler mine, which has not picked a node yet',
     ],
     // Its image, its configuration, its volumes.
     [
@@ -164,13 +164,13 @@ describe('a pod says why it is not ready', () => {
         ...waiting('ImagePullBackOff', 'Back-off pulling image "nginx:1.27"'),
         events: [['Failed', 'Failed to pull image "nginx:1.27": rpc error: dial tcp 1.2.3.4:443: i/o timeout']],
       },
-      'The registry of nginx:1.27 does not answer',
+      'The registry of nginx:1.27 is not responding',
     ],
     [waiting('ErrImagePull', 'something new'), 'The image nginx:1.27 cannot be pulled'],
-    [waiting('InvalidImageName', 'no name'), 'nginx:1.27 is no name of an image'],
+    [waiting('InvalidImageName', 'no name'), 'nginx:1.27 is not a valid image name'],
     [
       waiting('ErrImageNeverPull', 'x'),
-      'The image nginx:1.27 is not on node-1, and the pod forbids to pull it (imagePullPolicy: Never)',
+      'The image nginx:1.27 is not on node-1, and the pod forbids pulling it (imagePullPolicy: Never)',
     ],
     [waiting('CreateContainerConfigError', 'configmap "missing" not found'), 'The ConfigMap missing does not exist'],
     [
@@ -183,7 +183,7 @@ describe('a pod says why it is not ready', () => {
         ...waiting('ContainerCreating'),
         events: [['FailedMount', 'MountVolume.SetUp failed for volume "d" : secret "absent" not found']],
       },
-      'The Secret absent does not exist, which its volume d needs',
+      'The Secret absent, which its volume d needs, does not exist',
     ],
     [{ ...waiting('ContainerCreating'), events: [['Pulling', 'x']] }, 'The image nginx:1.27 is being pulled'],
     // Its containers end.
@@ -195,17 +195,14 @@ describe('a pod says why it is not ready', () => {
       crashed({ reason: 'OOMKilled', exitCode: 137 }, 1),
       'Its container was killed since node-1 ran out of memory, and was restarted once',
     ],
-    [crashed({ reason: 'Error', exitCode: 3 }), 'Its container ended with exit code 3, and was restarted 3 times'],
-    [
-      crashed({ reason: 'Completed', exitCode: 0 }),
-      'Its container ended by itself, without an error, and was restarted 3 times',
-    ],
+    [crashed({ reason: 'Error', exitCode: 3 }), 'Its container exited with code 3, and was restarted 3 times'],
+    [crashed({ reason: 'Completed', exitCode: 0 }), 'Its container exited without an error, and was restarted 3 times'],
     [
       {
         ...crashed({ exitCode: 137, reason: 'Error', finishedAt: '2026-01-01T00:00:01Z' }),
         events: [['Killing', 'Container web failed liveness probe, will be restarted']],
       },
-      'Its container was stopped since its liveness probe failed, and was restarted 3 times',
+      'Its container was stopped because its liveness probe failed, and was restarted 3 times',
     ],
     // It runs, and is not ready.
     [
@@ -222,7 +219,7 @@ describe('a pod says why it is not ready', () => {
         container: { readinessProbe: {} },
         events: [['Unhealthy', 'Readiness probe failed: dial tcp 10.244.3.2:81: connect: connection refused', 99]],
       },
-      'Its readiness probe has failed at least 25 times: nothing listens on port 81',
+      'Its readiness probe has failed at least 25 times: nothing is listening on port 81',
     ],
     [{ ...running(false), container: { startupProbe: {} } }, 'Its startup probe has not succeeded yet'],
     [
@@ -230,7 +227,7 @@ describe('a pod says why it is not ready', () => {
         spec: { readinessGates: [{ conditionType: 'example.com/lb' }] },
         status: { phase: 'Running', containerStatuses: [{ name: 'web', ready: true }] },
       },
-      'It waits for its readiness gate example.com/lb',
+      'It is waiting for its readiness gate example.com/lb',
     ],
     // It is over, or its node is.
     [
@@ -241,11 +238,11 @@ describe('a pod says why it is not ready', () => {
           message: 'The node was low on resource: memory. Threshold quantity: 100Mi.',
         },
       },
-      'Evicted since node-1 was short of memory',
+      'Evicted because node-1 was low on memory',
     ],
     [
       { status: { phase: 'Failed', reason: 'OutOfcpu', message: 'x' } },
-      'node-1 refused it: it has too little cpu left',
+      'node-1 rejected it: it has too little cpu left',
     ],
     [{ status: { phase: 'Failed', reason: 'New', message: 'something new' } }, 'node-1 ended it: something new'],
     [{ spec: { nodeName: 'dark' } }, 'Its node dark has no power'],
@@ -253,11 +250,11 @@ describe('a pod says why it is not ready', () => {
       {
         metadata: { deletionTimestamp: startedAt, deletionGracePeriodSeconds: 0, finalizers: ['example.com/cleanup'] },
       },
-      'It is deleted, but stays until its finalizer example.com/cleanup is removed',
+      'It is being deleted, but remains until its finalizer example.com/cleanup is removed',
     ],
     [
       { spec: { nodeName: 'dark' }, metadata: { deletionTimestamp: startedAt } },
-      'Its deletion cannot finish, as its node dark has no power',
+      'Its deletion cannot finish, because its node dark has no power',
     ],
     // Where nothing is known, Kubernetes's own words stand.
     [{ events: [['FailedSomehow', 'something new']] }, 'FailedSomehow: something new'],

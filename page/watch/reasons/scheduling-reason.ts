@@ -15,42 +15,38 @@ const countedPattern = /^(\d+) (.*)$/s;
 type RefusalWords = readonly [pattern: RegExp, none: string, some: string];
 
 const refusals: readonly RefusalWords[] = [
-  [/^Too many pods$/, 'has room for one more pod', 'have as many pods as they may'],
+  [/^Too many pods$/, 'has room for one more pod', 'have reached the pod limit'],
   [
     /^node\(s\) didn't match Pod's node affinity\/selector$/,
-    'has the labels that it asks for$labels',
-    'do not have the labels that it asks for$labels',
+    'has the labels that it requires$labels',
+    'do not have the labels that it requires$labels',
   ],
-  [/^node\(s\) didn't match the requested node name$/, 'has the name that it asks for', 'have another name'],
+  [/^node\(s\) didn't match the requested node name$/, 'has the name that it requires', 'have a different name'],
   [
     /^node\(s\) had untolerated taint/,
-    'is open to it: all have a taint that it does not tolerate',
+    'accepts it: all have a taint that it does not tolerate',
     'have a taint that it does not tolerate',
   ],
-  [/^node\(s\) were unschedulable$/, 'takes new pods: all are cordoned', 'are cordoned'],
+  [/^node\(s\) were unschedulable$/, 'accepts new pods: all are cordoned', 'are cordoned'],
   [
     /^node\(s\) didn't match pod anti-affinity rules$/,
-    'is free of the pods that it keeps away from (anti-affinity)',
-    'run pods that it keeps away from',
+    'satisfies its pod anti-affinity',
+    'do not satisfy its pod anti-affinity',
   ],
   [
     /^node\(s\) didn't satisfy existing pods anti-affinity rules$/,
-    'is free of pods that keep away from it (anti-affinity)',
-    'run pods that keep away from it',
+    'satisfies the anti-affinity of existing pods',
+    'run pods whose anti-affinity excludes it',
   ],
-  [
-    /^node\(s\) didn't match pod affinity rules$/,
-    'runs the pods that it wants to be near (affinity)',
-    'do not run the pods that it wants to be near',
-  ],
+  [/^node\(s\) didn't match pod affinity rules$/, 'satisfies its pod affinity', 'do not satisfy its pod affinity'],
   [
     /^node\(s\) didn't match pod topology spread constraints/,
-    'can take it without an uneven spread (topology spread constraints)',
-    'would make the spread of its pods uneven',
+    'satisfies its topology spread constraints',
+    'do not satisfy its topology spread constraints',
   ],
   [
     /^node\(s\) didn't have free ports for the requested pod ports$/,
-    'has the host port free that it asks for',
+    'has its host port free',
     'have its host port in use',
   ],
   [/^node\(s\) had volume node affinity conflict$/, 'can reach its volume', 'cannot reach its volume'],
@@ -59,7 +55,7 @@ const refusals: readonly RefusalWords[] = [
     'has a volume for it',
     'have no volume that fits its claim',
   ],
-  [/^node\(s\) exceed max volume count$/, 'can take one more volume', 'have as many volumes as they may'],
+  [/^node\(s\) exceed max volume count$/, 'can attach another volume', 'have reached the volume limit'],
 ];
 
 /** Explains the message of the condition `PodScheduled`. */
@@ -96,7 +92,7 @@ function describeRoom(pod: Pod, resource: string, all: number, facts: ClusterFac
   if (largest === undefined || largest.amount >= needed) return text;
   const amount = textBefore(formatAmount(resource, largest.amount), ' ');
   if (largest.amount <= 0) return `${text}: ${all === 1 ? 'its only node' : 'every node'} has none left`;
-  return `${text}: the largest free room is ${amount} on ${largest.node}`;
+  return `${text}: the most available is ${amount} on ${largest.node}`;
 }
 
 function describeSome(pod: Pod, count: number, reason: string): string {
@@ -117,7 +113,6 @@ const singulars: readonly (readonly [RegExp, string])[] = [
   [/^are /, 'is '],
   [/^do not /, 'does not '],
   [/^run /, 'runs '],
-  [/as they may$/, 'as it may'],
 ];
 
 function singular(text: string): string {

@@ -51,7 +51,7 @@ function explainRollout(message: string, explainPods: (replicaSet: string) => Re
   const replicaSet = /^ReplicaSet "([^"]+)"/.exec(message)?.[1];
   const cause = replicaSet === undefined ? undefined : explainPods(replicaSet);
   if (cause === undefined) return { text: 'Its rollout is stuck: the new pods are not ready in time', message };
-  return { text: `Its rollout is stuck, as a new pod is not ready: ${cause.text}`, message };
+  return { text: `Its rollout is stuck, because a new pod is not ready: ${cause.text}`, message };
 }
 
 /** Returns how many pods an owner wants that do not exist. */

@@ -40,5 +40,5 @@ export function timeoutStatusOf(body: unknown): SpanStatus {
   const { reason = 'deadline' } = (body ?? {}) as RefusalLike;
   return reason === 'refused'
     ? { type: 'refused', message: 'nothing lives there', isServerError: true }
-    : { type: 'deadline', message: 'no answer within the deadline', isServerError: true };
+    : { type: 'deadline', message: 'no reply before the deadline', isServerError: true };
 }

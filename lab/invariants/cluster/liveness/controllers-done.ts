@@ -16,7 +16,7 @@ import type { LivenessProperty } from './liveness-property.ts';
 export const controllersDone: LivenessProperty = {
   name: "in the end every controller's status equals its spec",
   checks:
-    'ReplicationControllers, ReplicaSets and Jobs have their pods and report them; Deployments, StatefulSets and DaemonSets have carried out their newest generation',
+    'ReplicationControllers, ReplicaSets and Jobs have their pods and report them; Deployments, StatefulSets and DaemonSets have rolled out their latest generation',
   missing: (objects, isHindered = () => false) => {
     const pods = countPods(objects);
     const free = <T extends KubernetesObject>(resource: string) =>
@@ -35,7 +35,7 @@ export const controllersDone: LivenessProperty = {
       const { currentNumberScheduled = 0, desiredNumberScheduled = 0 } = one.status ?? {};
       const fault =
         staleGeneration(one) ??
-        (currentNumberScheduled < desiredNumberScheduled ? 'lacks a pod on some node' : undefined);
+        (currentNumberScheduled < desiredNumberScheduled ? 'is missing a pod on some node' : undefined);
       if (fault !== undefined) return `DaemonSet ${key} ${fault}`;
     }
     const sets = sumSets(objects);
@@ -85,14 +85,14 @@ function stuckReplicas({ spec, status }: StatefulSet): string | undefined {
 }
 
 function wrongCount(reported = 0, actual = 0): string | undefined {
-  return reported === actual ? undefined : `says that it has ${reported} pods, not ${actual}`;
+  return reported === actual ? undefined : `reports ${reported} pods, not ${actual}`;
 }
 
 function staleGeneration({ metadata, status }: KubernetesObject & { status?: { observedGeneration?: number } }) {
   const { generation = 0 } = metadata;
   const { observedGeneration = 0 } = status ?? {};
   return observedGeneration < generation
-    ? `was seen at generation ${observedGeneration}, not ${generation}`
+    ? `has observedGeneration ${observedGeneration}, not ${generation}`
     : undefined;
 }
 

@@ -46,18 +46,18 @@ const podFaultReasons = new Set([
 function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
   const { metadata, spec, status } = pod;
   if (metadata.deletionTimestamp !== undefined) {
-    return metadata.finalizers?.length ? undefined : 'was deleted and is still there';
+    return metadata.finalizers?.length ? undefined : 'was deleted but still exists';
   }
   if (status?.phase !== 'Pending') return undefined;
   if (spec.nodeName === undefined) {
     const node = isSimple(pod) && nodeFor(pod, objects);
-    return node ? `waits for a node, and ${node} would do` : undefined;
+    return node ? `is unscheduled, although it fits on ${node}` : undefined;
   }
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const isOwnFault = containers.some(({ state }) => podFaultReasons.has(state?.waiting?.reason ?? ''));
   return isOwnFault || isRunningInit(pod) || waitsForDisk(pod, objects)
     ? undefined
-    : `is on ${spec.nodeName} and does not run`;
+    : `is on ${spec.nodeName} but is not running`;
 }
 
 /** Returns whether an init container runs. It may take any time. */

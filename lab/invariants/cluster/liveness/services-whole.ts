@@ -15,7 +15,7 @@ export const servicesWhole: LivenessProperty = {
       if (service.spec.selector === undefined || service.spec.type === 'ExternalName') continue;
       if (isHindered(service.metadata.uid)) continue;
       const missed = readyPods(service, objects).find(([, ip]) => !addresses.get(key)?.has(ip));
-      if (missed) return `Service ${key} does not lead to pod ${missed[0]}`;
+      if (missed) return `Service ${key} does not route to pod ${missed[0]}`;
     }
     return undefined;
   },

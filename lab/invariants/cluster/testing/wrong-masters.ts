@@ -55,7 +55,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     story: story(`${database}\n  - after: 5s\n    delete: pod/db-0`, '30s'),
     says: [
       'no two pods of a StatefulSet have one name at once',
-      /^pod default\/db-0 runs on node-\d, and another of that name on node-\d still$/,
+      /^pod default\/db-0 is running on node-\d while another pod of that name is still running on node-\d$/,
     ],
   },
   {
@@ -133,7 +133,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     ),
     says: [
       'an update replaces exactly the version that it names',
-      /^revision \d+ of \S+controllers\/default\/web was confirmed to \S+, which replaced \d+, but it replaced \d+$/,
+      /^revision \d+ of \S+controllers\/default\/web was confirmed to \S+ as replacing \d+, but it replaced \d+$/,
     ],
   },
   {
@@ -167,7 +167,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         type === 'object.create' && /[b-d]$/.test(body.name) ? 0 : self.request(to, type, body, options),
     })),
     story: story(pod('web'), '10s'),
-    says: ['in the end all feasible pods run', /^pod default\/web waits for a node, and node-\d would do$/],
+    says: ['in the end all feasible pods run', /^pod default\/web is unscheduled, although it fits on node-\d$/],
   },
   {
     wrong: 'nobody makes the volumes that are claimed',
@@ -187,7 +187,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]`,
       '10s',
     ),
-    says: ['in the end all feasible pods run', /^pod default\/db waits for a node, and node-\d would do$/],
+    says: ['in the end all feasible pods run', /^pod default\/db is unscheduled, although it fits on node-\d$/],
   },
   {
     wrong: 'a Service does not hear of its pods',
@@ -195,7 +195,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       body.object?.endpoints === undefined ? body : { ...body, object: { ...body.object, endpoints: [] } },
     ),
     story: story(service + pod('web'), '10s'),
-    says: ['in the end every ready pod is in the endpoints of its Services', /^Service default\/web does not lead to /],
+    says: [
+      'in the end every ready pod is in the endpoints of its Services',
+      /^Service default\/web does not route to /,
+    ],
   },
   {
     wrong: 'a scheduler that starts anew does not count the pods that are there',
@@ -243,7 +246,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     for: 1s${controller(9).replace('\n  -', '\n  - after: 2s\n   ')}`,
       '60s',
     ),
-    says: ["every informer's cache equals etcd at its revision", /^c\.\S+informer\.\S+, which knows /],
+    says: ["every informer's cache equals etcd at its revision", /^c\.\S+informer\.\S+, which has cached /],
   },
   {
     wrong: 'an API server cannot read the objects of Services',

@@ -70,7 +70,7 @@ export const nodeMutants: readonly ClusterMutant[] = [
         type === 'object.delete' ? 0 : self.request(to, type, body, options),
     })),
     story: story(`${pod('web')}\n  - after: 5s\n    delete: pod/web`, '20s'),
-    says: ['in the end all feasible pods run', /^pod default\/web was deleted and is still there$/],
+    says: ['in the end all feasible pods run', /^pod default\/web was deleted but still exists$/],
   },
   {
     wrong: 'kube-proxy overlooks it when endpoints change',

@@ -63,7 +63,7 @@ end: 1m
   consoleReporter(paper).end(outcome);
   expect(printed.filter((line) => /behind: node node-2/.test(line))).toEqual([
     '0:20.0   the rest   nothing     clock 1h behind: node node-2',
-    '! 0:20.0  took no effect: clock 1h behind: node node-2',
+    '! 0:20.0  had no effect: clock 1h behind: node node-2',
   ]);
 });
 

@@ -93,7 +93,7 @@ story:
       "kube-scheduler placed web on node-1",
       "kubelet pulled a on node-1",
       "kubelet started web on node-1",
-      "story all that was applied is ready, all that was applied is ready again",
+      "story everything applied is ready, everything applied is ready again",
       "story refuse with 429 the first 2 requests for configmaps of everybody",
       "story kubectl apply: pod/late",
       "kube-scheduler placed late on node-1",

@@ -79,16 +79,16 @@ test('each claim is evaluated in its own phases, and a violation has its time an
   expect(passed).toBe(false);
   expect(verdicts.map(({ expected, holds, seen }) => [expected, holds, seen])).toEqual([
     ['never two databases', false, '2 <= 1 is not so (one, two)'],
-    ['always a database', true, expect.stringMatching(/^so at each of \d+ looks$/)],
-    ['nodes are given up only because of the fault', true, expect.stringMatching(/^so at each of \d+ looks$/)],
+    ['always a database', true, expect.stringMatching(/^true at all \d+ checks$/)],
+    ['nodes are given up only because of the fault', true, expect.stringMatching(/^true at all \d+ checks$/)],
     ['one pod is placed', false, '2 such messages'],
-    ['somebody has made a controller', false, 'it never became so: rc/none is not there'],
+    ['somebody has made a controller', false, 'it never became true: rc/none is not there'],
     ['both nodes are back', true, '2 such nodes (node-1, -2)'],
     ['there are five', false, '1 such pod (one)'],
   ]);
   expect(verdicts[0]?.atMs).toBeGreaterThan(20_000);
   expect(verdicts[0]?.atMs).toBeLessThan(25_000);
-  expect(lines).toContain('not so any more: never two databases: 2 <= 1 is not so (one, two)');
+  expect(lines).toContain('no longer true: never two databases: 2 <= 1 is not so (one, two)');
   expect(sometimes).toEqual([
     { expected: 'a node is given up', seen: '1 such node (node-1)', atMs: expect.any(Number) },
     { expected: 'there are three', seen: '1 > 2 is not so (one)' },

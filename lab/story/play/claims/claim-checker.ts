@@ -28,7 +28,7 @@ export class ClaimChecker {
     // What etcd has committed stays true while no API server serves.
     const conditionContext = { ...context, isServed: () => true };
     const { always = [], sometimes = [], eventually = [], measure = [] } = context.story;
-    const warn = (name: string, seen: string) => addToTimeline(context, 'bad', `not so any more: ${name}: ${seen}`);
+    const warn = (name: string, seen: string) => addToTimeline(context, 'bad', `no longer true: ${name}: ${seen}`);
     this.#always = always.map((claim) => new WatchedClaim(conditionContext, claim, warn));
     this.#sometimes = sometimes.map((claim) => new WatchedClaim(conditionContext, claim));
     this.#eventually = eventually.map((one) => {
@@ -95,9 +95,9 @@ export class ClaimChecker {
     const result = { expected: name, weight, holds: true, atMs: engine.now() - startMs };
     if (violation !== undefined)
       return { ...result, holds: false, seen: violation.seen, atMs: violation.atMs - startMs };
-    if (evaluations === 0) return { ...result, seen: 'there was no such time' };
-    if (firstTrue === undefined) return { ...result, holds: false, seen: `it never became so: ${seen}` };
-    return { ...result, seen: `so at each of ${evaluations.toLocaleString('en-US')} looks` };
+    if (evaluations === 0) return { ...result, seen: 'there was no moment at which to check it' };
+    if (firstTrue === undefined) return { ...result, holds: false, seen: `it never became true: ${seen}` };
+    return { ...result, seen: `true at all ${evaluations.toLocaleString('en-US')} checks` };
   }
 
   /** The time counts from the end of the last fault at the earliest, since its effects may take a while to show. */

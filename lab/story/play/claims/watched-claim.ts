@@ -35,7 +35,7 @@ export class WatchedClaim {
   violation: TimedObservation | undefined;
   /** Since when it has held without a break, in ms since the epoch; undefined while it does not. */
   trueSinceMs: number | undefined;
-  #latest: ConditionResult = { holds: false, seen: 'nobody has looked yet' };
+  #latest: ConditionResult = { holds: false, seen: 'not checked yet' };
   readonly #context: ConditionContext;
   readonly #condition: Condition;
   #wasEverTrue = false;

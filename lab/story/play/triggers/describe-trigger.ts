@@ -28,7 +28,7 @@ export function describeTrigger({
     ];
     return ['a message', message, ...details.filter((detail) => detail !== undefined), 'comes'].join(' ') + times;
   }
-  const is = writing === undefined ? 'is written' : 'is to be written';
+  const is = writing === undefined ? 'is written' : 'is about to be written';
   const object = writing ?? written;
   if (field === undefined) return `${object} ${is}${times}`;
   const as = value === undefined ? '' : ` as ${textOf(value)}`;

@@ -361,7 +361,7 @@ test('troupe import repeats the pods of a kube-scheduler-simulator record', asyn
 describe('troupe import', () => {
   test('refuses an unknown format with a fix', async () => {
     expect((await importFile('letter.txt', 'Dear all,')).code).toBe(1);
-    expect(output.err).toContain('letter.txt: is not in a known format\n    fix: name one of simkube, audit');
+    expect(output.err).toContain('letter.txt: is not in a known format\n    fix: pass one of simkube, audit');
     expect(await runTroupe(['import', join(folder, 'nowhere')])).toBe(1);
     expect(output.err).toContain('nowhere: there is no such file');
   });

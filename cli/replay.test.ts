@@ -57,7 +57,7 @@ describe('troupe replay', () => {
     expect(await runTroupe(['replay', path, '--actor', 'master.ectd.0'])).toBe(1);
     expect(output.err).toContain('fix: did you mean "master.etcd.0"?');
     expect(await runTroupe(['replay', inputs])).toBe(1);
-    expect(output.err).toContain(`troupe rerun ${inputs} --record more.troupe --level messages`);
+    expect(output.err).toContain(`troupe trace rerun ${inputs} --record more.troupe --level messages`);
     expect(await runTroupe(['replay'])).toBe(2);
   });
 });

@@ -50,13 +50,13 @@ describe('troupe diff', () => {
   test('exits with 2, not 1, when the traces cannot be compared', async () => {
     const [inputs, text] = [join(folder, 'inputs'), join(folder, 'text')];
     recordShortStory(inputs, { level: 'inputs' });
-    writeFileSync(text, 'no trace');
+    writeFileSync(text, 'not a trace');
     expect(await runTroupe(['diff', a])).toBe(2);
     expect(await runTroupe(['diff', a, join(folder, 'nowhere')])).toBe(2);
     expect(await runTroupe(['diff', a, text])).toBe(2);
     expect(await runTroupe(['diff', inputs, a])).toBe(2);
     expect(output.out).toBe('');
-    expect(output.err).toContain('nowhere: is not there\n    fix: ');
-    expect(output.err).toContain(`fix: troupe rerun ${inputs} --record more.troupe`);
+    expect(output.err).toContain('nowhere: does not exist\n    fix: ');
+    expect(output.err).toContain(`fix: troupe trace rerun ${inputs} --record more.troupe`);
   });
 });

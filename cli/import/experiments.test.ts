@@ -377,7 +377,7 @@ test.each([
     output.err = '';
     expect(await runTroupe(command)).toBe(1);
     expect(output.err).toMatch(
-      new RegExp(`^\\S+foreign.yaml: is an? .*${tool}, which Troupe cannot run\n.*as steps of a story`),
+      new RegExp(`^\\S+foreign.yaml: is a ${tool} .*, which Troupe cannot run\n.*as steps of a story`),
     );
   }
 });

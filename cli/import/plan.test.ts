@@ -195,7 +195,7 @@ describe('a real cluster, from what kubectl get prints', () => {
     const db = workload('StatefulSet', 'db', { serviceName: 'db', volumeClaimTemplates: [storage] });
     const story = await importPlan('load.yaml', node('a', {}), ...objects, agent, done, db, ...classes);
     expect(output.out).toContain('left out  1 Job: because they had terminated');
-    expect(output.out).toContain('left out  1 Secret values: as they are secret');
+    expect(output.out).toContain('left out  1 Secret values: because they are secret');
     const changes = readFileSync(story.replace(/yaml$/, 'changes.jsonl'), 'utf8');
     expect(changes).not.toContain('aHVudGVyMg');
     output.out = '';
@@ -256,7 +256,7 @@ describe('a real cluster, from what kubectl get prints', () => {
       spec: { nodeName: 'a', containers: [{ name: 'p', image: 'p', resources: { requests: { cpu: '100m' } } }] },
     };
     const story = await importPlan('static.yaml', node('a', {}), proxy, web(1));
-    expect(output.out).toContain('left out  1 Pod: as they are static pods');
+    expect(output.out).toContain('left out  1 Pod: because they are static pods');
     expect(storyOf(story).cluster?.nodes).toEqual([{ count: 1, capacity: { cpu: '3900m', memory: '8Gi', pods: '4' } }]);
   });
 

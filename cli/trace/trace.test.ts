@@ -105,7 +105,7 @@ describe('troupe trace', () => {
     const other = join(folder, 'pod.yaml');
     writeFileSync(other, 'kind: Pod\n'.repeat(20));
     expect(await runTroupe(['trace', 'info', other])).toBe(1);
-    expect(output.err).toMatch(/pod\.yaml: is no trace.*\n {4}fix: /);
+    expect(output.err).toMatch(/pod\.yaml: is not a trace.*\n {4}fix: /);
     expect(await runTroupe(['trace', 'look', path])).toBe(2);
     expect(await runTroupe(['trace', 'cat'])).toBe(2);
     expect(await runTroupe(['trace', 'cat', path, '--from', 'soon'])).toBe(2);

@@ -70,7 +70,7 @@ describe('troupe walk until', () => {
     expect(await refused('until apiserver takes pod.bound')).toContain('does not come in this trace');
     expect(await refused('until tomorrow')).toContain('ACTOR enters STATE');
     expect(await refused('nxt')).toContain('did you mean');
-    expect(await refused('actor informer')).toContain('can be');
+    expect(await refused('actor informer')).toContain('could mean');
     expect(await refused('get pots')).toContain('did you mean "pods"?');
   });
 });
@@ -119,6 +119,6 @@ test('troupe walk first plays the run again if the trace has only inputs', async
 
 test('troupe walk --page names a file that is no trace, without a stack', async () => {
   expect(await runTroupe(['walk', import.meta.filename, '--page'])).toBe(1);
-  expect(output.err).toContain('is no trace');
+  expect(output.err).toContain('is not a trace');
   expect(output.err).not.toContain('    at ');
 });

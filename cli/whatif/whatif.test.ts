@@ -106,7 +106,7 @@ describe('troupe whatif', () => {
     expect(await refused(...at, '--fault', 'crsh: { node: node-1 }')).toEqual([1, 'fix: did you mean "crash"?']);
     expect(await refused(...at, '--fault', 'vaporize: all')).toEqual([
       1,
-      expect.stringMatching(/^fix: there are apply, /),
+      expect.stringMatching(/^fix: the actions are apply, /),
     ]);
     expect(await refused(...at, '--fault', 'crash: { node: node-9 }')).toEqual([1, expect.stringContaining('node-1')]);
     expect(await refused(...at, '--set', 'kubelt.x=1')).toEqual([1, 'fix: did you mean "kubelet"?']);

@@ -76,11 +76,7 @@ export class DataFolder<Requested> {
     const content = this.readJson(descriptionFile) as ClusterDescription<Requested> | undefined;
     if (content !== undefined && content.format !== format) {
       const what = `has format ${content.format}, but this version of Troupe reads format ${format}`;
-      throw new DataError(
-        join(this.path, descriptionFile),
-        what,
-        `use the version of Troupe that wrote it (${content.version})`,
-      );
+      throw new DataError(join(this.path, descriptionFile), what, `use Troupe ${content.version}, which wrote it`);
     }
     return content;
   }

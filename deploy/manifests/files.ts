@@ -50,7 +50,5 @@ function suggestionFor(file: string, files: Files): string {
     files.kindOf(folder) === 'folder'
       ? closestWord(file.slice(folder === '.' ? 0 : folder.length + 1), files.list(folder))
       : undefined;
-  return close === undefined
-    ? 'paths are relative to the file that contains them'
-    : `did you mean "${join(folder, close)}"?`;
+  return close === undefined ? 'paths are relative to this file' : `did you mean "${join(folder, close)}"?`;
 }

@@ -226,7 +226,7 @@ describe('a value that is not an API object is refused:', () => {
     [
       'apiVersion: v1\nkind: Replicationcontroler\nmetadata: {name: a}',
       'a.yaml:2:1: Replicationcontroler "a": no matches for kind "Replicationcontroler" in version "v1"',
-      'do you mean "ReplicationController"?',
+      'did you mean "ReplicationController"?',
     ],
     [
       'apiVersion: v1\nkind: Deploymnt\nmetadata: {name: a}',
@@ -346,9 +346,9 @@ describe('manifests from paths', () => {
   test('are refused for a missing path, and for a folder without manifests', () => {
     const file = (name: string) => join(folder, name);
     expect(readManifests(['al', 'none', 'quite-another'], { from: folder }).problems.map(formatProblem)).toEqual([
-      `${file('al')}: the path "al" does not exist\n    fix: do you mean "${file('all')}"?`,
+      `${file('al')}: the path "al" does not exist\n    fix: did you mean "${file('all')}"?`,
       `${file('none')}: the folder contains no manifests: recognized file extensions are [.json .yaml .yml]\n    fix: pass the files themselves, or another folder`,
-      `${file('quite-another')}: the path "quite-another" does not exist\n    fix: paths are relative to the file that contains them`,
+      `${file('quite-another')}: the path "quite-another" does not exist\n    fix: paths are relative to this file`,
     ]);
     expect(() => loadManifests(['al'], { from: folder })).toThrow(ManifestError);
   });

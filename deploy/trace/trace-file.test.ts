@@ -176,7 +176,7 @@ describe('a damaged trace', () => {
     expect(() => read(bytes)).toThrow(
       /run\.troupe is a trace in format 7; this version of Troupe reads formats 3 to 5/,
     );
-    expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is no trace/);
+    expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is not a trace/);
     expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/is not there/);
   });
 });

@@ -100,7 +100,7 @@ export function writeKubeconfig(path: string, access: KubeconfigEntry): void {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     if (code === 'EEXIST')
-      throw new KubeconfigError(path, 'is locked', `if no kubectl is using it, remove ${path}.lock`);
+      throw new KubeconfigError(path, 'is locked', `if kubectl is not running, delete ${path}.lock`);
     throw new KubeconfigError(path, `cannot be written: ${message}`, 'choose another file with --kubeconfig');
   }
 }

@@ -88,7 +88,7 @@ describe('programs', () => {
     ],
     [
       'probes',
-      'asks 169.254.20.10',
+      'targets 169.254.20.10',
       [deployment('a', { livenessProbe: { httpGet: { port: 80, host: '169.254.20.10' } } })],
     ],
     ['ports', 'targets port 81', [deployment('a'), service('a', { ports: [{ port: 81 }] })]],

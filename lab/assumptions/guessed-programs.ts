@@ -69,9 +69,7 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
       (httpGet.path ?? '/') !== '/' &&
       !program.ingressController
     )
-      texts.push(
-        `a probe of ${owner} requests ${httpGet.path} from ${withoutVersion(image)}; that path is assumed to exist`,
-      );
+      texts.push(`a probe of ${owner} asks ${withoutVersion(image)} for ${httpGet.path}, which is assumed to exist`);
   }
   return texts.map((text) => ({ name: 'probes', subject: owner, text }));
 }

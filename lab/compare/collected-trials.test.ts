@@ -32,7 +32,7 @@ test('a study ends when its interval is narrow enough, after the same seeds in w
 });
 
 test('a precision that does not fit the measure, and a measure that does not exist, end the study with its first trials', () => {
-  expect(() => playUntil('5s', tasks)).toThrow('--until 5s: has the wrong unit for the measure "visitors: lost"');
+  expect(() => playUntil('5s', tasks)).toThrow('--until 5s: has the wrong unit for "visitors: lost"');
   const misspelt = new CollectedTrials(['a'], [], { range, measure: 'visitors: los', until: undefined });
   expect(() => misspelt.add(0, trialThatLost(1, 3))).toThrow('did you mean "visitors: lost"?');
 });

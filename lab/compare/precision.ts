@@ -42,10 +42,7 @@ function widestInterval({ name, unit, results }: ComparedMeasure, { text, kind, 
     : unit === 'number'
       ? 'for example, --until 10'
       : 'for example, --until 5s';
-  throw new InputError(
-    [{ file: `--until ${text}`, what: `has the wrong unit for the measure "${name}"`, fix }],
-    'bad-usage',
-  );
+  throw new InputError([{ file: `--until ${text}`, what: `has the wrong unit for "${name}"`, fix }], 'bad-usage');
 }
 
 /**

@@ -29,7 +29,7 @@ test.each([
   [['cluster.nodes'], 'is not path=value,value'],
   [['cluster.nodes=1,,2'], 'has an empty value'],
   [['cluster.nodes=1,1'], 'has the value 1 twice'],
-  [['cluster.nodes=1', 'cluster.nodes=2'], 'is there twice'],
+  [['cluster.nodes=1', 'cluster.nodes=2'], 'is given twice'],
   [['kube-schedular.x=1'], 'did you mean "kube-scheduler"?'],
   [['clustr.nodes=1'], 'did you mean "cluster"?'],
   [

@@ -8,7 +8,7 @@ import { loadStory } from '../story/load-story.ts';
 import { runTrial, type Trial } from '../trial/run-trial.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from './base-story.ts';
 import { ExplorationFolder } from './exploration-folder.ts';
-import type { Schedule } from './schedule.ts';
+import { type Schedule, scheduleOf } from './schedule.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-explored-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -35,6 +35,15 @@ test('a mutated run is the same up to the mutation, and its story repeats it', (
   const again = runTrial(loadStory([join(folder, 'corpus', '0001.yaml')]));
   expect(again.fingerprint).toBe(trial.fingerprint);
   expect(new ExplorationFolder(folder, world).stored).toMatchObject([{ seed: 1, schedule: [crash, {}] }]);
+});
+
+test('the schedule of a story that a released version stored ends before its clean-up steps', () => {
+  const story = [
+    { at: '10s', drain: 'node-1' },
+    { at: '1m', say: 'No fault is left. What users changed is taken back.', uncordon: { pick: 'all' } },
+    { apply: '../manifests.yaml' },
+  ] as const;
+  expect(scheduleOf({ name: 'stored', story })).toEqual([{ atMs: 10_000, act: { drain: 'node-1' } }]);
 });
 
 test('a folder of another base story is refused', () => {

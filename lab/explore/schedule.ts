@@ -36,11 +36,11 @@ const triggerTimeout = '1m';
 /** Path of the manifests, relative to the stories in the folder. */
 export const manifestsPath = '../manifests.yaml';
 
-/** The last step of each story. Users take back their changes, so that the base story's expectations apply. */
-const cleanupStep: Step = {
-  say: 'All faults are healed, and changes by users are reverted.',
-  uncordon: { pick: 'all' },
-};
+/**
+ * The last step of each story. Users take back their changes, so that the base story's expectations apply. Its text marks
+ * the end of the schedule in stored explorations, so it must not change.
+ */
+const cleanupStep: Step = { say: 'No fault is left. What users changed is taken back.', uncordon: { pick: 'all' } };
 
 /**
  * Returns the steps of a schedule and the end of the story; `workloads` is undefined where the base story has no

@@ -22,8 +22,7 @@ const kindsLeftOut: Readonly<Record<string, string>> = {
 export function whyNotInSnapshot(recording: ImportedRecording, version: ObjectVersion): string | undefined {
   const { kind } = version;
   const whole = recording.find(version);
-  if (whole !== undefined && isStaticPod(whole))
-    return 'because they are static pods: their nodes get less capacity instead';
+  if (whole !== undefined && isStaticPod(whole)) return 'because they are static pods: nodes reserve room instead';
   return hasEnded(whole) ? 'because they had terminated' : kindsLeftOut[kind.kind];
 }
 

@@ -147,8 +147,8 @@ measure:
 `;
     expect(mistakesOf(text).filter((line) => !line.startsWith('    fix'))).toEqual([
       'a.yaml:3:5: measure[0]: measures nothing',
-      'a.yaml:4:22: measure[1].most: gives bool, not a number or a duration',
-      'a.yaml:5:21: measure[2].time: gives int, not true or false',
+      'a.yaml:4:22: measure[1].most: returns bool, not a number or a duration',
+      'a.yaml:5:21: measure[2].time: returns int, not true or false',
     ]);
   });
 

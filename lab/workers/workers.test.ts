@@ -157,7 +157,7 @@ describe.skipIf(!hasNatsServer).concurrent('seeds on workers', () => {
     expect(await scene.labsLeft()).toEqual([]);
     expect(lab.notices.join()).toContain('worker a joined with 2 cores');
     await until(() => workers.every(({ notices }) => notices.some((one) => one.includes('has finished'))), 'the end');
-    const played = workers.flatMap(({ notices }) => notices.map((one) => Number(/played (\d+)/.exec(one)?.[1] ?? 0)));
+    const played = workers.flatMap(({ notices }) => notices.map((one) => Number(/ran (\d+)/.exec(one)?.[1] ?? 0)));
     expect(played.reduce((sum, count) => sum + count, 0)).toBe(150);
   });
 

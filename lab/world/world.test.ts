@@ -234,7 +234,7 @@ describe('invariants are checked', () => {
     const world = wrongWorld('the scheduler forgets some pods');
     world.runFor('10s');
     expect(thrownBy(Unmet, () => world.end()).message).toContain(
-      'not so: in the end all feasible pods run: pod default/web waits',
+      'not so: in the end all feasible pods run: pod default/web is unscheduled',
     );
   });
 
@@ -250,7 +250,7 @@ test('a violated `always` claim fails the step in which it is violated, once', (
   const world = cluster({ nodes: 1, always: [claim] });
   world.apply(web);
   const { message } = thrownBy(Unmet, () => world.apply({ ...web, metadata: { ...web.metadata, name: 'other' } }));
-  expect(message).toMatch(/^at 0:\d\d\.\d, not so: one at most: 2 <= 1 is not so \(other, web\)\n/);
+  expect(message).toMatch(/^at 0:\d\d\.\d, not so: one at most: 2 <= 1 is false \(other, web\)\n/);
   world.runFor('1s');
   expect(() => world.expect({ messages: { count: 0 } })).toThrow('nobody has counted them until now');
 });

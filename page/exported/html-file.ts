@@ -24,10 +24,7 @@ export interface HtmlFileOptions {
  */
 export function htmlFile({ app, title, folder = builtFolder }: HtmlFileOptions): { before: string; after: string } {
   if (!existsSync(join(folder, `${app}.js`)))
-    throw new ExportError(
-      'cannot be exported as a page: the page is not built',
-      'run npm run build, then dist/cli/main.js',
-    );
+    throw new ExportError('cannot be exported: the page is not built', 'run npm run build, then dist/cli/main.js');
   const read = (name: string) => readFileSync(join(folder, name), 'utf8');
   // Within a script, these signs would end it or begin a comment.
   const script = read(`${app}.js`).replace(/<(?=!--|\/script)/gi, '\\x3c');

@@ -176,8 +176,7 @@ export class HostsPage {
     if (isTimeRequest(request))
       throw new Error('a cluster on several hosts runs in real time: it cannot be paused, stepped or sped up');
     const { do: verb } = request as { do?: unknown };
-    if (verb !== 'fault' && verb !== 'heal' && verb !== 'faults')
-      throw new Error('this is not supported on several hosts');
+    if (verb !== 'fault' && verb !== 'heal' && verb !== 'faults') throw new Error('not supported on several hosts');
     const { answers, unansweredHosts } = await askAllHosts(this.#hosts, withId(request as FaultRequest));
     const found = answers.find((answer) => 'met' in answer && answer.met.length > 0);
     const [first] = answers.filter(({ did }) => did !== 'refused');

@@ -46,9 +46,7 @@ function changeOf(run: RunInputs, { atMs, fault, set, without }: ChangeRequest):
   if (without === true) {
     const found = withoutFault('--without-fault', run, atMs);
     if (found !== undefined) return found;
-    throw new InputError([
-      { file: 'the run', what: 'has no fault that starts at that time', fix: 'choose one of its faults' },
-    ]);
+    throw new InputError([{ file: 'the run', what: 'has no fault that starts then', fix: 'choose one of its faults' }]);
   }
   return { atMs, change: stepChange(`--fault ${fault}`, readStep(fault ?? '', cluster, nodeNames(run, atMs))) };
 }

@@ -29,9 +29,7 @@ export function walkUntil(cursor: TraceCursor, goal: string): void {
   if (isReached(cursor, goal)) return;
   const where = cursor.position === 0 ? 'in this trace' : 'from here on';
   const fix =
-    cursor.position === 0
-      ? 'see what the actor does: next ACTOR'
-      : 'it may be earlier: go back with "until 0s", and try again';
+    cursor.position === 0 ? 'see what the actor does: next ACTOR' : 'it may be earlier: run "until 0s" and retry';
   throw new WalkError(`"${goal}" does not happen ${where}`, fix);
 }
 

@@ -79,9 +79,9 @@ test('a request is sent again where that can help, and dropped where it cannot',
   expect(sender.dropped).toBe(5);
   expect(warnings).toEqual([
     expect.stringMatching(/v1\/traces is not accepting traces: it returned 503/),
-    expect.stringMatching(/takes traces again; 0 were dropped/),
+    expect.stringMatching(/is accepting traces again; 0 were dropped/),
     expect.stringMatching(/is not accepting traces: it returned 400/),
-    expect.stringMatching(/takes traces again; 5 were dropped/),
+    expect.stringMatching(/is accepting traces again; 5 were dropped/),
   ]);
   await sender.close();
 });
@@ -132,7 +132,7 @@ test('a warning of the receiver is passed on, and neither it nor an odd body cou
   for (const _ of [...answers]) sender.send('{}', 1);
   await vi.waitFor(() => expect(sender.isBusy).toBe(false), 20_000);
   expect([sender.dropped, taken]).toEqual([0, []]);
-  expect(warnings).toEqual([expect.stringMatching(/accepts traces with a warning: "v1 is deprecated"$/)]);
+  expect(warnings).toEqual([expect.stringMatching(/accepted traces with a warning: "v1 is deprecated"$/)]);
 });
 
 test('a response beyond the limit is discarded, and the request counts as lost', async () => {

@@ -177,8 +177,7 @@ export class OtlpSender {
     this.#isFailing = isFailing;
     const { endpoint, signal, warn } = this.#options;
     const { origin, pathname } = endpoint.url;
-    if (isFailing)
-      warn(`${origin}${pathname} is not accepting ${signal}: ${problem}. They are dropped until it recovers`);
+    if (isFailing) warn(`${origin}${pathname} is not accepting ${signal}: ${problem}. Dropping them for now`);
     else warn(`${origin}${pathname} is accepting ${signal} again; ${this.dropped} were dropped so far`);
   }
 

@@ -54,7 +54,7 @@ test('what cannot be understood is ignored with a warning that has no secret', (
     expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has an entry that is not key=value/),
     expect.stringMatching(/^OTEL_EXPORTER_OTLP_HEADERS has an entry that is not key=value/),
     expect.stringMatching(/^OTEL_EXPORTER_OTLP_TRACES_ENDPOINT="collector:4318" is not a URL: no traces are exported/),
-    expect.stringMatching(/^OTEL_METRIC_EXPORT_INTERVAL="often" is no number/),
+    expect.stringMatching(/^OTEL_METRIC_EXPORT_INTERVAL="often" is not a number/),
     expect.stringMatching(/^OTEL_TRACES_SAMPLER="xray" is not supported/),
   ]);
   const grpc = read({ OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' });

@@ -125,8 +125,7 @@ function convertStressChaos(spec: ChaosSpec, context: ConversionContext): StoryA
   // Memory counts for the container, whichever of its processes the kernel ends.
   ignoreFields(memory, 'oomScoreAdj');
   const [, amount = '', unit = ''] = /^([\d.]+)\s*([KMGT]?i?)B?$/i.exec(memory.size) ?? [];
-  if (amount === '')
-    throw new NoCounterpartError(`a memory size of ${memory.size} is not supported: use one such as 256MB`);
+  if (amount === '') throw new NoCounterpartError(`memory of ${memory.size} is not supported: use a size like 256MB`);
   context.differs('the memory stays in use until the container restarts');
   const seconds = Math.max(1, (readDuration(memory.time) ?? 0) / 1000);
   // The workers share the size.

@@ -43,9 +43,7 @@ function kindOf(name: string): string {
 function labelOf(labels: string): { matching?: string } {
   if (labels === '') return {};
   if (labels.includes(','))
-    throw new NoCounterpartError(
-      `${labels} means pods with any of the labels or with all of them, depending on the version: use one label`,
-    );
+    throw new NoCounterpartError(`${labels} matches any or all of the labels, depending on the version: use one`);
   return { matching: labels };
 }
 

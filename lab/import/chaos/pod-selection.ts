@@ -44,12 +44,9 @@ export function podChoiceOf(
   const [node, otherNode] = [...(selector.nodes ?? []), ...(nodeLabels.length > 0 ? [nodeLabels.join(',')] : [])];
   const { podPhaseSelectors = [] } = selector;
   if (otherNamespace !== undefined) throw new NoCounterpartError('selects pods in several namespaces');
-  if (otherNode !== undefined)
-    throw new NoCounterpartError('selects pods on several nodes: name one node, or use a label');
+  if (otherNode !== undefined) throw new NoCounterpartError('selects pods on several nodes: use one, or a label');
   if (podPhaseSelectors.length > 0 && !podPhaseSelectors.includes('Running'))
-    throw new NoCounterpartError(
-      `selects pods that are ${podPhaseSelectors.join(' or ')}, but only running pods can be selected here`,
-    );
+    throw new NoCounterpartError(`selects ${podPhaseSelectors.join(' or ')} pods, but only Running is supported`);
   return {
     ...(matching !== '' && { matching }),
     namespace: inNamespace,

@@ -62,8 +62,7 @@ export function repeatExperiment(record: unknown, { limitMs, ...placement }: Pla
   if (skipped > 0)
     placement.differs(`it is repeated every ${formatMs(everyMs)}: concurrencyPolicy Forbid skips the runs in between`);
   const times = Math.min(maxTimes, Math.max(1, Math.floor((limitMs ?? scheduleLengthMs) / everyMs)));
-  if (limitMs === undefined || times === maxTimes)
-    placement.differs(`it starts immediately, and runs ${times} times in total`);
+  if (limitMs === undefined || times === maxTimes) placement.differs(`it starts at once and runs ${times} times`);
   return actions.map((one) => ({ ...one, everyMs, times }));
 }
 

@@ -200,7 +200,7 @@ class AuditReader {
       const why =
         sent === undefined
           ? 'because the log does not show what was written'
-          : 'because the log does not show their previous state';
+          : 'because the log lacks their earlier state';
       recording.skipped.add(`${why} (the Request or RequestResponse level would)`, `${verb} ${identity.kind.resource}`);
       return;
     }
@@ -220,7 +220,7 @@ class AuditReader {
     const { replicas } = (scaled as { spec?: { replicas?: number } } | undefined)?.spec ?? {};
     if (before === undefined || replicas === undefined) {
       this.#recording.skipped.add(
-        'because the log does not show their previous state',
+        'because the log lacks their earlier state',
         `${verb} ${identity.kind.resource}/scale`,
       );
     } else this.#recording.recordVersion(atMs, { ...before, spec: { ...before.spec, replicas } } as KubernetesObject);
@@ -229,11 +229,7 @@ class AuditReader {
   #delete({ atMs, identity, verb }: AuditedWrite): void {
     const target = this.#recording.find(identity) === undefined ? this.#findGenerated(identity) : identity;
     if (target !== undefined) this.#recording.recordDeletion(atMs, identityOnly(target));
-    else
-      this.#recording.skipped.add(
-        'because the log does not show their previous state',
-        `${verb} ${identity.kind.resource}`,
-      );
+    else this.#recording.skipped.add('because the log lacks their earlier state', `${verb} ${identity.kind.resource}`);
   }
 
   /** Deletes all objects of a kind in a namespace that match the selectors in the request's URI. */

@@ -32,8 +32,7 @@ export async function readSchedulerRecord(source: RecordingFile): Promise<Import
     const { time = '', event = '', resource } = record;
     if (!events.includes(event))
       throw importError(source.path, `is not one of ${events.join(', ')}`, 'remove the line', { line, field: 'event' });
-    if (!isRfc3339(time))
-      throw importError(source.path, 'is not a timestamp', 'remove the line', { line, field: 'time' });
+    if (!isRfc3339(time)) throw importError(source.path, 'is not a time', 'remove the line', { line, field: 'time' });
     checkObject(source.path, resource, { line, field: 'resource' });
     if (resource.kind === 'Pod') recording.podLifetimes.recordedKinds.add('all');
     if (event === 'Delete') recording.recordDeletion(fromRfc3339(time), resource);

@@ -17,9 +17,7 @@ export const podRunsOnce: Invariant = {
         const uid = podUidOf(address);
         const otherPause = pauseByPod.get(uid);
         if (otherPause !== undefined) {
-          violated(
-            `${podTitle(uid, objects)} is running on ${nodeOf(address)} while it is still running on ${nodeOf(otherPause)}`,
-          );
+          violated(`${podTitle(uid, objects)} runs on ${nodeOf(address)}, but also still on ${nodeOf(otherPause)}`);
         }
         pauseByPod.set(uid, address);
       },

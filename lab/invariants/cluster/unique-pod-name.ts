@@ -33,9 +33,7 @@ export const uniquePodName: Invariant = {
       const other = latestByName.get(name) ?? address;
       latestByName.set(name, address);
       if (other === address || !runningPauses.has(other) || forceDeleted.has(name)) return;
-      violated(
-        `pod ${name} is running on ${nodeOf(address)} while another pod of that name is still running on ${nodeOf(other)}`,
-      );
+      violated(`pod ${name} runs on ${nodeOf(address)}, and another of that name still runs on ${nodeOf(other)}`);
     }
 
     return {

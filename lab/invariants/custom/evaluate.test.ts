@@ -60,15 +60,15 @@ test.each<[string, boolean, string]>([
   [
     "pods.filter(p, p.metadata.labels.app == 'db' && p.status.phase == 'Running').size() <= 1",
     false,
-    '2 <= 1 is not so (db-0, -1)',
+    '2 <= 1 is false (db-0, -1)',
   ],
-  ["pods.all(p, p.status.phase == 'Running')", false, 'shop/web: "Pending" == "Running" is not so'],
-  ["pods.all(p, p.metadata.labels.app != 'db')", false, 'not true of db-0, -1'],
+  ["pods.all(p, p.status.phase == 'Running')", false, 'shop/web: "Pending" == "Running" is false'],
+  ["pods.all(p, p.metadata.labels.app != 'db')", false, 'not true for db-0, -1'],
   ["!pods.exists(p, p.metadata.namespace == 'shop')", false, 'shop/web: "shop" == "shop"'],
   ['pods.exists(p, has(p.metadata.deletionTimestamp))', false, 'true for none of 3'],
   ['pods.all(p, p.status.containerStatuses.all(c, c.restartCount == 0))', true, 'true for all 3'],
-  ['traffic.shop__dash__users.success >= 0.99 && pods.size() > 1', false, '0.9 >= 0.99 is not so'],
-  ["traffic.shop__dash__users.p90 < duration('50ms')", false, '90ms < 50ms is not so'],
+  ['traffic.shop__dash__users.success >= 0.99 && pods.size() > 1', false, '0.9 >= 0.99 is false'],
+  ["traffic.shop__dash__users.p90 < duration('50ms')", false, '90ms < 50ms is false'],
   ["widgets.all(w, w.spec.max__dash__size < 5) || now < timestamp('2025-01-01T00:00:00Z')", false, expect.any(String)],
   ['pods[5].status.phase == "Running"', false, 'it cannot be evaluated: index out of bounds: 5'],
 ])('%s', (text, holds, seen) => {
@@ -85,7 +85,7 @@ test('a later write changes the result, while cached values of other objects are
   const text = "pods.filter(p, p.status.phase == 'Pending').size() == 1";
   expect(look(text)[0]).toBe(true);
   pod('late', 'default', {}, 'Pending');
-  expect(look(text)).toEqual([false, '2 == 1 is not so (late, shop/web)']);
+  expect(look(text)).toEqual([false, '2 == 1 is false (late, shop/web)']);
   pod('late', 'default', {}, 'Running');
   expect(look(text)[0]).toBe(true);
 });
@@ -103,8 +103,8 @@ test.each([
   ["pods.all(p, p.metadata.lables.app == 'db')", 22, 'there is no "lables"', 'did you mean "labels"?'],
   ['pod.size() > 1', 0, 'there is no "pod"', 'did you mean "pods"?'],
   ['pods.fliter(p, true).size() > 1', 11, 'there is no "fliter"', 'did you mean "filter"?'],
-  ['widgets.all(w, w.spec.size > 1)', 21, 'there is no "size"', 'there is max-size, max__dash__size'],
-  ['pods.size()', 0, 'gives int, not true or false', 'compare it with something'],
+  ['widgets.all(w, w.spec.size > 1)', 21, 'there is no "size"', 'available: max-size, max__dash__size'],
+  ['pods.size()', 0, 'returns int, not true or false', 'compare it with something'],
   ['pods.size() > ', 14, "Syntax error: mismatched input '<EOF>'", 'see docs/concepts/invariants.md for examples'],
 ])('%s is refused', (text, at, what, fix) => {
   expect(compile(text, vocabulary, 'truth')).toEqual({ at, what, fix });

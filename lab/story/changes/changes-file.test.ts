@@ -46,7 +46,7 @@ test.each(['utf8', 'utf16le'] as const)('a file of changes may be in %s with a b
 describe('a file of changes is refused with line and fix when', () => {
   test.each([
     ['{"at":"1s","create":{"apiVers', 'is not JSON -> the line may be truncated'],
-    ['[]', 'is not a JSON object -> write one such as'],
+    ['[]', 'is not a JSON object -> write a line such as'],
     ['{"at":"1s","remove":"shop/pod/a"}', 'there is no field "remove" -> the fields are at, create,'],
     ['{"at":"10001h"}', 'at: 10001h is too late -> write at most 10000h'],
     ['{"at":1,"delete":"shop/pod/a"}', 'at: 1 is not a duration -> use one such as "1m30s"'],

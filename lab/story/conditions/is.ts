@@ -10,8 +10,7 @@ export const is: ConditionDefinition<string> = {
     type: 'string',
     pattern: referenceForm,
     title: 'a function in a module, such as checks.ts#oneDatabase',
-    description:
-      'A function over the same values, exported by a module: `file#name`, with the file relative to the story.',
+    description: 'A function over the same values, exported by a module: `file#name`, relative to the story.',
   },
   describe: (reference) => reference.replace(/^.*#/, ''),
 };

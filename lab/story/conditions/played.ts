@@ -79,8 +79,7 @@ function evaluatePodCounts(
   lagMs: number,
 ): ConditionResult {
   const { startMs, recorded } = changes;
-  if (startMs === undefined || recorded.length === 0)
-    return { holds: false, seen: 'no recorded change has been replayed yet' };
+  if (startMs === undefined || recorded.length === 0) return { holds: false, seen: 'nothing was replayed yet' };
   const share = matchingShare(running.counts, recorded, { fromMs: startMs, toMs: engine.now(), lagMs });
   return {
     holds: satisfies(parseComparison(expectedShare), share),

@@ -33,9 +33,7 @@ export function FileActions({ file }: { file: OpenFile }) {
           Apply
         </button>
       )}
-      {role === 'story' && (
-        <p>{isChanged ? 'Changed since the last run.' : 'Restarts the story from the beginning.'}</p>
-      )}
+      {role === 'story' && <p>{isChanged ? 'Changed since the last run.' : 'Runs the story from the start.'}</p>}
       {role === 'part' && <p>Play restarts the story. Apply changes the running cluster.</p>}
       {role === 'manifest' && <p>Changes the running cluster.</p>}
     </footer>

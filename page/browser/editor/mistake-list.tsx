@@ -11,7 +11,7 @@ export function MistakeList({
   show(mistake: FoundMistake): void;
 }) {
   return (
-    <div class="mistakes" role="status" aria-label="Mistakes">
+    <div class="mistakes" role="status" aria-label="Problems">
       {mistakes.length > 0 && (
         <ol>
           {mistakes.map((mistake) => {

@@ -51,12 +51,12 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
     { nodes: [dark, { ...dark, name: 'node-4', silentToMs: 60_000 }] },
   ],
   [
-    'node-3 is dead; its pods are replaced in 4 min 30 s',
+    'node-3 is dead; its pods will be replaced in 4 min 30 s',
     { nodes: [node('node-3', { status: 'NotReady', power: 'no power', silentFromMs: 0, silentToMs: 300_000 })] },
   ],
   ['node-3 is dead; 1% of the requests fail', { nodes: [lost], requests: requests(99, 1) }],
   [
-    'node-3 is dead, and the replacement of a pod fits on no node',
+    'node-3 is dead, and the replacement for a pod fits on no node',
     {
       nodes: [lost],
       pods: [
@@ -100,10 +100,10 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
     { replicas: replicas('apiserver', 'dead') },
   ],
   [
-    'No kube-scheduler has led for 20 s: new pods are not scheduled',
+    'kube-scheduler has had no leader for 20 s: new pods are not scheduled',
     { replicas: replicas('scheduler', 'dead', 'standby') },
   ],
-  ['etcd-1 is dead, and the rest does its work', { replicas: replicas('etcd', 'leader', 'dead', 'follower') }],
+  ['etcd-1 is dead, and the other replicas do the work', { replicas: replicas('etcd', 'leader', 'dead', 'follower') }],
   [
     'Every request fails, because none of its 3 pods is ready',
     { requests: requests(0, 9), reasons: [reason('Service default/shop', 'None of its 3 pods is ready')] },
@@ -118,7 +118,7 @@ const cases: readonly (readonly [sentence: string, change: Partial<ClusterChange
     { pods, reasons: [noImage, reason('pod/2', 'Its container exited with code 3')] },
   ],
   [
-    '2 pods are missing: the quota compute allows no more',
+    '2 pods are missing: the quota compute is exhausted',
     {
       reasons: [reason('Deployment default/web', 'The quota compute is exhausted: 1 of 1 pods in use', { missing: 2 })],
     },

@@ -57,7 +57,7 @@ function MessageFacts({ events, event }: EventProps) {
           </dd>
           {events.wayOf(event).length > 0 && (
             <>
-              <dt>Over</dt>
+              <dt>Via</dt>
               <dd>
                 {events.wayOf(event).map((actor, i) => (
                   <>

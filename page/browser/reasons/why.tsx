@@ -53,9 +53,7 @@ function describeWithoutReason({ health, runs, node }: ShownPod): string | undef
   if (health === 'starting') return 'It is starting.';
   if (health !== 'ready' || runs) return undefined;
   const { power } = playhead.snapshot.nodes.get(node) ?? { power: 'on' };
-  return power === 'no power'
-    ? `It is not running, because ${node} has no power. The API does not know that yet.`
-    : undefined;
+  return power === 'no power' ? `It is down: ${node} has no power. The API does not know that yet.` : undefined;
 }
 
 /** The name of what is not ready. A pod and a Service can be selected. */

@@ -8,10 +8,7 @@ const quotaPattern = /exceeded quota: ([^,\s]+), requested: (\S+), used: (\S+), 
 /** What refuses a pod, and what that means; `$1` and `$2` are what the pattern has caught. */
 const refusals: readonly (readonly [pattern: RegExp, text: string])[] = [
   [/failed quota: ([^:\s]+): must specify (.*)$/s, 'The quota $1 only admits pods that specify $2'],
-  [
-    /violates PodSecurity "([^"]+)": (.*)$/s,
-    'The namespace only admits pods that meet its Pod Security level ($1): $2',
-  ],
+  [/violates PodSecurity "([^"]+)": (.*)$/s, 'Its pods violate the namespace’s Pod Security level ($1): $2'],
   [/error looking up service account \S+: serviceaccount "([^"]+)" not found/, 'The ServiceAccount $1 does not exist'],
   [/admission webhook "([^"]+)" denied the request: (.*)$/s, 'The webhook $1 denies its pods: $2'],
   [/failed calling webhook "([^"]+)"/, 'The webhook $1 is not responding, and no pod can be created without it'],

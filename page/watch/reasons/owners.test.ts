@@ -110,7 +110,7 @@ test('an eviction that a budget refuses says which one', () => {
   const refused = { type: 'request.refused', to: 'c.client.kubectl', request: 7, body: { status } };
   const told = reasonsOf([pod], [asked, refused] as unknown as Message[]).find(({ of }) => of.startsWith('PodDis'));
   expect(told).toMatchObject({
-    text: 'web-1 cannot be evicted from node-1: shop wants 2 healthy pods, and there are 2',
+    text: 'web-1 cannot be evicted from node-1: shop needs 2 healthy pods, and there are 2',
     concerns: ['node/node-1'],
   });
 });

@@ -37,15 +37,14 @@ function explainDeletion({ metadata, spec, status }: Pod, facts: ClusterFacts): 
   if (hasEnded && finalizers.length > 0) {
     const names = `finalizer${finalizers.length === 1 ? '' : 's'} ${joinNames(finalizers)}`;
     return {
-      text: `It is being deleted, but remains until its ${names} ${finalizers.length === 1 ? 'is' : 'are'} removed`,
+      text: `It is terminating until its ${names} ${finalizers.length === 1 ? 'is' : 'are'} removed`,
     };
   }
   const node = facts.node(spec.nodeName ?? '');
   if (node !== undefined && (node.power !== 'on' || !node.status.startsWith('Ready')))
     return { text: `Its deletion cannot finish, because ${describeNodeTrouble(node.name, node.power)}` };
   const lateMs = facts.now - fromRfc3339(deletionTimestamp);
-  if (!hasEnded && lateMs > lateEndMs)
-    return { text: 'It is being deleted, but its containers have not stopped in time' };
+  if (!hasEnded && lateMs > lateEndMs) return { text: 'It is terminating, but its containers are slow to stop' };
   const why = textOf(conditionOf(status?.conditions, 'DisruptionTarget')?.reason);
   const because = disruptions[why]?.replace('$node', spec.nodeName ?? 'its node');
   return { text: because === undefined ? 'It is being deleted' : `It is being removed ${because}`, isUsual: true };
@@ -107,8 +106,7 @@ function explainPlace(pod: Pod, facts: ClusterFacts): Reason | undefined {
     };
   }
   const nominated = pod.status?.nominatedNodeName ?? '';
-  if (nominated !== '')
-    return { text: `It is waiting for room on ${nominated}, where lower-priority pods are terminating` };
+  if (nominated !== '') return { text: `It is waiting for lower-priority pods on ${nominated} to terminate` };
   const condition = conditionOf(pod.status?.conditions, 'PodScheduled');
   const message = textOf(condition?.message);
   if (message !== '') return explainScheduling(pod, message, facts);

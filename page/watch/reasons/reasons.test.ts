@@ -120,7 +120,7 @@ describe('a pod says why it is not ready', () => {
       unplaced(`0/2 nodes are available: 2 node(s) didn't match Pod's node affinity/selector.${noPreemption}`, {
         nodeSelector: { disk: 'ssd' },
       }),
-      'No node has the labels that it asks for: disk=ssd',
+      'No node has the labels that it requires: disk=ssd',
     ],
     [
       unplaced('0/5 nodes are available: 1 node(s) were unschedulable, 4 node(s) had untolerated taint(s).'),
@@ -145,7 +145,7 @@ describe('a pod says why it is not ready', () => {
     ],
     [
       { spec: { nodeName: undefined }, status: { nominatedNodeName: 'node-2' } },
-      'It is waiting for room on node-2, where lower-priority pods are terminating',
+      'It is waiting for lower-priority pods on node-2 to terminate',
     ],
     [
       { spec: { nodeName: undefined, schedulerName: 'mine' } },
@@ -193,7 +193,7 @@ describe('a pod says why it is not ready', () => {
     ],
     [
       crashed({ reason: 'OOMKilled', exitCode: 137 }, 1),
-      'Its container was killed since node-1 ran out of memory, and was restarted once',
+      'Its container was killed because node-1 ran out of memory, and was restarted once',
     ],
     [crashed({ reason: 'Error', exitCode: 3 }), 'Its container exited with code 3, and was restarted 3 times'],
     [crashed({ reason: 'Completed', exitCode: 0 }), 'Its container exited without an error, and was restarted 3 times'],
@@ -244,13 +244,13 @@ describe('a pod says why it is not ready', () => {
       { status: { phase: 'Failed', reason: 'OutOfcpu', message: 'x' } },
       'node-1 rejected it: it has too little cpu left',
     ],
-    [{ status: { phase: 'Failed', reason: 'New', message: 'something new' } }, 'node-1 ended it: something new'],
+    [{ status: { phase: 'Failed', reason: 'New', message: 'something new' } }, 'node-1 terminated it: something new'],
     [{ spec: { nodeName: 'dark' } }, 'Its node dark has no power'],
     [
       {
         metadata: { deletionTimestamp: startedAt, deletionGracePeriodSeconds: 0, finalizers: ['example.com/cleanup'] },
       },
-      'It is being deleted, but remains until its finalizer example.com/cleanup is removed',
+      'It is terminating until its finalizer example.com/cleanup is removed',
     ],
     [
       { spec: { nodeName: 'dark' }, metadata: { deletionTimestamp: startedAt } },

@@ -55,7 +55,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     story: story(`${database}\n  - after: 5s\n    delete: pod/db-0`, '30s'),
     says: [
       'no two pods of a StatefulSet have one name at once',
-      /^pod default\/db-0 is running on node-\d while another pod of that name is still running on node-\d$/,
+      /^pod default\/db-0 runs on node-\d, and another of that name still runs on node-\d$/,
     ],
   },
   {
@@ -103,7 +103,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       action(self, body.type === 'DELETED' ? { stream, body: { ...body, type: 'MODIFIED' } } : event, ...rest);
     }),
     story: story(`${pod('web')}\n  - after: 5s\n    delete: pod/web`, '60s'),
-    says: ["every informer's cache equals etcd at its revision", /has default\/web, which is not there$/],
+    says: ["every informer's cache equals etcd at its revision", /has default\/web, which does not exist$/],
   },
   {
     wrong: 'etcd forgets the end of its log when it comes up',
@@ -150,7 +150,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     delete: namespace/shop`,
       '30s',
     ),
-    says: ['a deleted namespace leaves nothing', /^namespace shop was deleted, and configmaps shop\/prices is there$/],
+    says: [
+      'a deleted namespace leaves nothing',
+      /^namespace shop was deleted, but configmaps shop\/prices still exists$/,
+    ],
   },
   {
     wrong: 'a controller does not see that it is scaled',

@@ -15,7 +15,7 @@ export const nodeMutants: readonly ClusterMutant[] = [
       },
     })),
     story: story(pod('web'), '20s'),
-    says: ['no pod runs twice at once', /^pod default\/web runs on node-\d, and on node-\d still$/],
+    says: ['no pod runs twice at once', /^pod default\/web runs on node-\d, but also still on node-\d$/],
   },
   {
     wrong: 'the network gives all pods one address',

@@ -78,7 +78,7 @@ test('each claim is evaluated in its own phases, and a violation has its time an
   const { verdicts, sometimes, measures, passed } = outcome;
   expect(passed).toBe(false);
   expect(verdicts.map(({ expected, holds, seen }) => [expected, holds, seen])).toEqual([
-    ['never two databases', false, '2 <= 1 is not so (one, two)'],
+    ['never two databases', false, '2 <= 1 is false (one, two)'],
     ['always a database', true, expect.stringMatching(/^true at all \d+ checks$/)],
     ['nodes are given up only because of the fault', true, expect.stringMatching(/^true at all \d+ checks$/)],
     ['one pod is placed', false, '2 such messages'],
@@ -88,10 +88,10 @@ test('each claim is evaluated in its own phases, and a violation has its time an
   ]);
   expect(verdicts[0]?.atMs).toBeGreaterThan(20_000);
   expect(verdicts[0]?.atMs).toBeLessThan(25_000);
-  expect(lines).toContain('no longer true: never two databases: 2 <= 1 is not so (one, two)');
+  expect(lines).toContain('no longer true: never two databases: 2 <= 1 is false (one, two)');
   expect(sometimes).toEqual([
     { expected: 'a node is given up', seen: '1 such node (node-1)', atMs: expect.any(Number) },
-    { expected: 'there are three', seen: '1 > 2 is not so (one)' },
+    { expected: 'there are three', seen: '1 > 2 is false (one)' },
   ]);
   expect(sometimes[0]?.atMs).toBeGreaterThan(90_000);
   const [most, least, last, time] = measures;

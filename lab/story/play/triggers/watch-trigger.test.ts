@@ -119,7 +119,7 @@ story:
     crash: { component: kube-apiserver }
 `);
   expect(outcome.stop?.what).toMatch(
-    /^step 2 waited 5s for this and timed out: a message object\.watch from kube-scheduler to kube-apiserver comes, 99 times (it happened \d+ times)$/,
+    /^step 2 waited 5s for this and timed out: a message object\.watch from kube-scheduler to kube-apiserver comes, 99 times \(it happened \d+ times\)$/,
   );
   expect(outcome.faults).toEqual([]);
 });

@@ -164,7 +164,7 @@ describe('troupe import of an audit log of kube-apiserver', () => {
     expect(code).toBe(0);
     expect(output.out).toContain('changes   2 created, 1 changed, 1 deleted');
     expect(output.out).toContain('left out  1 create deployments: because the API server rejected them');
-    expect(output.out).toContain('left out  1 delete deployments: because the log does not show their previous state');
+    expect(output.out).toContain('left out  1 delete deployments: because the log lacks their earlier state');
     expectPods(await run(story), [
       [0, 2],
       [30, 4],

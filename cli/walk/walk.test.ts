@@ -67,7 +67,7 @@ describe('troupe walk until', () => {
     };
     expect(await refused('until schedler enters leading')).toContain('did you mean "scheduler"?');
     expect(await refused('until scheduler enters leadin')).toContain('did you mean "leading"?');
-    expect(await refused('until apiserver takes pod.bound')).toContain('does not come in this trace');
+    expect(await refused('until apiserver takes pod.bound')).toContain('does not happen in this trace');
     expect(await refused('until tomorrow')).toContain('ACTOR enters STATE');
     expect(await refused('nxt')).toContain('did you mean');
     expect(await refused('actor informer')).toContain('could mean');

@@ -55,9 +55,7 @@ test('a chart is rendered by helm, under its own name', () => {
 test('where the tool is missing, the message has the command', () => {
   install('none', {});
   const path = folderWith('alone', kustomization);
-  expect(problemsOf(path)).toContain(
-    'the folder is made for Kustomize, and neither kubectl nor kustomize is installed here',
-  );
+  expect(problemsOf(path)).toContain('the folder needs Kustomize, but neither kubectl nor kustomize is installed');
   expect(problemsOf(path)).toContain(`kubectl kustomize ${path} > manifests.yaml`);
   const chartPath = folderWith('lone-chart', chart);
   expect(problemsOf(chartPath)).toContain('the folder is made for Helm, and helm is not installed here');

@@ -177,7 +177,7 @@ describe('a damaged trace', () => {
       /run\.troupe is a trace in format 7; this version of Troupe reads formats 3 to 5/,
     );
     expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is not a trace/);
-    expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/is not there/);
+    expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/does not exist/);
   });
 });
 

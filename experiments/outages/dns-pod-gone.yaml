@@ -86,6 +86,6 @@ story:
 
 expect:
   - traffic: { of: events, success: ">= 99.9%" }
-    say: no visitor event is lost
+    say: no event from visitors is lost
 
 assume: [unknown-images]

@@ -239,7 +239,7 @@ rules:
     ['{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None, user: joe}]}', 'rules[0].user: unknown field'],
     [
       '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None, omitStages: [Never]}]}',
-      'rules[0].omitStages: must be of',
+      'rules[0].omitStages: must be one of',
     ],
     [
       '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None, verbs: get}]}',

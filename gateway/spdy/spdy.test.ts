@@ -92,7 +92,7 @@ describe('headers', () => {
 
   test('are refused if they are truncated or invalid', async () => {
     const block = writeBlock({ name: 'value' });
-    expect(() => readBlock(block.subarray(0, block.length - 1))).toThrow(/cut off/);
+    expect(() => readBlock(block.subarray(0, block.length - 1))).toThrow(/truncated/);
     await expect(new HeaderUnpacker().unpack(Buffer.from('noise'))).rejects.toThrow(/cannot be unpacked/);
   });
 

@@ -25,7 +25,7 @@ test('a folder has its manifests in order, without those of its subfolders', () 
 
 test('what cannot be read is named, with the fix', () => {
   expect(problemsOf('shop/manifests/d.yaml')).toEqual([
-    'shop/manifests/d.yaml: the path "shop/manifests/d.yaml" does not exist\n    fix: do you mean "shop/manifests/b.yaml"?',
+    'shop/manifests/d.yaml: the path "shop/manifests/d.yaml" does not exist\n    fix: did you mean "shop/manifests/b.yaml"?',
   ]);
   expect(problemsOf('chart')[0]).toContain('the folder is made for Helm, and helm is not installed here');
 });

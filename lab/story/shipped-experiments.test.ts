@@ -34,12 +34,12 @@ test('a file of the current folder comes first, with or without its ending', () 
 test('the path of an experiment that is not in this folder gets its name', () => {
   // The README names it as in a checkout.
   expect(() => loadStory(['experiments/guestbook.yaml'])).toThrow(
-    /^experiments\/guestbook\.yaml: .*\n.*write "guestbook"/,
+    /^experiments\/guestbook\.yaml: .*\n.*use "guestbook"/,
   );
 });
 
 test('a wrong name gets the nearest one and the list', () => {
   expect(() => loadStory(['no-rom'])).toThrow(
-    /^no-rom: there is no such file, folder or experiment\n {4}fix: did you mean "no-room"\? name a file, .*: api-restart, .*, zone-outage$/,
+    /^no-rom: there is no such file, folder or experiment\n {4}fix: did you mean "no-room"\? pass a file, .*: api-restart, .*, zone-outage$/,
   );
 });

@@ -73,7 +73,7 @@ describe('the Perfetto export', () => {
     const less = new ShortTrace('messages');
     const shown = readTraceEvents(less.export('perfetto'));
     expect(less.warnings).toEqual([
-      expect.stringMatching(/level messages: there are messages, but no states; troupe rerun .* --level full/),
+      expect.stringMatching(/level messages: it has messages, but no states; troupe trace rerun .* --level full/),
     ]);
     expect(shown.violations).toEqual([]);
     expect(shown.flows.length).toBe(read.flows.length);

@@ -37,7 +37,7 @@ test.each([
 ])('an object with %s is left out, with the name of the field', async (_, resource, field) => {
   const { versions, skipped } = await read('scheduler-simulator', line({ resource }));
   expect(versions).toEqual([]);
-  expect(skipped.lines).toEqual([`1 Pod: as ${field} has the wrong type`]);
+  expect(skipped.lines).toEqual([`1 Pod: because ${field} has the wrong type`]);
 });
 
 test('nulls count as fields that are not set', async () => {

@@ -37,7 +37,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       '10s',
       '{ nodes: [{ count: 2, capacity: { cpu: 2, memory: 4Gi } }] }',
     ),
-    says: ["no node's requests exceed its allocatable", /^pod default\/b was bound to node-1, .* 3000 of cpu/],
+    says: [
+      "no node's requests exceed its allocatable",
+      /^pod default\/b was bound to node-1, .* cpu requests to 3000 /,
+    ],
   },
   {
     wrong: 'a controller asks twice for each pod',
@@ -66,7 +69,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         : body,
     ),
     story: story(deployment, '10s'),
-    says: ['no Deployment surges more than it may', /Deployment web has 5 of 3$/],
+    says: ['no Deployment surges more than it may', /Deployment web 5 replicas with only 3 allowed$/],
   },
   {
     wrong: 'unready pods are among the endpoints',
@@ -74,7 +77,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     story: story(service + pod('web', ', readinessProbe: { exec: { command: ["false"] }, periodSeconds: 5 }'), '150s'),
     says: [
       'endpoints hold only ready pods that match',
-      /^endpoints default\/web have .* of pod default\/web, which is not ready$/,
+      /^endpoints default\/web contain .* of pod default\/web, which is not ready$/,
     ],
   },
   {
@@ -94,7 +97,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       },
     })),
     story: story(controller(9), '30s'),
-    says: ['no watch misses, repeats or reorders a change', /was told revision \d+ .* but not \d+/],
+    says: ['no watch misses, repeats or reorders a change', /received revision \d+ .* but not \d+/],
   },
   {
     wrong: 'an informer takes what was deleted for changed',
@@ -221,7 +224,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       '90s',
       '{ nodes: [{ count: 1, capacity: { cpu: 2, memory: 4Gi } }] }',
     ),
-    says: ["no node's requests exceed its allocatable", /^pod default\/b was bound to node-1, .* 3000 of cpu/],
+    says: [
+      "no node's requests exceed its allocatable",
+      /^pod default\/b was bound to node-1, .* cpu requests to 3000 /,
+    ],
   },
   {
     wrong: 'a leader that could not renew its Lease goes on',

@@ -24,7 +24,10 @@ export const nodeMutants: readonly ClusterMutant[] = [
         self.reply(question, type, type === 'address.allocated' ? { ...body, ip: '10.244.0.9' } : body),
     })),
     story: story(pod('a') + pod('b'), '10s'),
-    says: ['two pods never share an address', /^pod default\/\w was given 10.244.0.9, which pod default\/\w has$/],
+    says: [
+      'two pods never share an address',
+      /^pod default\/\w was given 10.244.0.9, which pod default\/\w already has$/,
+    ],
   },
   {
     wrong: 'the runtime ends the pause container first',

@@ -82,7 +82,7 @@ test('each claim is evaluated in its own phases, and a violation has its time an
     ['always a database', true, expect.stringMatching(/^true at all \d+ checks$/)],
     ['nodes are given up only because of the fault', true, expect.stringMatching(/^true at all \d+ checks$/)],
     ['one pod is placed', false, '2 such messages'],
-    ['somebody has made a controller', false, 'it never became true: rc/none is not there'],
+    ['somebody has made a controller', false, 'it never became true: rc/none does not exist'],
     ['both nodes are back', true, '2 such nodes (node-1, -2)'],
     ['there are five', false, '1 such pod (one)'],
   ]);

@@ -75,7 +75,7 @@ test('a rerun repeats the beginning and the end of every fault at exactly the sa
   host.stop();
   await live.stop();
   await running;
-  expect(failed.filter((line) => !/has crashed; it is started again/.test(line))).toEqual([]);
+  expect(failed.filter((line) => !/has crashed; restarting it/.test(line))).toEqual([]);
   const run = readRecordedRun(record);
   expect(run.isComplete).toBe(true);
   const again = new Rerun(run).play();

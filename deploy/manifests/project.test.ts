@@ -58,7 +58,7 @@ test('where the tool is missing, the message has the command', () => {
   expect(problemsOf(path)).toContain('the folder needs Kustomize, but neither kubectl nor kustomize is installed');
   expect(problemsOf(path)).toContain(`kubectl kustomize ${path} > manifests.yaml`);
   const chartPath = folderWith('lone-chart', chart);
-  expect(problemsOf(chartPath)).toContain('the folder is made for Helm, and helm is not installed here');
+  expect(problemsOf(chartPath)).toContain('the folder needs Helm, but helm is not installed');
   expect(problemsOf(chartPath)).toContain(
     `helm template shop ${chartPath} --include-crds --skip-tests > manifests.yaml`,
   );

@@ -156,7 +156,7 @@ describe('a damaged trace', () => {
       const bytes = Buffer.from(whole);
       bytes[i] = (bytes[i] as number) ^ (1 << (i % 8));
       if (i < 24) {
-        expect(() => read(bytes)).toThrow(/is no trace|damaged/);
+        expect(() => read(bytes)).toThrow(/is not a trace|damaged/);
         continue;
       }
       const { records, lost, damage } = read(bytes);

@@ -29,7 +29,7 @@ class SkippedObjects {
     this.#reasons.set(why, counts.set(what, (counts.get(what) ?? 0) + count));
   }
 
-  /** A line for each reason: `2 Secret, 1 Pod: as controllers make them again`. What is most frequent comes first. */
+  /** A line for each reason: `2 Secret, 1 Pod: because controllers recreate them`. The most frequent come first. */
   get lines(): string[] {
     return [...this.#reasons].map(([why, counts]) => {
       const things = [...counts].sort(([, a], [, b]) => b - a).map(([what, count]) => `${count} ${what}`);

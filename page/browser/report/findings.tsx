@@ -147,7 +147,7 @@ export function Faults({ report }: ReportProps) {
     trials.toLocaleString('en'),
     `${countOf(touched, unit.slice(0, -1), unit)}${idle === 0 ? '' : `; ${countOf(idle, 'time')} without effect`}`,
   ]);
-  return <Table heads={['Fault', 'Times', 'Seeds', 'Affected']} rows={rows} />;
+  return <Table heads={['Fault', 'Times', 'Seeds', 'Touched']} rows={rows} />;
 }
 
 /** Lists the measurements, and says why requests have failed. */

@@ -33,8 +33,8 @@ function refuseEarlyLayouts(path: string, file: RandomAccessFile): void {
     const isEarly = block.kind === 'header' ? header === undefined : hasEarlyReferences(content);
     if (isEarly === false && block.kind === 'records') return;
     if (isEarly !== true) continue;
-    const what = 'is a trace of an early layout of format 3, from 20 December 2026';
-    throw new TraceError(path, what, `use the Troupe that wrote it${writer}`);
+    const what = 'is a trace in an early layout of format 3, from 20 December 2026';
+    throw new TraceError(path, what, `use the version of Troupe that wrote it${writer}`);
   }
 }
 
@@ -111,7 +111,7 @@ export function openTrace(path: string): RandomAccessFile {
     file?.close();
     if (error instanceof TraceError) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
-    const what = code === 'ENOENT' ? 'is not there' : `cannot be read: ${message}`;
-    throw new TraceError(path, what, 'name a file that --record or troupe record has written');
+    const what = code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`;
+    throw new TraceError(path, what, 'pass a file written by --record or troupe trace record');
   }
 }

@@ -156,7 +156,7 @@ describe('a damaged trace', () => {
       const bytes = Buffer.from(whole);
       bytes[i] = (bytes[i] as number) ^ (1 << (i % 8));
       if (i < 24) {
-        expect(() => read(bytes)).toThrow(/is no trace|damaged/);
+        expect(() => read(bytes)).toThrow(/is not a trace|damaged/);
         continue;
       }
       const { records, lost, damage } = read(bytes);
@@ -173,9 +173,11 @@ describe('a damaged trace', () => {
   test('is refused with the fix when its format is unknown', () => {
     const bytes = record(twelve, 4);
     encodePreamble(7).copy(bytes);
-    expect(() => read(bytes)).toThrow(/run\.troupe is a trace of format 7; this Troupe reads formats 3 to 5/);
-    expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is no trace/);
-    expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/is not there/);
+    expect(() => read(bytes)).toThrow(
+      /run\.troupe is a trace in format 7; this version of Troupe reads formats 3 to 5/,
+    );
+    expect(() => read(Buffer.from('kind: Pod\n'.repeat(9)))).toThrow(/is not a trace/);
+    expect(() => new TraceReader(join(folder, 'nothing'))).toThrow(/does not exist/);
   });
 });
 

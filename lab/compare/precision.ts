@@ -1,4 +1,4 @@
-/** How precise an answer must be: `--until 1%` ends a comparison when the intervals of its measure are narrower. */
+/** How precise an answer must be: `--precision 1%` ends a comparison when the intervals of its measure are narrower. */
 
 import { InputError } from '../../deploy/input-error.ts';
 import { parseDuration } from '../../protocol/flags.ts';
@@ -38,11 +38,11 @@ function widestInterval({ name, unit, results }: ComparedMeasure, { text, kind, 
   const fits = kind === 'duration' ? unit === 'duration' || unit === 'ms' : unit === 'number';
   if (fits) return width;
   const fix = isShare
-    ? 'write such as --until 1%'
+    ? 'for example, --precision 1%'
     : unit === 'number'
-      ? 'write such as --until 10'
-      : 'write such as --until 5s';
-  throw new InputError([{ file: `--until ${text}`, what: `does not fit the measure "${name}"`, fix }], 'bad-usage');
+      ? 'for example, --precision 10'
+      : 'for example, --precision 5s';
+  throw new InputError([{ file: `--precision ${text}`, what: `has the wrong unit for "${name}"`, fix }], 'bad-usage');
 }
 
 /**

@@ -73,7 +73,7 @@ describe('a test', () => {
 
   test('writes its story, which repeats the run and its failure', () => {
     const { stop, fingerprint } = played(readFileSync(file, 'utf8'));
-    expect(stop?.what).toContain(`waited 20s in vain for this: everything applied is ready (${failure.seen})`);
+    expect(stop?.what).toContain(`waited 20s for this and timed out: everything applied is ready (${failure.seen})`);
     expect(fingerprint).toBe(world.fingerprint);
   });
 
@@ -234,7 +234,7 @@ describe('invariants are checked', () => {
     const world = wrongWorld('the scheduler forgets some pods');
     world.runFor('10s');
     expect(thrownBy(Unmet, () => world.end()).message).toContain(
-      'not so: in the end all feasible pods run: pod default/web waits',
+      'not so: in the end all feasible pods run: pod default/web is unscheduled',
     );
   });
 
@@ -250,7 +250,7 @@ test('a violated `always` claim fails the step in which it is violated, once', (
   const world = cluster({ nodes: 1, always: [claim] });
   world.apply(web);
   const { message } = thrownBy(Unmet, () => world.apply({ ...web, metadata: { ...web.metadata, name: 'other' } }));
-  expect(message).toMatch(/^at 0:\d\d\.\d, not so: one at most: 2 <= 1 is not so \(other, web\)\n/);
+  expect(message).toMatch(/^at 0:\d\d\.\d, not so: one at most: 2 <= 1 is false \(other, web\)\n/);
   world.runFor('1s');
   expect(() => world.expect({ messages: { count: 0 } })).toThrow('nobody has counted them until now');
 });

@@ -45,7 +45,7 @@ interface FileUse {
 }
 
 const noMessages = /has no messages, only outside inputs/;
-const noSingleRun = /is what several hosts recorded/;
+const noSingleRun = /was recorded by several hosts/;
 const walkSteps = ['until 9s', 'next', 'back', 'list', 'actors'];
 
 /** The commands that read files. `data-folders.test.ts` starts clusters on the data folders. */
@@ -64,7 +64,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
       reads: 'trace',
       args: (file) => [file, '--at', '9s', '--for', '1s', '--fault', 'crash: { component: kube-scheduler }'],
       prints: /^DIFFERENT /m,
-      refuses: /which plays another run|one of several hosts|is what several hosts recorded/,
+      refuses: /which produces a different run|one of several hosts|was recorded by several hosts/,
     },
   ],
   'trace export': ['html', ...Object.keys(formats)].map((format) => ({
@@ -86,7 +86,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
     {
       reads: 'lab results',
       args: (file) => [smallStory, '--out', file],
-      refuses: /has the results of another (story|version)/,
+      refuses: /has results (of another story|from another version)/,
     },
   ],
   'lab compare': [{ reads: 'lab results', args: (file) => [file, file], prints: /seeds/ }],

@@ -78,10 +78,10 @@ test('a request is sent again where that can help, and dropped where it cannot',
   expect(taken.map(({ body }) => body.toString())).toEqual(['"first"', '"last"']);
   expect(sender.dropped).toBe(5);
   expect(warnings).toEqual([
-    expect.stringMatching(/v1\/traces does not take traces: it answers 503/),
-    expect.stringMatching(/takes traces again; 0 were dropped/),
-    expect.stringMatching(/does not take traces: it answers 400/),
-    expect.stringMatching(/takes traces again; 5 were dropped/),
+    expect.stringMatching(/v1\/traces is not accepting traces: it returned 503/),
+    expect.stringMatching(/is accepting traces again; 0 were dropped/),
+    expect.stringMatching(/is not accepting traces: it returned 400/),
+    expect.stringMatching(/is accepting traces again; 5 were dropped/),
   ]);
   await sender.close();
 });
@@ -92,7 +92,7 @@ test('a receiver that never answers costs no more than the limit, and does not d
   const large = 'x'.repeat(7_000_000);
   for (let i = 0; i < 5; i++) sender.send(large, 10);
   expect(sender.dropped).toBe(30);
-  await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/no answer in 0.05 s/)]), 5_000);
+  await vi.waitFor(() => expect(warnings).toEqual([expect.stringMatching(/no response within 0.05 s/)]), 5_000);
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   const closed = sender.close();
   vi.advanceTimersByTime(0);
@@ -136,7 +136,7 @@ test('a warning of the receiver is passed on, and neither it nor an odd body cou
   for (const _ of [...answers]) sender.send('{}', 1);
   await vi.waitFor(() => expect(sender.isBusy).toBe(false), 20_000);
   expect([sender.dropped, taken]).toEqual([0, []]);
-  expect(warnings).toEqual([expect.stringMatching(/accepts traces with a warning: "v1 is deprecated"$/)]);
+  expect(warnings).toEqual([expect.stringMatching(/accepted traces with a warning: "v1 is deprecated"$/)]);
 });
 
 test('a response beyond the limit is discarded, and the request counts as lost', async () => {

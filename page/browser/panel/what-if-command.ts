@@ -15,7 +15,7 @@ export function commandOf({ atMs, fault, set }: WantedChange, recording: ShownRe
   const { file = '', madeBy } = recording ?? {};
   const changed = fault === undefined ? `--set ${shellQuote(set ?? '')}` : `--fault ${shellQuote(fault)}`;
   const option = fault === undefined && set === undefined ? '--without-fault' : changed;
-  const whatIf = `troupe whatif ${shellQuote(file)} --at ${atMs / 1000}s ${option}`;
+  const whatIf = `troupe trace whatif ${shellQuote(file)} --at ${atMs / 1000}s ${option}`;
   return madeBy === undefined ? whatIf : `${madeBy}\n${whatIf}`;
 }
 

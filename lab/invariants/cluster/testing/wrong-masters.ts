@@ -37,7 +37,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       '10s',
       '{ nodes: [{ count: 2, capacity: { cpu: 2, memory: 4Gi } }] }',
     ),
-    says: ["no node's requests exceed its allocatable", /^pod default\/b was bound to node-1, .* 3000 of cpu/],
+    says: [
+      "no node's requests exceed its allocatable",
+      /^pod default\/b was bound to node-1, .* cpu requests to 3000 /,
+    ],
   },
   {
     wrong: 'a controller asks twice for each pod',
@@ -55,7 +58,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     story: story(`${database}\n  - after: 5s\n    delete: pod/db-0`, '30s'),
     says: [
       'no two pods of a StatefulSet have one name at once',
-      /^pod default\/db-0 runs on node-\d, and another of that name on node-\d still$/,
+      /^pod default\/db-0 runs on node-\d, and another of that name still runs on node-\d$/,
     ],
   },
   {
@@ -66,7 +69,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         : body,
     ),
     story: story(deployment, '10s'),
-    says: ['no Deployment surges more than it may', /Deployment web has 5 of 3$/],
+    says: ['no Deployment surges more than it may', /Deployment web 5 replicas with only 3 allowed$/],
   },
   {
     wrong: 'unready pods are among the endpoints',
@@ -74,7 +77,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     story: story(service + pod('web', ', readinessProbe: { exec: { command: ["false"] }, periodSeconds: 5 }'), '150s'),
     says: [
       'endpoints hold only ready pods that match',
-      /^endpoints default\/web have .* of pod default\/web, which is not ready$/,
+      /^endpoints default\/web contain .* of pod default\/web, which is not ready$/,
     ],
   },
   {
@@ -94,7 +97,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       },
     })),
     story: story(controller(9), '30s'),
-    says: ['no watch misses, repeats or reorders a change', /was told revision \d+ .* but not \d+/],
+    says: ['no watch misses, repeats or reorders a change', /received revision \d+ .* but not \d+/],
   },
   {
     wrong: 'an informer takes what was deleted for changed',
@@ -103,7 +106,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       action(self, body.type === 'DELETED' ? { stream, body: { ...body, type: 'MODIFIED' } } : event, ...rest);
     }),
     story: story(`${pod('web')}\n  - after: 5s\n    delete: pod/web`, '60s'),
-    says: ["every informer's cache equals etcd at its revision", /has default\/web, which is not there$/],
+    says: ["every informer's cache equals etcd at its revision", /has default\/web, which does not exist$/],
   },
   {
     wrong: 'etcd forgets the end of its log when it comes up',
@@ -133,7 +136,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     ),
     says: [
       'an update replaces exactly the version that it names',
-      /^revision \d+ of \S+controllers\/default\/web was confirmed to \S+, which replaced \d+, but it replaced \d+$/,
+      /^revision \d+ of \S+controllers\/default\/web was confirmed to \S+ as replacing \d+, but it replaced \d+$/,
     ],
   },
   {
@@ -150,7 +153,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     delete: namespace/shop`,
       '30s',
     ),
-    says: ['a deleted namespace leaves nothing', /^namespace shop was deleted, and configmaps shop\/prices is there$/],
+    says: [
+      'a deleted namespace leaves nothing',
+      /^namespace shop was deleted, but configmaps shop\/prices still exists$/,
+    ],
   },
   {
     wrong: 'a controller does not see that it is scaled',
@@ -167,7 +173,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         type === 'object.create' && /[b-d]$/.test(body.name) ? 0 : self.request(to, type, body, options),
     })),
     story: story(pod('web'), '10s'),
-    says: ['in the end all feasible pods run', /^pod default\/web waits for a node, and node-\d would do$/],
+    says: ['in the end all feasible pods run', /^pod default\/web is unscheduled, although it fits on node-\d$/],
   },
   {
     wrong: 'nobody makes the volumes that are claimed',
@@ -187,7 +193,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
         volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]`,
       '10s',
     ),
-    says: ['in the end all feasible pods run', /^pod default\/db waits for a node, and node-\d would do$/],
+    says: ['in the end all feasible pods run', /^pod default\/db is unscheduled, although it fits on node-\d$/],
   },
   {
     wrong: 'a Service does not hear of its pods',
@@ -195,7 +201,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       body.object?.endpoints === undefined ? body : { ...body, object: { ...body.object, endpoints: [] } },
     ),
     story: story(service + pod('web'), '10s'),
-    says: ['in the end every ready pod is in the endpoints of its Services', /^Service default\/web does not lead to /],
+    says: [
+      'in the end every ready pod is in the endpoints of its Services',
+      /^Service default\/web does not route to /,
+    ],
   },
   {
     wrong: 'a scheduler that starts anew does not count the pods that are there',
@@ -215,7 +224,10 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
       '90s',
       '{ nodes: [{ count: 1, capacity: { cpu: 2, memory: 4Gi } }] }',
     ),
-    says: ["no node's requests exceed its allocatable", /^pod default\/b was bound to node-1, .* 3000 of cpu/],
+    says: [
+      "no node's requests exceed its allocatable",
+      /^pod default\/b was bound to node-1, .* cpu requests to 3000 /,
+    ],
   },
   {
     wrong: 'a leader that could not renew its Lease goes on',
@@ -243,7 +255,7 @@ export const controlPlaneMutants: readonly ClusterMutant[] = [
     for: 1s${controller(9).replace('\n  -', '\n  - after: 2s\n   ')}`,
       '60s',
     ),
-    says: ["every informer's cache equals etcd at its revision", /^c\.\S+informer\.\S+, which knows /],
+    says: ["every informer's cache equals etcd at its revision", /^c\.\S+informer\.\S+, which has cached /],
   },
   {
     wrong: 'an API server cannot read the objects of Services',

@@ -15,7 +15,7 @@ export const nodeMutants: readonly ClusterMutant[] = [
       },
     })),
     story: story(pod('web'), '20s'),
-    says: ['no pod runs twice at once', /^pod default\/web runs on node-\d, and on node-\d still$/],
+    says: ['no pod runs twice at once', /^pod default\/web runs on node-\d, but also still on node-\d$/],
   },
   {
     wrong: 'the network gives all pods one address',
@@ -24,7 +24,10 @@ export const nodeMutants: readonly ClusterMutant[] = [
         self.reply(question, type, type === 'address.allocated' ? { ...body, ip: '10.244.0.9' } : body),
     })),
     story: story(pod('a') + pod('b'), '10s'),
-    says: ['two pods never share an address', /^pod default\/\w was given 10.244.0.9, which pod default\/\w has$/],
+    says: [
+      'two pods never share an address',
+      /^pod default\/\w was given 10.244.0.9, which pod default\/\w already has$/,
+    ],
   },
   {
     wrong: 'the runtime ends the pause container first',
@@ -70,7 +73,7 @@ export const nodeMutants: readonly ClusterMutant[] = [
         type === 'object.delete' ? 0 : self.request(to, type, body, options),
     })),
     story: story(`${pod('web')}\n  - after: 5s\n    delete: pod/web`, '20s'),
-    says: ['in the end all feasible pods run', /^pod default\/web was deleted and is still there$/],
+    says: ['in the end all feasible pods run', /^pod default\/web was deleted but still exists$/],
   },
   {
     wrong: 'kube-proxy overlooks it when endpoints change',

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { decideWrites } from './slice-writes.ts';
-import type { ResourceSlice } from './state.ts';
+
 
 /** Makes a pool with one device in each slice. */
 const poolOf = (...devices: string[]) => ({

@@ -8,6 +8,7 @@ import { hashReceived, hashSent } from '../core/fingerprint.ts';
 
 /** Records a message when it is sent. */
 export function logSent(core: EngineCore, slot: ActorSlot, envelope: Envelope, link: AddressLink): void {
+  core.statistics.sent++;
   if (core.settings.isFingerprinting) hashSent(slot, envelope, link, core.nowUs);
   if (envelope.role !== CONTROL) core.recentMessages.add(slot.address, true, envelope, core.nowMs);
   core.recorder?.sent?.(envelope, core.nowMs);

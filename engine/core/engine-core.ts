@@ -49,6 +49,8 @@ export interface EngineSettings {
 
 /** The counters of a run. */
 export interface RunStatistics {
+  /** Messages that actors have sent, as a trace has them. This is the count of messages that users see. */
+  sent: number;
   /** Messages that reached an actor, within a process or between two, including notifications by the engine. */
   messages: number;
   /** Events that actors were stepped with: messages, timers and raised events. */
@@ -107,7 +109,7 @@ export class EngineCore {
   hasPaused = false;
 
   recorder: Recorder | undefined;
-  readonly statistics: RunStatistics = { messages: 0, steps: 0, timers: 0, dropped: 0 };
+  readonly statistics: RunStatistics = { sent: 0, messages: 0, steps: 0, timers: 0, dropped: 0 };
   /** Received messages by type; undefined until they are counted. */
   receivedByType: Map<string, number> | undefined;
   readonly recentMessages = new RecentMessages();

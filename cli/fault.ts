@@ -3,7 +3,7 @@
 import type { ArgsDef } from 'citty';
 import type { ParsedOptions } from '../deploy/faults/fault-arguments.ts';
 import { type FaultKind, faultCatalog, faultKinds } from '../deploy/faults/fault-catalog.ts';
-import { type FaultClient, withFoundPods } from '../deploy/faults/fault-client.ts';
+import { type FaultClient, withComponentAddresses, withFoundPods } from '../deploy/faults/fault-client.ts';
 import { optionName } from '../deploy/faults/fault-definition.ts';
 import { clusterArgs, connectHosts } from './fault/fault-client.ts';
 import { durationArgs, parseFaultDuration } from './fault/fault-duration.ts';
@@ -96,7 +96,7 @@ function faultCommand(kind: FaultKind): CliCommand {
       checkPositionals(name, args, line.args._);
       const request = makeFaultCommand(parseFaultArguments(kind, options), parseFaultDuration(options));
       return withHosts(options, async (hosts, signal) => {
-        const fault = await withFoundPods(hosts, request.fault);
+        const fault = await withFoundPods(hosts, await withComponentAddresses(hosts, request.fault));
         return sendFault(hosts, { ...request, fault }, signal);
       });
     },

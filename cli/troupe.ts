@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { parseArgs, renderUsage } from 'citty';
 import { currentCode, describeCode } from '../deploy/code-version.ts';
+import { closestFault } from '../deploy/faults/suggest-fault.ts';
 import { FileError } from '../deploy/file-error.ts';
 import { InputError } from '../deploy/input-error.ts';
 import { shellQuote } from '../deploy/text/shell-quote.ts';
 import { version } from '../deploy/version.ts';
 import { packageFolder, pathFromHere } from '../lab/story/shipped-experiments.ts';
-import { closestWord } from '../protocol/spelling.ts';
 import { commands, usagesOf } from './commands.ts';
 import { checkArguments, UsageError } from './shared/arguments.ts';
 import type { CliCommand, CommandGroup } from './shared/cli-command.ts';
@@ -74,7 +74,7 @@ async function helpOf(path: string, command: CliCommand | CommandGroup): Promise
 }
 
 function unknownCommand(name: string, names: readonly string[] = Object.keys(commands)): UsageError {
-  const close = closestWord(name, names);
+  const close = closestFault(name, names);
   const fix = close === undefined ? `the commands are ${names.join(', ')}` : `did you mean "troupe ${close}"?`;
   return new UsageError(`there is no command "${name}"`, fix);
 }

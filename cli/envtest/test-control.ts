@@ -1,7 +1,9 @@
 /** The path of the API server by which a test breaks its cluster, waits for it, and keeps its trace. */
 
 import { resolve } from 'node:path';
+import { beginFault } from '../../deploy/faults/begin-fault.ts';
 import { isClient, type OutsideClient } from '../../deploy/faults/client-faults.ts';
+import { FaultError } from '../../deploy/faults/fault-error.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from '../../deploy/faults/fault-requests.ts';
 import { HostFaults } from '../../deploy/faults/host-faults.ts';
 import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
@@ -10,7 +12,6 @@ import { StatusError } from '../../gateway/http/status-error.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { parseFaultLine } from '../fault/fault-line.ts';
-import { targetError } from '../fault/send-fault.ts';
 import type { EphemeralCluster } from '../live/ephemeral-cluster.ts';
 import { QuietWatch } from '../live/quiet-cluster.ts';
 
@@ -85,7 +86,7 @@ export class TestControl {
     }
     if (!requests.includes(request.do))
       throw new Error(`do: is ${JSON.stringify(request.do)}; ask for one of ${requests.join(', ')}`);
-    const answer = 'line' in request ? beginFault(this.#faults, request.line) : this.#faults.answer(request);
+    const answer = 'line' in request ? await beginLine(this.#faults, request.line) : this.#faults.answer(request);
     if (answer.did === 'refused') throw new Error(`${answer.what}; ${answer.fix}`);
     if (answer.did === 'heal') this.#requireClients(answer.healed);
     return answer;
@@ -115,21 +116,11 @@ export class TestControl {
   }
 }
 
-/**
- * Begins the fault of a line. Some are over at once, and take no duration.
- *
- * @throws UsageError, InputError for a target that is not there
- */
-function beginFault(faults: HostFaults, line: string): FaultAnswer {
-  const command = parseFaultLine(splitWords(line));
-  const begin = (isForever: boolean) =>
-    faults.answer({ do: 'fault', command: isForever ? { ...command, isForever } : command });
-  let answer = begin(command.forMs === undefined);
-  if (answer.did === 'refused' && answer.field === 'command.isForever') answer = begin(false);
-  const missed = 'id' in answer ? targetError(command.fault, [answer]) : undefined;
-  if (missed === undefined) return answer;
-  if ('id' in answer) faults.answer({ do: 'heal', ids: [answer.id] });
-  throw missed;
+/** Begins the fault of a line. @throws UsageError, Error with the fix */
+async function beginLine(faults: HostFaults, line: string): Promise<FaultAnswer> {
+  return beginFault((request) => faults.answer(request), parseFaultLine(splitWords(line))).catch((error) => {
+    throw error instanceof FaultError ? new Error(`${error.what}; ${error.fix}`) : error;
+  });
 }
 
 /** Splits a line at blanks. A word in quotes may have some. */

@@ -2,9 +2,10 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
+import { type AppliedFault, missingTarget } from '../../deploy/faults/begin-fault.ts';
 import { describeFault } from '../../deploy/faults/describe-fault.ts';
 import type { FaultDuration } from '../../deploy/faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, formOf } from '../../deploy/faults/fault-catalog.ts';
+import { formOf } from '../../deploy/faults/fault-catalog.ts';
 import { askAllHosts, type FaultClient, type HostAnswers } from '../../deploy/faults/fault-client.ts';
 import {
   commandRenewMs,
@@ -12,15 +13,12 @@ import {
   type FaultSpec,
   type TargetName,
 } from '../../deploy/faults/fault-command.ts';
-import { faultAims, optionName } from '../../deploy/faults/fault-definition.ts';
+import { optionName } from '../../deploy/faults/fault-definition.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
 import { makeFaultId } from '../../deploy/faults/host-faults.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
-import { closestWord } from '../../protocol/spelling.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';
-
-type AppliedFault = Extract<FaultAnswer, { id: string }>;
 
 /** The most names of processes and machines on one line. */
 const maxNames = 6;
@@ -98,33 +96,12 @@ function hasTarget(fault: FaultSpec): fault is Extract<FaultSpec, TargetName> {
   return 'whom' in fault;
 }
 
-/** Returns what is wrong with a fault whose target no host knows. */
-export function targetError(fault: FaultSpec, applied: readonly AppliedFault[]): InputError | undefined {
-  if (formOf(fault.kind) === 'cloud' && applied.every(({ met }) => met.length === 0)) {
-    const fix = 'start the host of the first controller manager, which also runs the cloud';
-    return new InputError([{ file: `troupe fault ${optionName(fault.kind)}`, what: 'the cloud is not running', fix }]);
-  }
-  const missing = missingNameIn(fault, applied);
-  return missing === undefined ? undefined : noTargetError(fault.kind, missing, applied);
-}
-
-/** Returns a name in a fault that no host knows: its target, or an end of its link. */
-function missingNameIn(fault: FaultSpec, applied: readonly AppliedFault[]): string | undefined {
-  if (hasTarget(fault)) return applied.every(({ met }) => met.length === 0) ? fault.whom : undefined;
-  const [first] = applied;
-  return first?.missingEnds?.find((name) => applied.every(({ missingEnds }) => missingEnds?.includes(name)));
-}
-
-function noTargetError(kind: FaultKind, name: string, applied: readonly AppliedFault[]): InputError {
-  const file = `troupe fault ${optionName(kind)}`;
-  const aim = faultAims[faultCatalog[kind].aim];
-  if ('missing' in aim) return new InputError([{ file, what: `${aim.missing} at ${name}` }]);
-  const close = closestWord(
-    name,
-    applied.flatMap(({ near = [] }) => near).flatMap((near) => [near, near.slice(near.indexOf('.') + 1)]),
-  );
-  const fix = close === undefined ? 'name one that lives, or a pattern with > or *' : `did you mean "${close}"?`;
-  return new InputError([{ file, what: `nothing lives at ${name}`, fix }]);
+/** Returns the error for a fault whose target no host knows. */
+function targetError(fault: FaultSpec, applied: readonly AppliedFault[]): InputError | undefined {
+  const { what, fix = '' } = missingTarget(fault, applied) ?? {};
+  return what === undefined
+    ? undefined
+    : new InputError([{ file: `troupe fault ${optionName(fault.kind)}`, what, fix }]);
 }
 
 /** Describes in one line what was done. */

@@ -1,11 +1,10 @@
 /** The main module of the process that runs the live cluster of a test. It ends with the process that started it. */
 
-import type { FaultAnswer, FaultRequest } from '../../deploy/faults/fault-requests.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
+import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { applyObject } from '../../gateway/live/apply-manifest.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import { clusterSpecOf, dnsManifestsOf } from '../../lab/story/story-cluster.ts';
+import { type LiveFault, TestFaults } from '../fault/live-fault.ts';
 import { EphemeralCluster } from './ephemeral-cluster.ts';
 import { QuietWatch } from './quiet-cluster.ts';
 import type { RestAccess } from './rest-client.ts';
@@ -20,7 +19,8 @@ export type TestClusterTask =
       readonly kubeconfig: string;
       readonly record?: string | undefined;
     }
-  | FaultRequest
+  | { readonly do: 'fault'; readonly fault: LiveFault; readonly forMs: number | undefined }
+  | { readonly do: 'heal'; readonly ids: readonly string[] }
   | { readonly do: 'settle'; readonly quietMs: number; readonly withinMs: number }
   | { readonly do: 'stop' };
 
@@ -33,16 +33,22 @@ export interface TestClusterReply {
   readonly number: number;
   readonly value?: unknown;
   readonly error?: string;
+  /** Those of an `InputError`. */
+  readonly mistakes?: readonly Mistake[];
 }
 
 let cluster: EphemeralCluster | undefined;
-let faults: HostFaults | undefined;
+let faults: TestFaults | undefined;
 let watch: QuietWatch | undefined;
 
 process.on('message', async ({ number, task }: TestClusterMessage) => {
   const reply: TestClusterReply = await perform(task).then(
     (value) => ({ number, value }),
-    (error: Error) => ({ number, error: error.message }),
+    (error: Error) => ({
+      number,
+      error: error.message,
+      ...(error instanceof InputError && { mistakes: error.mistakes }),
+    }),
   );
   if (process.connected) process.send?.(reply, () => task.do === 'stop' && process.exit());
 });
@@ -54,7 +60,9 @@ async function perform(task: TestClusterTask): Promise<unknown> {
   if (task.do === 'start') return start(task);
   if (cluster === undefined || faults === undefined || watch === undefined) throw new Error('there is no cluster');
   if (task.do === 'stop') return cluster.stop();
-  if (task.do !== 'settle') return faults.answer(task) satisfies FaultAnswer;
+  if (task.do === 'heal') return faults.heal(task.ids);
+  watch.read();
+  if (task.do === 'fault') return faults.inject(task.fault, task.forMs);
   const { quietMs, withinMs } = task;
   const quiet = watch;
   if (await quiet.until(() => quiet.quietMs() >= quietMs, withinMs)) return undefined;
@@ -71,12 +79,14 @@ async function start(task: Extract<TestClusterTask, { do: 'start' }>): Promise<R
     warn: (line) => void process.stderr.write(`warning: ${line}\n`),
     ...(record !== undefined && { record: { path: record, level: 'messages' as const } }),
   });
-  const { live, clientFaults, access } = cluster;
-  faults = new HostFaults({
+  const { live, clientFaults, access, etcd } = cluster;
+  faults = new TestFaults({
     engine: live.engine,
-    host: localHost,
+    cluster: live.cluster,
+    story,
+    seed,
+    objects: etcd.objects,
     clientFaults,
-    inventory: () => localInventory(spec, live.cluster.nodes),
   });
   watch = new QuietWatch(cluster);
   for (const { object, kind } of dnsManifestsOf(story.cluster))

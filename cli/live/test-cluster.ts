@@ -5,14 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
-import type { FaultKind } from '../../deploy/faults/fault-catalog.ts';
-import type { FaultSpecOf } from '../../deploy/faults/fault-command.ts';
-import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { parseDuration } from '../../protocol/flags.ts';
+import type { LiveFault } from '../fault/live-fault.ts';
 import { type RestAccess, RestClient } from './rest-client.ts';
 import type { TestClusterMessage, TestClusterReply, TestClusterTask } from './test-cluster-process.ts';
 
@@ -25,9 +22,6 @@ export interface UpTestOptions extends StoryCluster {
   /** A file for the trace of the run, for `troupe walk` and `troupe trace`. */
   record?: string;
 }
-
-/** One fault, in the words of `troupe fault`: `{ lag: { whom: 'kube-apiserver', by: '10s' } }`. */
-export type LiveFault = { readonly [Kind in FaultKind]?: Omit<FaultSpecOf<Kind>, 'kind'> };
 
 const module = new URL(import.meta.url.replace(/test-cluster(?=\.\w+$)/, 'test-cluster-process'));
 
@@ -76,20 +70,14 @@ export class TestCluster {
     return this.#client;
   }
 
-  /** Begins a fault, for a time of the cluster's clock or until `heal`. @throws InputError */
+  /** Injects a fault, for a duration on the cluster's clock or until `heal`. @throws InputError */
   async fault(fault: LiveFault, { for: length }: { for?: string } = {}): Promise<{ heal(): Promise<void> }> {
     const forMs = length === undefined ? undefined : parseDuration(length);
-    if (length !== undefined && forMs === undefined) refuse('for', `"${length}" is no time`, 'write one such as 30s');
-    const command = { fault: specOf(fault) as never, by: 'a test', ...(forMs !== undefined && { forMs }) };
-    let answer = (await this.#child.perform({
-      do: 'fault',
-      command: { ...command, ...(forMs === undefined && { isForever: true }) },
-    })) as FaultAnswer;
-    // Some faults are over at once, and take no time.
-    if (answer.did === 'refused' && answer.field === 'command.isForever')
-      answer = (await this.#child.perform({ do: 'fault', command })) as FaultAnswer;
-    if (answer.did === 'refused') return refuse(answer.field, answer.what, answer.fix);
-    const ids = 'id' in answer ? [answer.id] : [];
+    if (length !== undefined && forMs === undefined)
+      throw new InputError([
+        { file: 'fault', field: 'for', what: `"${length}" is not a duration`, fix: 'write one like 30s' },
+      ]);
+    const ids = (await this.#child.perform({ do: 'fault', fault, forMs })) as string[];
     return { heal: async () => void (await this.#child.perform({ do: 'heal', ids })) };
   }
 
@@ -106,23 +94,6 @@ export class TestCluster {
     rmSync(this.#folder, { recursive: true, force: true });
     if (failed && this.#record !== undefined) process.stderr.write(`see it again: npx troupe walk ${this.#record}\n`);
   }
-}
-
-function specOf(fault: LiveFault): object {
-  const [[kind, parameters] = [undefined, {}], ...others] = Object.entries(fault);
-  if (kind === undefined || others.length > 0)
-    return refuse(
-      'fault',
-      `has ${others.length === 0 ? 'no kind' : 'several kinds'}`,
-      "write one, as { cut: { a: 'node-1', b: '*' } }",
-    );
-  const { whom } = parameters as { whom?: string };
-  const component = controlPlaneComponents[whom as ControlPlaneComponentName];
-  return { kind, ...parameters, ...(component !== undefined && { whom: `master.${component}.*` }) };
-}
-
-function refuse(field: string, what: string, fix: string): never {
-  throw new InputError([{ file: 'fault', field, what, fix }]);
 }
 
 /** The process of the cluster. It does not keep the test's process alive. */
@@ -153,6 +124,7 @@ class ClusterProcess {
       this.#process.unref();
       this.#process.channel?.unref();
     }
+    if (reply.mistakes !== undefined) throw new InputError(reply.mistakes);
     if (reply.error !== undefined) throw new Error(reply.error);
     return reply.value;
   }

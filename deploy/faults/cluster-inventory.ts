@@ -1,11 +1,11 @@
-/** The names that faults can use: machines, zones, hosts and addresses of actors, as users write them. */
+/** The machines, zones and hosts of a live cluster, and the check that a fault names existing ones. */
 
-import { parseSelector, type Selector, SelectorError } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { CloudPart } from '../../protocol/messages/cloud.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { escapeToken, nodeOf, unescapeToken } from '../../protocol/subjects.ts';
+import { nodeOf, unescapeToken } from '../../protocol/subjects.ts';
 import { FaultError } from './fault-error.ts';
-import type { FaultTarget, PlaceTarget } from './fault-target.ts';
+import { type FaultTarget, isPlace, type PlaceTarget } from './fault-target.ts';
+import { completeAddress, type PlaceKind, parseTarget, placeKinds } from './parse-target.ts';
 
 /** A machine of the cluster. One of the control plane may have replicas on several hosts. */
 export interface InventoryMachine {
@@ -24,53 +24,17 @@ export interface ClusterInventory {
   readonly groups?: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The kinds of places that a name can mean. */
-const placeKinds = ['machine', 'zone', 'host'] as const;
-type PlaceKind = (typeof placeKinds)[number];
-/** The possible second tokens of an address. */
-const roles = ['master', 'node', 'client', 'host', 'registry'];
-
-/** Reads the name of a machine, a zone or a host; `*` is everything. @throws FaultError */
-function parsePlace(inventory: ClusterInventory, name: string, field: string): PlaceTarget {
-  if (name === '*') return '*';
-  const [, prefix, rest = ''] = /^(machine|node|zone|host)\/(.+)$/s.exec(name) ?? [];
-  if (prefix !== undefined) {
-    const kind = prefix === 'node' ? 'machine' : (prefix as PlaceKind);
-    if (!isNamed(inventory, kind, rest)) throw unknownPlace(inventory, rest, [kind], field);
-    return placeOf(kind, rest);
-  }
-  const [kind, ...others] = placeKinds.filter((one) => isNamed(inventory, one, name));
-  if (kind === undefined) throw unknownPlace(inventory, name, placeKinds, field);
-  if (others.length === 0) return placeOf(kind, name);
-  const kinds = [kind, ...others];
-  const names = kinds.map((one) => `${one}/${name}`).join(' or ');
-  throw new FaultError(field, `"${name}" is a ${kinds.join(' and a ')}`, `write ${names}`);
-}
-
-function placeOf(kind: PlaceKind, name: string): PlaceTarget {
-  if (kind === 'machine') return { node: name };
-  return kind === 'zone' ? { zone: name } : { host: name };
-}
-
-/** Reads the name of a target. The result is the same on every host. @throws FaultError for an unknown name */
-export function parseFaultTarget(inventory: ClusterInventory, name: string, field: string): FaultTarget {
-  const [, namespace = 'default', pod] = /^(?:([^/]+)\/)?pod\/([^/]+)$/.exec(name) ?? [];
-  if (pod !== undefined) return { pod, namespace };
-  const [, selectorNamespace = 'default', selector] = /^(?:([^/=]+)\/)?pods\/(.+)$/s.exec(name) ?? [];
-  if (selector !== undefined)
-    return { pod: { matching: parsePodSelector(selector, field) }, namespace: selectorNamespace };
-  if (!/[.>]/.test(name) || /^[^.]+\//.test(name) || placeKinds.some((kind) => isNamed(inventory, kind, name)))
-    return parsePlace(inventory, name, field);
-  return { address: completePattern(inventory, name, field) };
-}
-
-function parsePodSelector(text: string, field: string): Selector {
-  try {
-    return parseSelector(text);
-  } catch (error) {
-    if (!(error instanceof SelectorError)) throw error;
-    throw new FaultError(field, error.message, 'write a selector as kubectl -l takes it, such as pods/app=web');
-  }
+/** Parses a target, and checks that its place exists. The result is the same on every host. @throws FaultError */
+export function parseFaultTarget(inventory: ClusterInventory, text: string, field: string): FaultTarget {
+  const kindsOf = (name: string) => placeKinds.filter((kind) => namesOf(inventory, kind).has(name));
+  const target = parseTarget({ cluster: inventory.cluster, kindsOf }, text, field);
+  if (target === '*') return target;
+  if ('address' in target) checkNode(inventory, target.address, field);
+  if (!isPlace(target)) return target;
+  const kind = 'node' in target ? 'machine' : 'zone' in target ? 'zone' : 'host';
+  const [name = ''] = Object.values(target);
+  if (!kindsOf(name).includes(kind)) throw unknownPlace(inventory, name, name === text ? placeKinds : [kind], field);
+  return target;
 }
 
 /** Returns the names of the machines of a place. */
@@ -79,13 +43,6 @@ export function machinesOf({ machines }: ClusterInventory, place: Exclude<PlaceT
   const isIn = ({ zone, hosts, isEverywhere }: InventoryMachine) =>
     'zone' in place ? zone === place.zone : hosts.includes(place.host) && isEverywhere !== true;
   return [...machines].filter(([, machine]) => isIn(machine)).map(([name]) => name);
-}
-
-function isNamed({ machines, hosts }: ClusterInventory, kind: PlaceKind, name: string): boolean {
-  if (kind === 'machine') return machines.has(name);
-  if (kind === 'host') return hosts.includes(name);
-  for (const { zone } of machines.values()) if (zone === name) return name !== '';
-  return false;
 }
 
 /** Reads a part of the cloud, and checks its names. @throws FaultError */
@@ -134,39 +91,11 @@ function listFirst(names: readonly string[]): string {
   return names.length <= 8 ? names.join(', ') : `${names.slice(0, 6).join(', ')} and ${names.length - 6} more`;
 }
 
-/**
- * Completes an address pattern as users write it: adds the cluster's token where it is left out.
- *
- * @throws FaultError when it is not an address, or names an unknown node
- */
+/** Completes an address pattern, and checks its node. @throws FaultError */
 export function completePattern(inventory: ClusterInventory, written: string, field: string): string {
-  const cluster = escapeToken(inventory.cluster);
-  const tokens = written.split('.');
-  if (/\s/.test(written) || tokens.some((token) => token === '')) {
-    throw new FaultError(
-      field,
-      `"${written}" is no address`,
-      'write one such as node.NODE.kubelet or master.scheduler.0',
-    );
-  }
-  const [first = '', second = ''] = tokens;
-  const isWild = first === '*' || first === '>';
-  const isComplete =
-    isWild || (first === cluster && (second === '' || second === '>' || second === '*' || roles.includes(second)));
-  const pattern = isComplete || !roles.includes(first) ? written : `${cluster}.${written}`;
-  if (pattern === written && !isComplete)
-    throw unknownRole(written, first === cluster ? second : first, cluster, field);
+  const pattern = completeAddress(inventory.cluster, written, field);
   checkNode(inventory, pattern, field);
   return pattern;
-}
-
-function unknownRole(written: string, token: string, cluster: string, field: string): FaultError {
-  const close = closestWord(token, [cluster, ...roles]);
-  const fix =
-    close === undefined
-      ? `addresses begin with ${cluster}. or with ${roles.join(', ')}`
-      : `did you mean "${written.replace(token, close)}"?`;
-  return new FaultError(field, `"${written}" is no address of this cluster`, fix);
 }
 
 function checkNode(inventory: ClusterInventory, pattern: string, field: string): void {

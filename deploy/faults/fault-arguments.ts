@@ -8,6 +8,8 @@ import { type AimForm, optionName, parameterFormats, registryFailures } from './
 import { FaultError } from './fault-error.ts';
 import { type FieldFormat, fieldFormats } from './field-formats.ts';
 import { parseFault } from './parse-command.ts';
+import { fieldsOfText } from './parse-target.ts';
+import { suggestFault } from './suggest-fault.ts';
 
 /** The options and arguments of a command line, by their names. */
 export type ParsedOptions = Readonly<Record<string, string | boolean | undefined>>;
@@ -27,7 +29,7 @@ interface TargetArguments {
   readonly hint: string;
 }
 
-const placeHint = 'a machine, a zone, a host, pod/NAME or an address';
+const placeHint = 'a target: a machine, a zone, a host, a component, pod/NAME or an address';
 const selectorTexts = ['from', 'to', 'message', 'resource'] as const;
 
 const targetArguments: Readonly<Record<AimForm, TargetArguments>> = {
@@ -48,7 +50,11 @@ const targetArguments: Readonly<Record<AimForm, TargetArguments>> = {
 /** Reads the words of a line such as `crash node-2 --for 5m`. @throws FaultError */
 export function readFaultWords([name = '', ...words]: readonly string[]): { fault: FaultSpec } & FaultDuration {
   const kind = faultKinds.find((one) => optionName(one) === name);
-  if (kind === undefined) throw unknownWord('kind', `there is no fault "${name}"`, name, faultKinds.map(optionName));
+  if (kind === undefined) {
+    const names = faultKinds.map(optionName);
+    const fix = suggestFault(name, names) ?? `use one of ${names.join(', ')}`;
+    throw new FaultError('kind', `there is no fault "${name}"`, fix);
+  }
   const options = readOptions(kind, words);
   return { fault: readFaultArguments(kind, options), ...readFaultDuration(options) };
 }
@@ -80,22 +86,13 @@ function readOptions(kind: FaultKind, words: readonly string[]): ParsedOptions {
       if (value === undefined) throw new FaultError(option, `--${option} needs a value`, `write one after --${option}`);
       read[option] = value;
     } else {
-      const names = [...valued, ...flags.filter((one) => typeof one === 'string')];
-      throw unknownWord(
-        'fault',
-        `${command} has no option "${word}"`,
-        `--${option}`,
-        names.map((one) => `--${one}`),
-      );
+      const names = [...valued, ...flags.filter((one) => typeof one === 'string')].map((one) => `--${one}`);
+      const close = closestWord(`--${option}`, names);
+      const fix = close === undefined ? `use one of ${names.join(', ')}` : `did you mean "${close}"?`;
+      throw new FaultError('fault', `${command} has no option "${word}"`, fix);
     }
   }
   return read;
-}
-
-function unknownWord(field: string, what: string, word: string, names: readonly string[]): FaultError {
-  const close = closestWord(word, names);
-  const fix = close === undefined ? `write one of ${names.join(', ')}` : `did you mean "${close}"?`;
-  return new FaultError(field, what, fix);
 }
 
 /** Reads a fault from its arguments and options. @throws FaultError */
@@ -152,9 +149,10 @@ function readTarget(kind: FaultKind, parsed: ParsedOptions): Record<string, unkn
   if (form === 'messages') return readMessageSelector(parsed);
   const { places, hint } = targetArguments[form];
   const { a, b = '*', whom, container, client, is, zone, group } = parsed;
-  if (form === 'cloud') return { ...(zone !== undefined && { zone }), ...(group !== undefined && { group }) };
+  if (form === 'cloud')
+    return { ...(zone !== undefined && fieldsOfText(form, String(zone))), ...(group !== undefined && { group }) };
   if (!parsed[places[0]]) throw missingArgument(kind, hint);
-  if (form === 'zone') return { zone };
+  if (form === 'zone') return fieldsOfText(form, String(zone));
   if (form === 'links') return { a, b, ...(parsed['one-way'] === true && { oneWay: true }) };
   if (form === 'target') return { whom, ...(container !== undefined && { container }) };
   return form === 'client' ? { client } : { is: checkRegistryFailure(kind, String(is)) };

@@ -2,6 +2,7 @@
 
 import type { FaultSpec, FoundPods, LinkPlaces } from './fault-command.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from './fault-requests.ts';
+import { parsePods, placeKinds, replicasPattern } from './parse-target.ts';
 
 /** A client for the hosts of one cluster. */
 export interface FaultClient {
@@ -66,12 +67,29 @@ function mergeReport(clusterFault: ClusterFault, report: FaultReport, host: stri
   };
 }
 
-/** Matches the name of a pod, or a selection of pods. */
-const podName = /^(?:[^/=]+\/)?pods?\//;
+/**
+ * Replaces the names of components by address patterns, if the cluster has several hosts. Hosts of earlier releases do
+ * not know these names, and would skip their own replicas.
+ */
+export async function withComponentAddresses(hosts: FaultClient, fault: FaultSpec): Promise<FaultSpec> {
+  const patterns = new Map<unknown, string>();
+  for (const name of 'whom' in fault ? [fault.whom] : endsOf(fault)) {
+    const pattern = replicasPattern(name);
+    if (pattern === undefined || (await hosts.hostNames()).length < 2) continue;
+    // A place with the same name comes first.
+    const asked = await Promise.all(
+      placeKinds.map((kind) => askAllHosts(hosts, { do: 'find', pods: [`${kind}/${name}`] })),
+    );
+    if (!asked.some(({ answers }) => answers.some(({ did }) => did === 'find'))) patterns.set(name, pattern);
+  }
+  const replace = (end: unknown): unknown => (Array.isArray(end) ? end.map(replace) : (patterns.get(end) ?? end));
+  const ends = Object.entries(fault).filter(([name]) => ['whom', 'a', 'b', 'between'].includes(name));
+  return { ...fault, ...Object.fromEntries(ends.map(([name, end]) => [name, replace(end)])) };
+}
 
 /** Returns a fault with the containers of the pods at the ends of its link, if the cluster has several hosts. */
 export async function withFoundPods(hosts: FaultClient, fault: FaultSpec): Promise<FaultSpec> {
-  const pods = endsOf(fault).filter((place) => podName.test(place));
+  const pods = endsOf(fault).filter((place) => parsePods(place) !== undefined);
   if (pods.length === 0 || (await hosts.hostNames()).length < 2) return fault;
   const { answers } = await askAllHosts(hosts, { do: 'find', pods });
   const found = new Map<string, string[]>();

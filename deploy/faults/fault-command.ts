@@ -50,6 +50,7 @@ export interface TargetName {
    * One of these:
    * - a place: a machine, a zone, a host, or `*` for everything (`zone/NAME` or `host/NAME` where a
    *   machine has that name too)
+   * - a control plane component, which means all its replicas: `kube-scheduler`
    * - a pod: `pod/NAME`, or `NAMESPACE/pod/NAME`
    * - the address of an actor or a pattern, with or without the cluster's token in front; it means the whole process
    */

@@ -1,8 +1,8 @@
 /**
  * The targets of faults, as data: whom a fault affects, and between whom.
  *
- * A story has the same fields, with selections that are made when a step runs. On a command line a target is one word,
- * which `cluster-inventory.ts` reads. `match-targets.ts` finds the machines and processes that a target means.
+ * A story has the same fields, with selections that are made when a step runs. `parse-target.ts` reads a target that is
+ * written as text. `match-targets.ts` finds the machines and processes that a target means.
  */
 
 import type { Selector } from '../../protocol/kubernetes/selectors/label-selectors.ts';

@@ -1,12 +1,13 @@
 /** Parses fault commands from outside: checks every field, and names the first that is wrong. */
 
 import { findByAnyName } from '../../protocol/kubernetes/resources.ts';
-import { closestWord } from '../../protocol/spelling.ts';
 import { type FaultKind, faultCatalog, faultKinds, formOf } from './fault-catalog.ts';
 import type { FaultCommand, FaultSpec } from './fault-command.ts';
 import { type AimForm, type FaultDefinition, parameterFormats, registryFailures } from './fault-definition.ts';
 import { FaultError } from './fault-error.ts';
 import { checkFields, type FieldFormat, fieldFormats, makeRequired } from './field-formats.ts';
+import { isAddressText } from './parse-target.ts';
+import { suggestFault } from './suggest-fault.ts';
 
 type Fields = Readonly<Record<string, FieldFormat>>;
 
@@ -64,18 +65,47 @@ function parameterFields({ parameters }: FaultDefinition): Fields {
   return Object.fromEntries(fields);
 }
 
-/** Parses a fault. @throws FaultError */
+/** Parses the kind of a fault. @throws FaultError */
+export function parseFaultKind(kind: unknown): FaultKind {
+  if (typeof kind === 'string' && Object.hasOwn(faultCatalog, kind)) return kind as FaultKind;
+  const close = typeof kind === 'string' ? suggestFault(kind, faultKinds) : undefined;
+  const what = kind === undefined ? 'is missing' : `there is no kind ${JSON.stringify(kind)}`;
+  throw new FaultError('fault.kind', what, close ?? `the kinds are ${faultKinds.join(', ')}`);
+}
+
+/** Parses a fault, and returns it in the form that every host understands. @throws FaultError */
 export function parseFault(value: unknown): FaultSpec {
-  const { kind } = (typeof value === 'object' && value !== null ? value : {}) as { kind?: unknown };
-  if (typeof kind !== 'string' || !Object.hasOwn(faultCatalog, kind)) {
-    const close = typeof kind === 'string' ? closestWord(kind, faultKinds) : undefined;
-    const what = kind === undefined ? 'is missing' : `there is no kind ${JSON.stringify(kind)}`;
-    const fix = close === undefined ? `the kinds are ${faultKinds.join(', ')}` : `did you mean "${close}"?`;
-    throw new FaultError('fault.kind', what, fix);
-  }
-  checkFields('fault', value, fieldsOf(kind as FaultKind));
-  checkCombination(value as FaultSpec);
-  return value as FaultSpec;
+  const kind = parseFaultKind(Object(value).kind);
+  const fault = withLinkFields(formOf(kind), value as Record<string, unknown>);
+  checkFields('fault', fault, fieldsOf(kind));
+  checkCombination(fault as FaultSpec);
+  return fault as FaultSpec;
+}
+
+/** Rewrites a link that is written as in a story: `a` and `b` for a fault of links, `between` for one of messages. */
+function withLinkFields(form: AimForm, fault: Readonly<Record<string, unknown>>): object {
+  if (
+    (form !== 'links' && form !== 'messages') ||
+    (form === 'links' ? 'a' in fault && 'b' in fault : 'between' in fault)
+  )
+    return fault;
+  const { whom, a, b, between, from, to, ...rest } = fault;
+  const link = (ends: readonly unknown[], unused: readonly unknown[], more = {}) => {
+    // What remains is refused by its name.
+    if (unused.some((field) => field !== undefined) || ends.length !== 2) return fault;
+    const [one = '*', other = '*'] = ends;
+    return { ...rest, ...(form === 'links' ? { a: one, b: other } : { between: [one, other] }), ...more };
+  };
+  if (whom !== undefined) return link([whom, from], [a, b, between, to, fault.kind === 'cut' ? undefined : from]);
+  if (a !== undefined) return link([a, b], [between, from, to]);
+  if (Array.isArray(between)) return link(between, [b, from, to]);
+  // Addresses select senders and receivers by themselves. Any other target is an end of a link.
+  const isName = (end: unknown) => typeof end === 'string' && (form === 'links' || !isAddressPattern(end));
+  return [from, to].some(isName) ? link([from, to], [b, between], { oneWay: true }) : fault;
+}
+
+function isAddressPattern(text: string): boolean {
+  return isAddressText(text) || ['*', 'registry'].includes(text);
 }
 
 /** Parses a command. A command without an ID gets one from `makeId`. @throws FaultError */

@@ -25,8 +25,8 @@ export interface SchemaPart {
   readonly minItems?: number;
 }
 
-/** Fields that do not change what happens. */
-const fieldsWithoutEffect = new Set(['as', 'say', ...targetFields]);
+/** Fields that do not change what happens, or that are another spelling of a target. */
+const fieldsWithoutEffect = new Set(['as', 'say', 'whom', 'a', 'b', 'oneWay', ...targetFields]);
 
 /** Generators for the small languages inside a story. */
 const generators: Readonly<Partial<Record<keyof typeof valuePatterns, (dice: RandomChoice) => string>>> = {
@@ -54,9 +54,9 @@ export class ValueGenerator {
     const random = this.#random;
     if (part.$ref !== undefined) return this.draw(field, definitionOf(part.$ref));
     if (part.enum !== undefined) return random.oneOf(part.enum);
-    const types = [part.type ?? []].flat();
-    // A field for a target gets a target. As plain text it would be a node's name, which is a target as well.
-    const type = isTarget(part) && part.pattern === undefined ? 'object' : random.oneOf(types);
+    // A text in place of an object is only another spelling of it, unless the schema has examples.
+    const isObject = part.properties !== undefined && part.examples === undefined;
+    const type = isTarget(part) && isObject ? 'object' : random.oneOf(isObject ? ['object'] : [part.type ?? []].flat());
     if (type === 'object') return this.#record(part);
     if (type === 'array') return Array.from({ length: part.minItems ?? 1 }, () => this.draw(field, part.items ?? {}));
     if (type === 'boolean') return random.chance(0.5);

@@ -1,6 +1,7 @@
 /** Checks a story against its schema, and describes the errors in plain words. */
 
 import { stringify } from 'yaml';
+import { suggestFault } from '../../deploy/faults/suggest-fault.ts';
 import type { Mistake } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { YamlPath } from './field-path.ts';
@@ -79,9 +80,7 @@ function mistakeOf(source: YamlSource, { path, value, rule, schema, field = '' }
 
 function unknownField(source: YamlSource, path: YamlPath, name: string, schema: SchemaPart): Mistake {
   const fieldNames = Object.keys(schema.properties ?? {});
-  const suggestion = closestWord(name, fieldNames);
-  const fix =
-    suggestion === undefined ? `the fields here are ${fieldNames.join(', ')}` : `did you mean "${suggestion}"?`;
+  const fix = suggestFault(name, fieldNames) ?? `the fields here are ${fieldNames.join(', ')}`;
   return source.mistake([...path, name], 'there is no such field', fix, 'key');
 }
 

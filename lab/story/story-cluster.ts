@@ -45,6 +45,9 @@ export function withTextCapacity(group: NodeGroup): NodeGroup {
   return { ...group, capacity: Object.fromEntries(amounts) };
 }
 
+/** The name of a cluster that its story does not name. */
+export const defaultClusterName = 'c';
+
 /** Returns the nodes of a joining group. Their names and addresses continue those of the earlier groups. */
 export function joiningNodes(before: readonly NodeGroup[], group: NodeGroup): NodeConfig[] {
   return nodesOf([...before, group]).slice(nodesOf(before).length);
@@ -102,7 +105,7 @@ export function clusterSpecOf(story: Story): ClusterSpec {
   const settings = settingsOf(cluster);
   const version = readVersion(cluster?.version);
   return {
-    name: cluster?.name ?? 'c',
+    name: cluster?.name ?? defaultClusterName,
     nodes: nodesOf(nodeGroupsOf(cluster)),
     controlPlane,
     settings: nodeCountOf(story) < largeClusterNodes ? settings : withLargePodNetwork(settings),

@@ -76,7 +76,7 @@ function withoutObjects({ apply, place, random, steps, ...rest }: Step): Step {
 }
 
 /** Parses a story as if from a file. Mistakes name the fields of the user's argument. */
-function parseTestStory(story: Story, call: string): PreparedStory {
+export function parseTestStory(story: Story, call: string): PreparedStory {
   try {
     const prepared = parseStory(JSON.stringify(story), { file: call, folder: '' });
     // A test prints no assumptions, so nothing may be left out of it.

@@ -3,9 +3,10 @@
  * buttons of the page send, so that an address has them too.
  */
 
+import { beginFault } from '../../deploy/faults/begin-fault.ts';
 import { readFaultWords } from '../../deploy/faults/fault-arguments.ts';
 import { FaultError } from '../../deploy/faults/fault-error.ts';
-import type { FaultReport } from '../../deploy/faults/fault-requests.ts';
+import type { FaultAnswer, FaultReport, FaultRequest } from '../../deploy/faults/fault-requests.ts';
 import type { TrafficResults } from '../../deploy/live/live-traffic.ts';
 import type { StepGoal } from '../../deploy/live/time-control.ts';
 import { formatDuration, parseDuration } from '../../protocol/flags.ts';
@@ -91,12 +92,8 @@ export class TroupeCommands {
     } else {
       const { fault, ...duration } = readFaultWords(words);
       const isHeld = duration.forMs === undefined && duration.isForever !== true;
-      const command = { fault, by: 'the terminal', ...duration, ...(isHeld && { isForever: true }) };
-      const answer = (await this.#ask({ do: 'fault', command })) as Record<
-        'did' | 'id' | 'words' | 'what' | 'fix',
-        string
-      >;
-      if (answer.did === 'refused') throw new UsageError(`${answer.what}\n    fix: ${answer.fix}`);
+      const ask = async (request: FaultRequest) => (await this.#ask(request)) as FaultAnswer;
+      const answer = await beginFault(ask, { fault, by: 'the terminal', ...duration });
       const { id, did } = answer;
       print(
         did === 'done'

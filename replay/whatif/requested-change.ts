@@ -2,6 +2,7 @@
 
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
+import { suggestFault } from '../../deploy/faults/suggest-fault.ts';
 import { disk } from '../../deploy/files/disk.ts';
 import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import type { YamlPath } from '../../lab/story/field-path.ts';
@@ -12,10 +13,10 @@ import { step as stepSchema } from '../../lab/story/schema/step.ts';
 import { checkSchema } from '../../lab/story/schema-check.ts';
 import { readStoryManifests, type StoryManifests } from '../../lab/story/story-manifests.ts';
 import { checkCluster } from '../../lab/story/validation/cluster.ts';
+import { expandTargets } from '../../lab/story/validation/expand-targets.ts';
 import { actionNameOf, checkSteps } from '../../lab/story/validation/steps.ts';
 import { StoryValidator } from '../../lab/story/validation/story-validator.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';
-import { closestWord } from '../../protocol/spelling.ts';
 
 /** Fields of a step that cannot be used here, with the reason. */
 const unusableFields: Readonly<Partial<Record<keyof Step, string>>> = {
@@ -60,7 +61,8 @@ export function readStep(text: string, cluster: ClusterSpec, nodes: readonly str
   source.setField(path, value, { file: option });
   const validator = validatorOf(source, path);
   for (const name of nodes) validator.nodes.add(name);
-  checkSteps(validator);
+  validator.addNodes(cluster.nodes);
+  if (expandTargets(validator)) checkSteps(validator);
   const [step = {}] = validator.story.story ?? [];
   if (actionNameOf(step) === undefined)
     validator.refuse(path, 'does nothing', 'say what is done, as crash: { node: node-1 }');
@@ -74,8 +76,7 @@ function refuseWord(option: string, word: string): void {
   if (reason !== undefined)
     throw new InputError([{ file: option, field: word, what: `cannot be used here: ${reason}` }]);
   if (usableFields.includes(word) || word === 'say') return;
-  const suggestion = closestWord(word, usableFields);
-  const fix = suggestion === undefined ? `there are ${usableFields.join(', ')}` : `did you mean "${suggestion}"?`;
+  const fix = suggestFault(word, usableFields) ?? `there are ${usableFields.join(', ')}`;
   throw new InputError([{ file: option, field: word, what: 'is nothing that can be done', fix }]);
 }
 

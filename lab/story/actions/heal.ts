@@ -10,8 +10,6 @@ import { type ActionDefinition, reportAction } from './definition.ts';
 export const heal: ActionDefinition<'all' | Target> = {
   schema: {
     ...target('Ends lasting faults, from cuts to failing probes: `all`, or those of a target.'),
-    type: ['string', 'object'],
-    pattern: '^all$',
     title: '"all", or a target such as {node: node-1}',
   },
   check(validator, path, whom) {

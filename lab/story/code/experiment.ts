@@ -4,7 +4,7 @@
  */
 
 import type { Aggregation, Claim, Condition, Expectation, Measure } from '../format/condition.ts';
-import type { Step } from '../format/step.ts';
+import type { WrittenStep } from '../format/step.ts';
 import type { Story, StoryCluster } from '../format/story.ts';
 import type { ServerFunction } from '../play/server-functions.ts';
 import type { Kinds } from './kinds.ts';
@@ -48,7 +48,7 @@ type MeasureWithFunction = Omit<Measure, Aggregation> & {
 export interface Experiment
   extends Omit<Story, 'cluster' | 'story' | 'always' | 'sometimes' | 'eventually' | 'expect' | 'measure'> {
   cluster?: Omit<StoryCluster, 'servers'> & { servers?: Readonly<Record<string, ServerFunction | string>> };
-  story?: readonly (Omit<Step, 'when'> & { when?: WithFunction<Condition> })[];
+  story?: readonly (Omit<WrittenStep, 'when'> & { when?: WithFunction<Condition> })[];
   always?: readonly WithFunction<Claim>[];
   sometimes?: readonly WithFunction<Claim>[];
   eventually?: readonly WithFunction<Expectation>[];

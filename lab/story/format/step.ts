@@ -11,7 +11,7 @@ import type { CloudPart, ZonePart } from '../../../protocol/messages/cloud.ts';
 import type { ActionFields } from '../actions/actions.ts';
 import type { DurationText } from './basic-values.ts';
 import type { Condition } from './condition.ts';
-import type { LinkSelector, MessageSelector, Target } from './target.ts';
+import type { LinkSelector, MessageSelector, NodeChoice, Target, TargetAliases } from './target.ts';
 
 /**
  * A point of the run: before a message arrives, after an actor has entered a state, before etcd writes an object, or
@@ -88,6 +88,23 @@ export interface StoryActions extends Omit<FaultActions, 'lose' | CloudFaultKind
   lose?: 'message' | MessageSelector;
   registry?: AimedAt['registry'] | 'available';
 }
+
+/** The action fields as users can write them, before texts and aliases are expanded. */
+export type WrittenActions = {
+  [Name in keyof StoryActions]?: Name extends FaultKindOn<keyof StoryTargets> | 'heal'
+    ? string | (Exclude<StoryActions[Name], string | undefined> & TargetAliases)
+    : Name extends 'cordon' | 'uncordon' | 'drain'
+      ? NodeChoice | { node: NodeChoice } | { zone: string }
+      : Name extends 'steps'
+        ? readonly WrittenStep[]
+        : StoryActions[Name];
+};
+
+/** A step as users can write it. */
+export interface WrittenStep extends Omit<Step, ActionName | 'random'>, WrittenActions {
+  random?: readonly (Omit<StoryAction, ActionName> & WrittenActions)[];
+}
+
 export type ActionName = keyof StoryActions;
 /** Faults of links and messages. */
 export const linkActions = faultKindsOn('links', 'messages');

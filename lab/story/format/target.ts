@@ -7,7 +7,7 @@ import type { ControlPlaneComponentName, NodeComponentName } from '../../../depl
 
 /** Nodes: one by name, or a selection that is made when the step runs. */
 export type NodeChoice = string | TargetChoice;
-/** Pods: one by name, or a selection. */
+/** Pods: those with a name, one as `[NAMESPACE/]pod/NAME`, or a selection. */
 export type PodChoice = string | TargetChoice;
 
 /** Selects nodes or pods. */
@@ -59,7 +59,7 @@ export const targetFields = [
   'replica',
 ] as const satisfies readonly (keyof Target)[];
 
-/** One end of a link: a node by its name, or a target. A component means all its replicas by default. */
+/** One end of a link: a node by its name, `*` for everything else, or a target. A component means all its replicas by default. */
 export type LinkEnd = string | Target;
 
 /** Selects all messages to and from a target, or those on a link. */
@@ -82,4 +82,12 @@ export interface MessageSelector extends LinkSelector {
   share?: string;
   /** Only this many, the first ones. */
   count?: number;
+}
+
+/** The fields of `troupe fault`, which a step can use instead. Like texts, they are expanded when the story is read. */
+export interface TargetAliases {
+  whom?: string | Target;
+  a?: string | Target;
+  b?: string | Target;
+  oneWay?: boolean;
 }

@@ -1,5 +1,6 @@
 /** Selects nodes and pods when a step runs: by name, by labels, or by the pods they run. */
 
+import { parsePods } from '../../../deploy/faults/parse-target.ts';
 import { byName } from '../../../deploy/text/lists.ts';
 import { findByAnyName, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, OwnerReference, Pod } from '../../../protocol/objects.ts';
@@ -13,11 +14,11 @@ import {
 } from '../format/target.ts';
 import { parseShare } from '../value-formats.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { ActionContext } from './run-context.ts';
+import type { TargetContext } from './run-context.ts';
 import { StoryError } from './story-error.ts';
 
 /** Returns the names of the selected nodes. @throws StoryError where there is none */
-export function chooseNodes(context: ActionContext, choice: NodeChoice): string[] {
+export function chooseNodes(context: TargetContext, choice: NodeChoice): string[] {
   if (typeof choice === 'string') return [nodeNamed(context, choice)];
   const matching = context.view.nodes.filter(({ metadata }) => matchesSelector(choice.matching, metadata.labels));
   const found = choice.most === undefined ? matching : nodesWithMostPods(context, matching, choice.most);
@@ -27,7 +28,7 @@ export function chooseNodes(context: ActionContext, choice: NodeChoice): string[
 }
 
 /** Returns the name of a node. A group of steps may not have given it yet. */
-function nodeNamed({ names, cluster }: ActionContext, name: string): string {
+function nodeNamed({ names, cluster }: TargetContext, name: string): string {
   const node = names.get(name) ?? name;
   if (cluster.nodes.some((one) => one.name === node)) return node;
   throw new StoryError(`there is no node "${name}" yet`);
@@ -39,14 +40,17 @@ function nodeNamed({ names, cluster }: ActionContext, name: string): string {
  * @throws StoryError where there is none
  */
 export function choosePods(
-  context: ActionContext,
+  context: TargetContext,
   choice: PodChoice,
   isCandidate: (pod: Pod) => boolean = () => true,
 ): Pod[] {
   if (typeof choice === 'string') {
-    const name = context.names.get(choice) ?? choice;
-    const found = context.view.pods.filter(({ metadata }) => metadata.name === name);
-    if (found.length === 0) throw new StoryError(`there is no pod "${name}" now`);
+    const { namespace, name = context.names.get(choice) ?? choice } = parsePods(choice) ?? {};
+    const found = context.view.pods.filter(
+      ({ metadata }) => metadata.name === name && (namespace === undefined || metadata.namespace === namespace),
+    );
+    if (found.length === 0)
+      throw new StoryError(`there is no pod "${name}" ${namespace ? `in namespace ${namespace} ` : ''}now`);
     return found;
   }
   const nodes = choice.node === undefined ? undefined : nodesMeant(context, choice.node);
@@ -63,14 +67,14 @@ export function choosePods(
 }
 
 /** Returns the names of the nodes that a text means: one by its name, or all with some labels. */
-function nodesMeant({ names, view }: ActionContext, text: string): ReadonlySet<string | undefined> {
+function nodesMeant({ names, view }: TargetContext, text: string): ReadonlySet<string | undefined> {
   if (!isNodeSelector(text)) return new Set([names.get(text) ?? text]);
   const found = view.nodes.filter(({ metadata }) => matchesSelector(text, metadata.labels));
   return new Set(found.map(({ metadata }) => metadata.name));
 }
 
 /** Returns the nodes with the most running pods that match a selector. */
-function nodesWithMostPods({ view }: ActionContext, nodes: readonly Node[], selector: string): Node[] {
+function nodesWithMostPods({ view }: TargetContext, nodes: readonly Node[], selector: string): Node[] {
   const counts = new Map<string, number>();
   for (const { spec, status, metadata } of view.pods) {
     const isCounted = status?.phase === 'Running' && metadata.deletionTimestamp === undefined;
@@ -82,7 +86,7 @@ function nodesWithMostPods({ view }: ActionContext, nodes: readonly Node[], sele
 }
 
 function selectObjects<T extends KubernetesObject>(
-  { random }: ActionContext,
+  { random }: TargetContext,
   found: readonly T[],
   choice: TargetChoice,
 ): T[] {
@@ -120,7 +124,7 @@ function creationTimeOf({ metadata }: KubernetesObject): string {
 }
 
 function recordChoice<T extends KubernetesObject>(
-  context: ActionContext,
+  context: TargetContext,
   chosen: T[],
   choice: TargetChoice,
   kind: string,

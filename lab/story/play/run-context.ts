@@ -72,6 +72,9 @@ export interface ActionContext {
   readonly groups: NodeGroup[];
 }
 
+/** What is needed to choose targets. */
+export type TargetContext = Pick<ActionContext, 'engine' | 'cluster' | 'view' | 'names' | 'chosen' | 'random'>;
+
 /** Everything that a step or a condition can use. */
 export interface RunContext extends ActionContext {
   readonly addresses: Pick<ServiceAddresses, 'countOf'>;

@@ -10,7 +10,7 @@ import {
 } from '../../../deploy/faults/fault-catalog.ts';
 import { type FaultParameter, registryFailures } from '../../../deploy/faults/fault-definition.ts';
 import { drift, duration, enumSchema, objectSchema, type Schema, textSchema, trueSchema } from './schema-builders.ts';
-import { links, messages, target } from './target.ts';
+import { links, messages, orText, target, targetRole, whomField } from './target.ts';
 
 const targetSchemas = { links, messages, target, cloud, zone };
 
@@ -21,8 +21,7 @@ export const faultSchemas: Readonly<Record<FaultKind, Schema>> = {
   ) as Record<FaultKind, Schema>),
   lose: {
     ...faultSchema('lose'),
-    type: ['string', 'object'],
-    pattern: '^message$',
+    examples: ['message'],
     title: '"message" (the one the step is at), or a target such as {node: node-1, share: 5%}',
   },
   registry: enumSchema(faultCatalog.registry.says, ...registryFailures, 'available'),
@@ -33,14 +32,16 @@ function faultSchema(kind: FaultKindOn<keyof typeof targetSchemas>): Schema {
   const fields = Object.entries(parameters);
   const required = fields.filter(([, { isNeeded }]) => isNeeded).map(([name]) => name);
   const properties = Object.fromEntries(fields.map(([name, parameter]) => [name, parameterSchema(parameter)]));
-  return targetSchemas[formOf(kind)](says, properties, required);
+  const form = formOf(kind);
+  const own = form === 'zone' || form === 'cloud' ? properties : { ...whomField, ...properties };
+  return { ...targetSchemas[form](says, own, required), [targetRole]: 'fault' } as Schema;
 }
 
 type Fields = Readonly<Record<string, Schema>>;
 
 /** Returns the schema of an action on a zone, with its other fields. */
 function zone(says: string, rest: Fields, required: string[]): Schema {
-  return objectSchema(says, { zone: textSchema('The zone.', 'a'), ...rest }, ['zone', ...required]);
+  return orText('fault', objectSchema(says, { zone: textSchema('The zone.', 'a'), ...rest }, ['zone', ...required]));
 }
 
 /** Returns the schema of an action on a part of the cloud, with its other fields. */
@@ -52,7 +53,8 @@ function cloud(says: string, rest: Fields, required: string[]): Schema {
   return {
     ...objectSchema(says, { ...own, ...rest }, required),
     type: ['string', 'object'],
-    pattern: '^everywhere$',
+    minLength: 1,
+    examples: ['everywhere'],
     title: '"everywhere", or a part of the cloud such as {zone: a} or {group: workers}',
   };
 }

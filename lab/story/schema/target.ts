@@ -14,28 +14,41 @@ import {
   withDefinitions,
 } from './schema-builders.ts';
 
-const as = textSchema('A name for the choice that later steps can use.', 'busiest');
+/** What a value means to `validation/expand-targets.ts`. */
+export type TargetRole = 'fault' | 'target' | 'end' | 'nodes' | 'pods';
+/** The key of that role in a schema. As a symbol, it stays out of the JSON. */
+export const targetRole = Symbol('targetRole');
 
-function choice(description: string, properties: Readonly<Record<string, Schema>>): Schema {
-  return { ...objectSchema(description, properties), type: ['string', 'object'], minLength: 1, minProperties: 1 };
+/** Returns a schema that takes a text as well as an object. */
+export function orText(role: TargetRole, schema: Schema): Schema {
+  return { minProperties: 1, ...schema, type: ['string', 'object'], minLength: 1, [targetRole]: role } as Schema;
 }
 
-/** A node selection. */
-export const node = choice('A node: its name, or a selection that is made when the step runs.', {
+const as = textSchema('A name for the selection, which later steps can use.', 'busiest');
+
+const nodeFields = {
   matching: textSchema('Nodes with these labels.', 'disk=ssd'),
   most: textSchema('The node with the most running pods that match this selector.', 'tier=frontend'),
   pick,
   as,
-});
+};
+/** A node selection. */
+export const node = orText(
+  'nodes',
+  objectSchema('A node: its name, or a selection that is made when the step runs.', nodeFields),
+);
 /** A selection of pods. */
-export const pod = choice('Pods: a name, or a selection that is made when the step runs.', {
-  matching: textSchema('Pods with these labels.', 'tier=frontend'),
-  node: textSchema('Pods on this node, or on nodes with these labels.', 'node-1', 'disk=ssd'),
-  namespace: textSchema('Pods in this namespace; by default in all.', 'shop'),
-  workload: textSchema('Pods of this workload, or of workloads of this kind.', 'deployment/web', 'statefulset'),
-  pick,
-  as,
-});
+export const pod = orText(
+  'pods',
+  objectSchema('Pods: a name, or a selection that is made when the step runs.', {
+    matching: textSchema('Pods with these labels.', 'tier=frontend'),
+    node: textSchema('Pods on this node, or on nodes with these labels.', 'node-1', 'disk=ssd'),
+    namespace: textSchema('Pods in this namespace; by default in all.', 'shop'),
+    workload: textSchema('Pods of this workload, or of workloads of this kind.', 'deployment/web', 'statefulset'),
+    pick,
+    as,
+  }),
+);
 const component = enumSchema('A component.', ...Object.keys(controlPlaneComponents), ...Object.keys(nodeComponents));
 
 const [whom, whomDefinitions] = withDefinitions('target', {
@@ -60,16 +73,22 @@ const [whom, whomDefinitions] = withDefinitions('target', {
 } satisfies FieldSchemas<Target>);
 
 /** One end of a link. */
-const end = {
-  ...objectSchema('One end of a link: a node, or a target.', whom),
-  type: ['string', 'object'],
-  minLength: 1,
-  minProperties: 1,
-};
+const end = orText('end', objectSchema('One end of a link: a target, or `*` for everything else.', whom));
 const anEnd = { $ref: '#/definitions/end' };
 
 /** Definitions that many fields share. */
 export const definitions = { end, ...whomDefinitions };
+
+/** The field of a fault for its target as text. */
+export const whomField = { whom: { ...anEnd, description: 'The target, such as node-1, kube-scheduler or pod/web.' } };
+
+/** Returns the schema of an action that takes only nodes: a selection, or a target as for faults. */
+export function nodes(description: string): Schema {
+  return orText(
+    'nodes',
+    objectSchema(description, { ...nodeFields, node: whom.node, zone: textSchema('All nodes of a zone.', 'a') }),
+  );
+}
 
 /** Returns the schema of an action on links: all links of a target, or the one between two ends. */
 export function links(
@@ -88,6 +107,9 @@ export function links(
       maxItems: 2,
       description: 'Only messages between these two ends.',
     },
+    a: { ...anEnd, description: 'The first end of a link.' },
+    b: { ...anEnd, description: 'The second end; by default everything else.' },
+    oneWay: { type: 'boolean', description: 'Only messages from the first end to the second.' },
   };
   return target(description, { ...ends, ...rest }, required);
 }
@@ -113,6 +135,6 @@ export function target(
   rest: Readonly<Record<string, Schema>> = {},
   required: string[] = [],
 ): Schema {
-  const title = 'a target such as {node: node-1}';
-  return { ...objectSchema(description, { ...whom, ...rest }, required), minProperties: 1, title };
+  const title = 'a target such as node-1 or {component: etcd}';
+  return orText('target', { ...objectSchema(description, { ...whom, ...rest }, required), title });
 }

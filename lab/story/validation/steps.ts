@@ -111,7 +111,7 @@ function checkActionFields(validator: StoryValidator, path: YamlPath, step: Stor
     const which = step[action];
     if (typeof which === 'object') checkMessages(validator, [...path, action], action, which);
   }
-  for (const kind of faultKindsOn('links', 'messages', 'target')) {
+  for (const kind of faultKindsOn('links', 'messages', 'target', 'zone', 'cloud')) {
     const fault = step[kind];
     if (typeof fault === 'object') checkFault(validator, [...path, kind], kind, fault);
   }
@@ -164,6 +164,7 @@ function checkMessages(
 }
 
 function checkEnd(validator: StoryValidator, path: YamlPath, end: LinkEnd | undefined): void {
+  if (end === '*') return;
   if (typeof end === 'string') checkNode(validator, path, end);
   else if (end !== undefined) checkTarget(validator, path, 'link', end);
 }

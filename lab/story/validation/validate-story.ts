@@ -8,6 +8,7 @@ import { conditionFields } from '../story-conditions.ts';
 import { checkVariantNames } from '../variants.ts';
 import type { YamlSource } from '../yaml-source.ts';
 import { checkCluster } from './cluster.ts';
+import { expandTargets } from './expand-targets.ts';
 import { checkSteps } from './steps.ts';
 import { StoryValidator } from './story-validator.ts';
 
@@ -22,6 +23,7 @@ export function validateStory(source: YamlSource, story: Story): Pick<StoryValid
   checkVariantNames(validator);
   checkCluster(validator);
   checkTraffic(validator);
+  if (!expandTargets(validator)) return validator;
   checkSteps(validator);
   checkClaims(validator);
   checkMeasures(validator);

@@ -2,7 +2,7 @@
 
 import type { FaultLink, NamedTarget } from '../../../../deploy/faults/fault-target.ts';
 import { type LinkEnd, type LinkSelector, type Target, targetFields } from '../../format/target.ts';
-import type { ActionContext } from '../run-context.ts';
+import type { TargetContext } from '../run-context.ts';
 import { resolveTargets } from './resolve-targets.ts';
 
 /** A link, with its name. */
@@ -20,7 +20,7 @@ export interface ResolvedLink {
  *
  * @throws StoryError where there is none
  */
-export function resolveLinks(context: ActionContext, { from, to, between, ...target }: LinkSelector): ResolvedLink[] {
+export function resolveLinks(context: TargetContext, { from, to, between, ...target }: LinkSelector): ResolvedLink[] {
   if (between !== undefined) {
     const [a, b] = [resolveEnd(context, between[0]), resolveEnd(context, between[1])];
     const title = `the link between ${a.title} and ${b.title}`;
@@ -54,8 +54,9 @@ interface ResolvedEnd {
   readonly targets: readonly NamedTarget[];
 }
 
-function resolveEnd(context: ActionContext, end: LinkEnd | undefined): ResolvedEnd {
-  if (end === undefined) return { title: 'everybody', ends: [], targets: [{ target: '*', title: 'everybody' }] };
+function resolveEnd(context: TargetContext, end: LinkEnd | undefined): ResolvedEnd {
+  if (end === undefined || end === '*')
+    return { title: 'everybody', ends: [], targets: [{ target: '*', title: 'everybody' }] };
   const target: Target = typeof end === 'string' ? { node: end } : end;
   const { zone } = target;
   const resolved = endOf(resolveTargets(context, target, 'all'));

@@ -13,7 +13,7 @@ import type { Pod } from '../../../../protocol/objects.ts';
 import { containerAddress, pauseAddress } from '../../../../protocol/subjects.ts';
 import type { Target } from '../../format/target.ts';
 import { chooseNodes, choosePods } from '../choose-targets.ts';
-import type { ActionContext } from '../run-context.ts';
+import type { TargetContext } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 
 /** Which replicas of a component are meant by default: the leader, those that are down, or all. */
@@ -21,7 +21,7 @@ export type DefaultReplicas = 'leader' | 'down' | 'all';
 
 /** Returns what a target means now. @throws StoryError where there is none */
 export function resolveTargets(
-  context: ActionContext,
+  context: TargetContext,
   target: Target,
   defaultReplicas: DefaultReplicas = 'leader',
 ): NamedTarget[] {
@@ -42,8 +42,9 @@ export function resolveTargets(
 }
 
 /** Splits a target into one for each node, pod or replica that it means now. @throws StoryError where there is none */
-export function splitTarget(context: ActionContext, target: Target): Target[] {
+export function splitTarget(context: TargetContext, target: Target): Target[] {
   const { node, pod, component, replica } = target;
+  if (typeof pod === 'string') return [target];
   if (pod !== undefined) return choosePods(context, pod).map(({ metadata }) => ({ ...target, pod: metadata.name }));
   if (node !== undefined) return chooseNodes(context, node).map((name) => ({ ...target, node: name }));
   if (replica !== 'all' || component === undefined) return [target];
@@ -51,14 +52,14 @@ export function splitTarget(context: ActionContext, target: Target): Target[] {
   return Array.from({ length: count }, (_, number) => ({ ...target, replica: number }));
 }
 
-function machinesInZone({ engine }: ActionContext, zone: string): NamedTarget[] {
+function machinesInZone({ engine }: TargetContext, zone: string): NamedTarget[] {
   const machines = engine.machines().filter((machine) => machine.zone === zone);
   if (machines.length === 0) throw new StoryError(`there is no machine in zone ${zone} now`);
   return machines.map(({ name }) => ({ target: { node: name }, title: `node ${name}` }));
 }
 
 function controlPlaneTargets(
-  context: ActionContext,
+  context: TargetContext,
   component: ControlPlaneComponentName,
   replica: number | DefaultReplicas,
 ): NamedTarget[] {
@@ -76,7 +77,7 @@ function controlPlaneTargets(
  * is down, `down` means all.
  */
 function selectReplicas(
-  { engine }: ActionContext,
+  { engine }: TargetContext,
   numbers: readonly number[],
   address: (number: number) => string,
   replica: number | DefaultReplicas,
@@ -109,7 +110,7 @@ function hasContainers({ spec, status }: Pod): boolean {
   return spec.nodeName !== undefined && status?.phase !== 'Failed' && status?.phase !== 'Succeeded';
 }
 
-function containerTargets({ cluster }: ActionContext, pod: Pod, container: string | number | undefined): NamedTarget[] {
+function containerTargets({ cluster }: TargetContext, pod: Pod, container: string | number | undefined): NamedTarget[] {
   const { name, namespace = '', uid = '' } = pod.metadata;
   const { nodeName, containers } = pod.spec;
   if (nodeName === undefined) throw new StoryError(`pod ${name} is on no node yet`);

@@ -1,0 +1,129 @@
+/** The faults of `up().fault`. Targets that are written as objects are checked and chosen as in a story. */
+
+import { selectFields } from '../../deploy/faults/apply-fault.ts';
+import { beginFault } from '../../deploy/faults/begin-fault.ts';
+import { type FaultKind, faultCatalog, faultKindsOn, formOf } from '../../deploy/faults/fault-catalog.ts';
+import type { FaultSpec, FaultSpecOf } from '../../deploy/faults/fault-command.ts';
+import { messageFields } from '../../deploy/faults/fault-definition.ts';
+import { FaultError } from '../../deploy/faults/fault-error.ts';
+import { addressesOf, type NamedTarget } from '../../deploy/faults/fault-target.ts';
+import { HostFaults, type HostFaultsOptions } from '../../deploy/faults/host-faults.ts';
+import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
+import { parseFault, parseFaultKind } from '../../deploy/faults/parse-command.ts';
+import { fieldsOfText } from '../../deploy/faults/parse-target.ts';
+import { InputError } from '../../deploy/input-error.ts';
+import type { StoredObjects } from '../../lab/invariants/cluster/stored-objects.ts';
+import type { WrittenActions } from '../../lab/story/format/step.ts';
+import type { Story } from '../../lab/story/format/story.ts';
+import { type MessageSelector, targetFields } from '../../lab/story/format/target.ts';
+import { resolveLinks } from '../../lab/story/play/actions/links.ts';
+import { resolveTargets } from '../../lab/story/play/actions/resolve-targets.ts';
+import type { TargetContext } from '../../lab/story/play/run-context.ts';
+import { StoryError } from '../../lab/story/play/story-error.ts';
+import { storyRandom } from '../../lab/story/play/story-random.ts';
+import { parseTestStory } from '../../lab/world/story-builder.ts';
+import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+
+/** One fault, written as in a story or with the fields of `troupe fault`: `{ crash: 'node-1' }`. */
+export type LiveFault = {
+  readonly [Kind in FaultKind]?:
+    | string
+    | Omit<FaultSpecOf<Kind>, 'kind'>
+    | (Kind extends keyof WrittenActions ? WrittenActions[Kind] : never);
+};
+
+/** The cluster of a test. */
+export interface TestFaultsOptions
+  extends Pick<TargetContext, 'engine' | 'cluster'>,
+    Pick<HostFaultsOptions, 'clientFaults'> {
+  readonly story: Story;
+  readonly seed: number | string;
+  /** The objects in etcd. */
+  readonly objects: Pick<StoredObjects, 'of'>;
+}
+
+/** Injects and heals the faults of a test. */
+export class TestFaults {
+  readonly #options: TestFaultsOptions;
+  readonly #host: HostFaults;
+  readonly #random: () => number;
+
+  constructor(options: TestFaultsOptions) {
+    const inventory = () => localInventory(options.cluster.spec, options.cluster.nodes);
+    this.#options = options;
+    this.#host = new HostFaults({ ...options, host: localHost, inventory });
+    this.#random = storyRandom(options.seed);
+  }
+
+  /** Injects a fault into each of its targets, and returns the IDs. @throws InputError; then no lasting fault remains */
+  async inject(written: LiveFault, forMs: number | undefined): Promise<string[]> {
+    const ids: string[] = [];
+    try {
+      for (const fault of faultSpecsOf(this.#targetContext(), this.#options.story, written)) {
+        const command = { fault, by: 'a test', ...(forMs !== undefined && { forMs }) };
+        ids.push((await beginFault((request) => this.#host.answer(request), command)).id);
+      }
+      return ids;
+    } catch (error) {
+      this.heal(ids);
+      if (error instanceof StoryError) throw new InputError([{ file: 'fault', what: error.message }]);
+      if (!(error instanceof FaultError)) throw error;
+      throw new InputError([{ file: 'fault', field: error.field, what: error.what, fix: error.fix }]);
+    }
+  }
+
+  heal(ids: readonly string[]): void {
+    this.#host.answer({ do: 'heal', ids });
+  }
+
+  #targetContext(): TargetContext {
+    const { engine, cluster, objects } = this.#options;
+    const view = {
+      nodes: [...objects.of<Node>('nodes').values()],
+      pods: [...objects.of<Pod>('pods').values()],
+      find: <T extends KubernetesObject>(resource: string, namespace: string, name: string) =>
+        objects.of<T>(resource).get(`${namespace}/${name}`),
+    };
+    return { engine, cluster, view, random: this.#random, names: new Map(), chosen: new Map() };
+  }
+}
+
+/** Returns a fault for each target that is meant now. @throws FaultError, InputError, StoryError */
+function faultSpecsOf(context: TargetContext, story: Story, fault: LiveFault): FaultSpec[] {
+  const [entry, ...others] = Object.entries(fault);
+  if (entry === undefined || others.length > 0)
+    throw new FaultError('fault', 'must have exactly one kind', "write one, such as { crash: 'node-1' }");
+  const kind = parseFaultKind(entry[0]);
+  const fields = typeof entry[1] === 'string' ? fieldsOfText(formOf(kind), entry[1]) : Object(entry[1]);
+  if (!hasObjectTarget(kind, fields)) return [parseFault({ kind, ...fields })];
+  const [step] = parseTestStory({ ...story, story: [{ [kind]: fields }] }, 'fault').story.story ?? [];
+  const selector = step?.[kind as 'hold'] as MessageSelector;
+  const rest = selectFields(selector, [...messageFields, ...Object.keys(faultCatalog[kind].parameters)]);
+  return resolveFields(context, kind, selector).map((target) => parseFault({ kind, ...rest, ...target }));
+}
+
+function hasObjectTarget(kind: FaultKind, fields: Readonly<Record<string, unknown>>): boolean {
+  if (!faultKindsOn('target', 'links', 'messages').some((one) => one === kind)) return false;
+  const ends = ['whom', 'a', 'b', 'from', 'to', 'between'].flatMap((name) => fields[name]).flat();
+  return (
+    ends.some((end) => typeof end === 'object') || targetFields.some((one) => one !== 'container' && one in fields)
+  );
+}
+
+/** Chooses the targets or links of a fault, and returns each in the fields of a command. */
+function resolveFields(context: TargetContext, kind: FaultKind, selector: MessageSelector): object[] {
+  const nameOf = ({ target }: NamedTarget): string => {
+    if (target === '*') return target;
+    const [address] = addressesOf(context.cluster.spec.name, target) ?? [];
+    return address ?? Object.entries(target).flat().join('/');
+  };
+  if (formOf(kind) === 'target')
+    return resolveTargets(context, selector, kind === 'restart' ? 'down' : 'leader').map((one) => ({
+      whom: nameOf(one),
+    }));
+  return resolveLinks(context, selector).map(({ link }) => {
+    if (link === undefined) return {};
+    const ends = 'between' in link ? link.between : [link.from, link.to];
+    return { between: ends.map((end) => end.map(nameOf)), ...('from' in link && { oneWay: true }) };
+  });
+}

@@ -9,10 +9,10 @@ import { reconcilerFlags } from './reconcilers.ts';
  * The flags of kube-controller-manager. The defaults are those of Kubernetes, except two that kubeadm and Flannel set.
  */
 export const flags = defineFlags({
-  controllers: list(['*'], 'Controllers to run: `*` is all of them, `foo` is foo, `-foo` is not foo.'),
+  controllers: list(['*'], 'Controllers to run: `*` enables all, `foo` enables foo, `-foo` disables foo.'),
   ...leaderElectionFlags('kube-controller-manager'),
-  'kube-api-qps': number(20, 'Requests per second of one controller to the API server, past the burst.'),
-  'kube-api-burst': number(30, 'Requests of one controller to the API server at once.'),
+  'kube-api-qps': number(20, 'Sustained rate limit of each controller for API requests, per second.'),
+  'kube-api-burst': number(30, 'Burst limit of each controller for API requests.'),
   ...reconcilerFlags,
   'old-behaviours': oldBehavioursOf('kube-controller-manager'),
 });

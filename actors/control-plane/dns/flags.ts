@@ -4,16 +4,13 @@ import { atLeast, bool, defineFlags, duration, type FlagValues, number, text } f
 
 /** The flags of the DNS server: https://coredns.io/plugins/kubernetes/ */
 export const flags = defineFlags({
-  'cluster-domain': text('cluster.local', 'The zone of all names in the cluster.'),
-  ttl: number(30, 'Seconds an answer may be kept.'),
-  cache: number(30, 'Seconds for which the answers of other servers are kept.'),
-  'max-concurrent': number(1000, 'Queries that other servers may have to answer at once. Further ones are refused.'),
-  'forward-latency': atLeast(
-    0,
-    duration('10ms', 'How long another server takes to answer. After 2 s it counts as failed.'),
-  ),
-  'in-pods': bool(false, 'Names are left to DNS servers in pods, which `dns: pods` makes.'),
-  'query-cpu': atLeast(0, duration('56us', 'The processor time of a query.')),
+  'cluster-domain': text('cluster.local', 'The DNS zone of the cluster.'),
+  ttl: number(30, 'TTL of answers, in seconds.'),
+  cache: number(30, 'How long upstream answers are cached, in seconds.'),
+  'max-concurrent': number(1000, 'Maximum number of concurrent upstream queries; more are refused.'),
+  'forward-latency': atLeast(0, duration('10ms', 'Latency of the upstream server. A query times out after 2s.')),
+  'in-pods': bool(false, 'Leaves name resolution to DNS servers in pods, as created by `dns: pods`.'),
+  'query-cpu': atLeast(0, duration('56us', 'CPU time per query.')),
 });
 
 /** The parsed flags. */

@@ -4,7 +4,7 @@ import { defineFlags, duration, type FlagValues, period } from '../../../protoco
 
 /** The flags of metrics-server. */
 export const flags = defineFlags({
-  'metric-resolution': period('15s', 'how often the kubelets are asked'),
+  'metric-resolution': period('15s', 'How often kubelets are scraped.'),
   'kubelet-request-timeout': duration('10s', 'how long a kubelet may take to answer'),
 });
 

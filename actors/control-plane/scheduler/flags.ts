@@ -7,26 +7,26 @@ import { leaderElectionFlags } from '../../client-go/leader-election/flags.ts';
 /** The flags of kube-scheduler, with the defaults of Kubernetes. */
 export const flags = defineFlags({
   ...leaderElectionFlags('kube-scheduler'),
-  'kube-api-qps': number(50, 'Requests per second to the API server, past the burst.'),
-  'kube-api-burst': number(100, 'Requests to the API server at once.'),
+  'kube-api-qps': number(50, 'Sustained rate limit for API requests, per second.'),
+  'kube-api-burst': number(100, 'Burst limit for API requests.'),
   'scheduler-name': text(
     'default-scheduler',
-    "Pods with this spec.schedulerName are this scheduler's (profiles[0].schedulerName).",
+    'The spec.schedulerName of the pods to schedule (profiles[0].schedulerName).',
   ),
-  'pod-initial-backoff-seconds': number(
-    1,
-    'The back-off of a pod after its first failed attempt; it doubles with each.',
-  ),
-  'pod-max-backoff-seconds': number(10, 'The longest back-off of a pod.'),
+  'pod-initial-backoff-seconds': number(1, "A pod's backoff after its first failed attempt; it doubles each time."),
+  'pod-max-backoff-seconds': number(10, 'Maximum backoff of a pod.'),
   'pod-max-in-unschedulable-pods-duration': period(
     '5m',
     'How long an unschedulable pod waits for an event that may help it.',
   ),
   'percentage-of-nodes-to-score': number(
     0,
-    'How many of the nodes are looked for to fit, in per cent; 0: 50 down to 5, by cluster size.',
+    'Percentage of nodes that must be feasible before the search stops; 0 means 50 down to 5, by cluster size.',
   ),
-  'hard-pod-affinity-weight': number(1, "What an existing pod's required affinity counts for a pod that it asks for."),
+  'hard-pod-affinity-weight': number(
+    1,
+    "Score weight of an existing pod's required affinity to the pod being scheduled.",
+  ),
   'old-behaviours': oldBehavioursOf('kube-scheduler'),
 });
 

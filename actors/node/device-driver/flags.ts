@@ -8,9 +8,9 @@ export const flags = defineFlags({
   type: choice(
     ['dra', 'device-plugin'],
     'dra',
-    "whether NVIDIA's DRA driver offers the GPUs, in ResourceSlices, or its device plugin, as nvidia.com/gpu in the Node",
+    "whether GPUs are offered by NVIDIA's DRA driver in ResourceSlices, or by its device plugin as nvidia.com/gpu",
   ),
-  'dynamic-mig': bool(false, 'whether the DRA driver also offers the parts into which a GPU can be divided (MIG)'),
+  'dynamic-mig': bool(false, 'whether the DRA driver also offers MIG partitions of a GPU'),
 });
 
 export type GpuDriverConfig = FlagValues<typeof flags>;

@@ -17,7 +17,7 @@ export const flags = defineFlags({
   ),
   'iptables-min-sync-period': duration(
     '1s',
-    'The least time between two writes of the forwarding table; changes in between wait together.',
+    'Minimum time between updates of the forwarding rules; changes in between are batched.',
   ),
   'old-behaviours': oldBehavioursOf('kube-proxy'),
 });

@@ -48,7 +48,7 @@ function bySignal(
 /** A resolv.conf. The kubelet's own flag has its path, and here there is no such file. */
 const resolvConf: Flag<string> = {
   fallback: 'nameserver 172.18.0.1\n',
-  usage: "the text of the node's /etc/resolv.conf, whose search path its pods get too",
+  usage: "the contents of the node's /etc/resolv.conf; pods inherit its search path",
   read: (given) =>
     typeof given === 'string' && /^\s*(search|nameserver|domain|options|#)/.test(given) ? given : undefined,
   form: 'the text of the file and not its path, such as "search corp.example"',
@@ -57,24 +57,24 @@ const resolvConf: Flag<string> = {
 /** The kubelet's settings. */
 export const flags = defineFlags({
   'node-status-update-frequency': period('10s', 'how often the node status is computed'),
-  'node-status-report-frequency': duration('5m', 'how often the node status is posted when nothing of it changed'),
-  'node-lease-duration-seconds': number(40, 'how long the node lease counts; it is renewed four times as often'),
+  'node-status-report-frequency': duration('5m', 'how often the node status is posted if it has not changed'),
+  'node-lease-duration-seconds': number(40, 'duration of the node lease; it is renewed after a quarter of that'),
   'register-node': bool(true, 'whether the kubelet registers its node with the API server'),
   'serialize-image-pulls': bool(true, 'whether images are pulled one at a time'),
-  'max-parallel-image-pulls': number(0, 'images pulled at once where pulls are not serialized; 0 is no limit'),
-  'registry-qps': number(5, 'image pulls that may begin in a second; others fail; 0 is no limit'),
-  'registry-burst': number(10, 'image pulls that may begin at once'),
-  'image-gc-high-threshold': number(85, 'how full the disk is, in percent, when unused images are deleted'),
-  'image-gc-low-threshold': number(80, 'how full the disk is, in percent, when no more images are deleted'),
-  'minimum-image-ttl-duration': duration('2m', 'the age below which no image is deleted'),
+  'max-parallel-image-pulls': number(0, 'maximum parallel image pulls if pulls are not serialized; 0 for no limit'),
+  'registry-qps': number(5, 'image pulls that may start per second; more fail; 0 for no limit'),
+  'registry-burst': number(10, 'burst limit for image pulls'),
+  'image-gc-high-threshold': number(85, 'disk usage in percent at which image garbage collection starts'),
+  'image-gc-low-threshold': number(80, 'disk usage in percent at which image garbage collection stops'),
+  'minimum-image-ttl-duration': duration('2m', 'minimum age of an image before it is garbage collected'),
   'container-log-max-size': text('10Mi', "the size at which a container's log is rotated"),
-  'container-log-max-files': number(5, 'how many files of a log are kept'),
-  'max-container-restart-period': duration('5m', 'the longest back-off of a crashing container'),
+  'container-log-max-files': number(5, 'maximum number of log files per container'),
+  'max-container-restart-period': duration('5m', 'maximum restart backoff of a crashing container'),
   'cluster-domain': text('', 'the domain in the search path of pods; by default that of the DNS servers'),
   'resolv-conf': resolvConf,
-  'system-reserved': map({}, 'resources set aside for the system, on top of what the machine itself declares'),
-  'kube-reserved': map({}, 'resources set aside for Kubernetes, on top of what the machine itself declares'),
-  'pod-max-pids': integer(-1, [-1, 2 ** 22], 'the most processes and threads of a pod; -1 is no limit'),
+  'system-reserved': map({}, 'resources reserved for the system, in addition to those that the machine declares'),
+  'kube-reserved': map({}, 'resources reserved for Kubernetes, in addition to those that the machine declares'),
+  'pod-max-pids': integer(-1, [-1, 2 ** 22], 'maximum number of processes and threads per pod; -1 for no limit'),
   'eviction-hard': bySignal(
     {
       'memory.available': '100Mi',
@@ -83,13 +83,13 @@ export const flags = defineFlags({
       'imagefs.available': '15%',
       'imagefs.inodesFree': '5%',
     },
-    'what must be left on the node; below it pods are evicted at once',
+    'thresholds below which pods are evicted immediately',
     isThreshold,
     'memory.available<100Mi or nodefs.available<10%',
   ),
   'eviction-soft': bySignal(
     {},
-    'what must be left on the node; below it pods are evicted after a grace period',
+    'thresholds below which pods are evicted after a grace period',
     isThreshold,
     'memory.available<1Gi',
   ),
@@ -102,15 +102,18 @@ export const flags = defineFlags({
   'eviction-max-pod-grace-period': integer(
     0,
     [0, 2 ** 31 - 1],
-    'the most seconds that a pod gets to end when it is evicted for --eviction-soft',
+    'maximum termination grace period for soft evictions, in seconds',
   ),
   'eviction-minimum-reclaim': bySignal(
     {},
-    'what must be left on top of a threshold until the evictions end',
+    'how much must be reclaimed beyond a threshold before evictions stop',
     isMinReclaim,
     'memory.available=500Mi',
   ),
-  'eviction-pressure-transition-period': duration('5m', 'how long the node stays under pressure after it was relieved'),
+  'eviction-pressure-transition-period': duration(
+    '5m',
+    'how long a pressure condition remains after the pressure is gone',
+  ),
   'old-behaviours': oldBehavioursOf('kubelet'),
 });
 

@@ -20,21 +20,19 @@ function selector(usage: string): Flag<string> {
 
 /** The settings. `pod-cidr` is a kubelet flag for nodes without a control plane. The others are Troupe's own. */
 export const flags = defineFlags({
-  'pod-cidr': text('', 'The subnet for pod addresses until the node object names one (for a node without API server).'),
+  'pod-cidr': text('', 'The pod subnet until the Node object has one (for a node without an API server).'),
   'route-max-age': duration('60s', 'How long a route may be used before it is looked up again.'),
   'route-retry-period': duration(
     '5s',
-    'How long an address nobody has a route to stays unreachable without asking again.',
+    'How long an address without a route stays unreachable before the lookup is retried.',
   ),
-  'route-reflectors': selector(
-    'The nodes from which all nodes learn the routes to pods, as with Calico; by default from each other.',
+  'route-reflectors': selector('The nodes that distribute pod routes, as in Calico; by default a full mesh.'),
+  'conntrack-timeout': duration('120s', 'How long an unanswered or closed connection is tracked (nf_conntrack).'),
+  'conntrack-tcp-timeout-established': duration(
+    '24h',
+    'How long an idle established connection is tracked (kube-proxy).',
   ),
-  'conntrack-timeout': duration(
-    '120s',
-    'How long a connection without an answer, or one that has ended, is remembered (nf_conntrack).',
-  ),
-  'conntrack-tcp-timeout-established': duration('24h', 'How long an open connection is remembered (kube-proxy).'),
-  'conntrack-max-per-core': number(32_768, 'Connections that the node can remember, for each core (kube-proxy).'),
-  'conntrack-min': number(131_072, 'The least number of connections that the node can remember (kube-proxy).'),
-  'max-hops': number(16, 'Routers a packet may pass.'),
+  'conntrack-max-per-core': number(32_768, 'Maximum number of tracked connections per core (kube-proxy).'),
+  'conntrack-min': number(131_072, 'Minimum size of the conntrack table (kube-proxy).'),
+  'max-hops': number(16, 'Maximum number of hops of a packet.'),
 });

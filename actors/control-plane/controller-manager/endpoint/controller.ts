@@ -78,10 +78,7 @@ const stages: StageTable<EndpointsCache, Stages> = {
 
 const flags = {
   'concurrent-endpoint-syncs': number(5, 'Services whose Endpoints are synced at once.'),
-  'endpoint-updates-batch-period': duration(
-    '0s',
-    'How long the Endpoints wait for more changes of pods; fewer, later writes.',
-  ),
+  'endpoint-updates-batch-period': duration('0s', 'How long pod changes are batched before Endpoints are updated.'),
 };
 
 /** The reconciler of `endpoints-controller`. */

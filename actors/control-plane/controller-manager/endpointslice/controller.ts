@@ -64,10 +64,10 @@ const stages: StageTable<SlicesCache, SliceStages<SlicesSync>> = {
 
 const flags = {
   'concurrent-service-endpoint-syncs': integer(5, [1, 50], 'Services whose EndpointSlices are synced at once.'),
-  'max-endpoints-per-slice': integer(100, [1, 1000], 'The most endpoints in an EndpointSlice.'),
+  'max-endpoints-per-slice': integer(100, [1, 1000], 'Maximum number of endpoints in an EndpointSlice.'),
   'endpointslice-updates-batch-period': duration(
     '0s',
-    'How long the EndpointSlices wait for more changes of pods; fewer, later writes.',
+    'How long pod changes are batched before EndpointSlices are updated.',
   ),
 };
 

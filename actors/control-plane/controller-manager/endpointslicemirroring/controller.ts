@@ -40,11 +40,11 @@ const flags = {
   'mirroring-max-endpoints-per-subset': integer(
     1000,
     [1, 1000],
-    'The most addresses of an Endpoints subset that are mirrored to an EndpointSlice.',
+    'Maximum number of addresses mirrored from an Endpoints subset.',
   ),
   'mirroring-endpointslice-updates-batch-period': duration(
     '0s',
-    'How long mirrored EndpointSlices wait for more changes; fewer, later writes.',
+    'How long changes are batched before mirrored EndpointSlices are updated.',
   ),
 };
 

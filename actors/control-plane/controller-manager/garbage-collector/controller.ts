@@ -153,8 +153,11 @@ const stages: StageTable<OwnerGraph, Stages> = {
 };
 
 const flags = {
-  'concurrent-gc-syncs': number(20, 'Objects the garbage collector looks at at once.'),
-  'enable-garbage-collector': bool(true, "Runs the garbage collector; must be as kube-apiserver's flag of this name."),
+  'concurrent-gc-syncs': number(20, 'Objects that the garbage collector processes at once.'),
+  'enable-garbage-collector': bool(
+    true,
+    'Runs the garbage collector; must match the kube-apiserver flag of the same name.',
+  ),
 };
 
 /** The reconciler of `garbage-collector-controller`. */

@@ -80,21 +80,24 @@ const stages: StageTable<NodeCache, Stages> = {
 };
 
 const flags = {
-  'node-monitor-period': period('5s', 'How often the health of the nodes is looked at.'),
-  'node-monitor-grace-period': duration('50s', 'How long a node may be silent before it is marked unhealthy.'),
-  'node-startup-grace-period': duration('1m0s', 'How long a node that never reported may be silent.'),
-  'node-eviction-rate': number(0.1, 'Nodes per second whose pods are evicted, in a zone that is healthy.'),
+  'node-monitor-period': period('5s', 'How often node health is checked.'),
+  'node-monitor-grace-period': duration('50s', 'How long a node may be unresponsive before it is marked unhealthy.'),
+  'node-startup-grace-period': duration(
+    '1m0s',
+    'How long a starting node may be unresponsive before it is marked unhealthy.',
+  ),
+  'node-eviction-rate': number(0.1, 'Nodes per second whose pods are evicted in a healthy zone.'),
   'secondary-node-eviction-rate': number(
     0.01,
-    'Nodes per second whose pods are evicted, in a zone that is unhealthy; 0 where it is small.',
+    'Nodes per second whose pods are evicted in an unhealthy zone; 0 is used in a small one.',
   ),
   'unhealthy-zone-threshold': number(
     0.55,
-    'Share of nodes that must be not ready for a zone to be unhealthy; at least 3.',
+    'Fraction of NotReady nodes (at least 3 nodes) at which a zone is unhealthy.',
   ),
   'large-cluster-size-threshold': number(
     50,
-    'Nodes up to which a zone is small: nothing is evicted while it is unhealthy.',
+    'A zone with at most this many nodes is small: evictions stop while it is unhealthy.',
   ),
 };
 

@@ -74,14 +74,14 @@ const stages: StageTable<IpamCache, Stages> = {
 const flags = {
   'allocate-node-cidrs': bool(
     true,
-    'Gives each node a range of pod addresses. (False by default in Kubernetes; kubeadm sets it.)',
+    'Allocates a pod CIDR to each node. (False by default in Kubernetes; kubeadm sets it.)',
   ),
   'cluster-cidr': text(
     '',
-    "All pod addresses. (None by default in Kubernetes; here it is Flannel's 10.244.0.0/16, and more for more than 256 nodes.)",
+    "The CIDR range for pods. (No default in Kubernetes; here Flannel's 10.244.0.0/16, or larger above 256 nodes.)",
   ),
-  'service-cluster-ip-range': text('', 'Addresses of Services, never given to nodes where both ranges overlap.'),
-  'node-cidr-mask-size': integer(24, [9, 32], 'The prefix length of the range a node is given.'),
+  'service-cluster-ip-range': text('', 'The CIDR range for Services, which is never allocated to nodes.'),
+  'node-cidr-mask-size': integer(24, [9, 32], "The prefix length of each node's pod CIDR."),
 };
 
 /** The reconciler of `node-ipam-controller`. */

@@ -80,7 +80,7 @@ const stages: StageTable<PodGcCache, Stages> = {
 const flags = {
   'terminated-pod-gc-threshold': number(
     12_500,
-    'Ended pods that may be before the oldest are deleted; 0 for any number.',
+    'Number of terminated pods above which the oldest are deleted; 0 for no limit.',
   ),
 };
 

@@ -149,19 +149,22 @@ const stages: StageTable<AutoscalerCache, Stages> = {
 
 const flags = {
   'concurrent-horizontal-pod-autoscaler-syncs': number(5, 'HorizontalPodAutoscalers synced at once.'),
-  'horizontal-pod-autoscaler-sync-period': duration('15s', 'How often each autoscaler looks at its pods.'),
-  'horizontal-pod-autoscaler-tolerance': number(0.1, 'How far from its target a metric may be that changes nothing.'),
+  'horizontal-pod-autoscaler-sync-period': duration('15s', 'How often each autoscaler checks its metrics.'),
+  'horizontal-pod-autoscaler-tolerance': number(
+    0.1,
+    'How far a metric may deviate from its target without causing scaling.',
+  ),
   'horizontal-pod-autoscaler-downscale-stabilization': duration(
     '5m0s',
-    'How long an autoscaler remembers that more replicas were needed.',
+    'How far back an autoscaler looks for a higher recommendation before it scales down.',
   ),
   'horizontal-pod-autoscaler-cpu-initialization-period': duration(
     '5m0s',
-    'How long after its start the CPU that a pod used while it was not ready is left out.',
+    'Period after a pod starts in which CPU samples from before it was ready are ignored.',
   ),
   'horizontal-pod-autoscaler-initial-readiness-delay': duration(
     '30s',
-    'How long after its start a change of readiness is taken for the first one.',
+    'Period after a pod starts in which readiness changes count as initial readiness.',
   ),
 };
 

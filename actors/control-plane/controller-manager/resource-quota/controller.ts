@@ -82,7 +82,7 @@ const stages: StageTable<QuotaCache, Stages> = {
 
 const flags = {
   'concurrent-resource-quota-syncs': number(5, 'ResourceQuotas synced at once.'),
-  'resource-quota-sync-period': duration('5m0s', 'How often the use of every ResourceQuota is counted anew.'),
+  'resource-quota-sync-period': duration('5m0s', 'How often the usage of every ResourceQuota is recalculated.'),
 };
 
 /**

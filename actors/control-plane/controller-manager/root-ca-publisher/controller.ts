@@ -71,7 +71,7 @@ const stages: StageTable<PublisherCache, Stages> = {
 const flags = {
   'root-ca-file': text(
     '',
-    'The certificate, as PEM, by which pods know the API server; every namespace gets it. (The path of a file, in Kubernetes.)',
+    'The CA certificate (PEM) that is published to every namespace. (A file path in Kubernetes.)',
   ),
 };
 

@@ -27,7 +27,7 @@ export type ServiceBehaviour = Pick<LoadBalancer, 'behaviour' | 'usesPods'>;
 export const balancerFlag: Flag<BalancerSettings> = {
   fallback: {},
   usage:
-    "How load balancers behave: the kind of a cloud, and what is different; by default as the Services' annotations tell. (No flag of Kubernetes's.)",
+    "How load balancers behave: a cloud preset and overrides; by default from each Service's annotations. (Not a Kubernetes flag.)",
   read: (given) => {
     const settings = readBalancerSettings(given);
     return typeof settings === 'string' ? undefined : settings;

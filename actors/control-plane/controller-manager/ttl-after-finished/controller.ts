@@ -58,7 +58,7 @@ const stages: StageTable<JobStore, Stages> = {
 };
 
 const flags = {
-  'concurrent-ttl-after-finished-syncs': number(5, 'Ended Jobs looked at at once, whether their time is up.'),
+  'concurrent-ttl-after-finished-syncs': number(5, 'Finished Jobs whose TTL is checked at once.'),
 };
 
 /** The reconciler of `ttl-after-finished-controller`. */

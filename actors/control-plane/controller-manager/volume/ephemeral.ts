@@ -62,7 +62,7 @@ const stages: StageTable<Store<Pod>, Stages> = {
 };
 
 const flags = {
-  'concurrent-ephemeralvolume-syncs': number(5, 'Pods at once whose ephemeral volumes get their claims.'),
+  'concurrent-ephemeralvolume-syncs': number(5, 'Pods whose ephemeral volume claims are synced at once.'),
 };
 
 /** The reconciler of `ephemeral-volume-controller`. */

@@ -10,6 +10,9 @@ export interface SiteRelease {
 /** The file that has the release. */
 export const releaseFile = 'service-worker.js';
 
+/** The response header by which a server says that it does not serve that file. */
+export const onlineOnlyHeader = 'troupe-online-only';
+
 /** Writes the line. */
 export function formatRelease(release: SiteRelease): string {
   return `const release = ${JSON.stringify(release)};\n`;

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname } from 'node:path';
 import type { SiteFile } from './site-files.ts';
-import { releaseFile } from './site-release.ts';
+import { onlineOnlyHeader, releaseFile } from './site-release.ts';
 
 /** The content types of the site's files, by their endings. */
 export const siteTypes: Readonly<Record<string, string>> = {
@@ -31,7 +31,10 @@ export async function serveSite(files: readonly SiteFile[], port: number): Promi
     const [path = ''] = url.split('?');
     const file = served.get(path === '/' ? '/index.html' : path);
     if (file === undefined) response.writeHead(404).end();
-    else response.writeHead(200, { 'content-type': siteTypes[extname(file.path)] ?? 'text/plain' }).end(file.content);
+    else {
+      const type = siteTypes[extname(file.path)] ?? 'text/plain';
+      response.writeHead(200, { 'content-type': type, [onlineOnlyHeader]: 'true' }).end(file.content);
+    }
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
   return {

@@ -2,6 +2,7 @@
 
 import { effect, signal } from '@preact/signals';
 import type { ShippedList } from '../../site/shipped-list.ts';
+import { onlineOnlyHeader, releaseFile } from '../../site/site-release.ts';
 import type { StoryFiles, ViewerInput } from '../../tab/tab-messages.ts';
 import { parseAddress } from '../address-state.ts';
 import { startPackedWorker } from '../start/packed-worker.ts';
@@ -29,7 +30,8 @@ let goesOnFromMs: number | undefined;
 /** Starts the worker with what the address names, and follows the address from then on. */
 export async function openAddress(workerFile: string): Promise<void> {
   const worker = await startPackedWorker(workerFile);
-  const { stories, files } = (await (await fetch('experiments.json')).json()) as ShippedList;
+  const response = await fetch('experiments.json');
+  const { stories, files } = (await response.json()) as ShippedList;
   experiments.value = stories;
   manifests = files;
   runName.read = nameOfRun;
@@ -39,7 +41,7 @@ export async function openAddress(workerFile: string): Promise<void> {
   effect(goOn);
   effect(stayWithEarlier);
   // Without one the page only needs its server: troupe outages has none.
-  navigator.serviceWorker?.register('service-worker.js').catch(() => {});
+  if (!response.headers.has(onlineOnlyHeader)) navigator.serviceWorker?.register(releaseFile).catch(() => {});
 }
 
 /** Shows what the address says. Another moment of the same run needs no new one. */

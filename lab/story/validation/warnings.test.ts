@@ -28,8 +28,22 @@ traffic:
 test('warns of images that no container uses, and of hosts that are no Service, with the nearest name', () => {
   const { warnings } = parseStory(story, { file: 'a.yaml', folder: '' });
   expect(warnings.map(describeMistake)).toEqual([
-    'a.yaml:6:16: cluster.images[0].image: no container uses "example/carts"\n    fix: do you mean "example/cart"?',
-    'a.yaml:16:23: traffic[0].to: there is no Service "carr"\n    fix: do you mean "cart"?',
-    'a.yaml:8:67: cluster.images[2].workload.dependencies[0].target: there is no Service "crat"\n    fix: do you mean "cart"?',
+    'a.yaml:6:16: cluster.images[0].image: no container uses "example/carts"\n    fix: did you mean "example/cart"?',
+    'a.yaml:16:23: traffic[0].to: there is no Service "carr"\n    fix: did you mean "cart"?',
+    'a.yaml:8:67: cluster.images[2].workload.dependencies[0].target: there is no Service "crat"\n    fix: did you mean "cart"?',
   ]);
+});
+
+test.each([
+  ['http://cart:8080/', {}, [], ['Service "cart" has no port 8080; use port 81 or 443']],
+  ['http://cart.default.svc/x:81', {}, [], ['Service "cart" has no port 80; use port 81 or 443']],
+  ['http://cart:443/', {}, [], []],
+  ['http://cart:8080/', { clusterIP: 'None' }, [], []],
+  ['http://cart:8080/', {}, [{ patch: { 'svc/cart': { spec: { ports: [{ name: 'c', port: 8080 }] } } } }], []],
+])('warns of a port that the Service never has: %s %j %j', (to, spec, steps, expected) => {
+  const ports = [81, 443].map((port) => ({ name: `p${port}`, port }));
+  const manifests = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'cart' }, spec: { ports, ...spec } };
+  const text = JSON.stringify({ name: 'a', manifests, traffic: [{ name: 'a', to, rate: '1/s' }], story: steps });
+  const { warnings } = parseStory(text, { file: 'a.yaml', folder: '' });
+  expect(warnings.map(({ what, fix }) => `${what}; ${fix}`)).toEqual(expected);
 });

@@ -7,16 +7,18 @@ import { nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
 import type { Mistake } from '../../../deploy/input-error.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { isIPv4 } from '../../../protocol/kubernetes/validation/ip-address.ts';
+import type { Service } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';
 import { allActions } from '../story-actions.ts';
 import { nodeGroupsOf, withTextCapacity } from '../story-cluster.ts';
 import type { StoryManifests } from '../story-manifests.ts';
+import { parseObjectName } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
 import { findUnknownResources } from './node-objects.ts';
 
-/** Returns a warning for each resource that no pod can request, image that no container uses, and host that is no Service. */
+/** Returns a warning for each resource that no pod can request, image that no container uses, and target that no Service serves. */
 export function findWarnings(source: YamlSource, story: Story, manifests: StoryManifests): Mistake[] {
   const actions = allActions(story).map(([, action]) => action);
   const ofResources = findUnknownResources(source, story);
@@ -25,12 +27,8 @@ export function findWarnings(source: YamlSource, story: Story, manifests: StoryM
   const objects = [manifests.first, ...manifests.applied.values()].flat();
   const written = [objects.map(({ object }) => object), [...manifests.placed.values()], story.cluster?.nodes];
   const containerImages = imagesIn([...written, actions.map(({ patch }) => patch)]);
-  const services = objects.filter(({ resource }) => resource === 'services').map(({ object }) => object.metadata.name);
-  return [
-    ...ofResources,
-    ...imageWarnings(source, story, containerImages),
-    ...hostWarnings(source, story, [...services, ...systemServices]),
-  ];
+  const services = objects.filter(({ resource }) => resource === 'services').map(({ object }) => object as Service);
+  return [...ofResources, ...imageWarnings(source, story, containerImages), ...hostWarnings(source, story, services)];
 }
 
 /** The Services that a cluster has from the start. */
@@ -61,7 +59,8 @@ function imageWarnings(source: YamlSource, story: Story, used: readonly string[]
   });
 }
 
-function hostWarnings(source: YamlSource, story: Story, services: readonly string[]): Mistake[] {
+function hostWarnings(source: YamlSource, story: Story, objects: readonly Service[]): Mistake[] {
+  const services = [...objects.map(({ metadata }) => metadata.name), ...systemServices];
   const joined = allActions(story).flatMap(([, { join }]) => [join ?? []].flat().map(withTextCapacity));
   const nodes = nodesOf([...nodeGroupsOf(story.cluster), ...joined]).map(({ name }) => name);
   const traffic = (story.traffic ?? []).map(({ to }, i): [YamlPath, string] => [['traffic', i, 'to'], to]);
@@ -74,16 +73,33 @@ function hostWarnings(source: YamlSource, story: Story, services: readonly strin
     ),
   );
   return [...traffic, ...dependencies].flatMap(([path, target]) => {
-    const host = textBefore(target.replace(/^\w+:\/\//, ''), ':/');
+    const [host = '', port = target.startsWith('https:') ? '443' : '80'] = textBefore(
+      target.replace(/^\w+:\/\//, ''),
+      '/',
+    ).split(':');
     // A pod of a headless Service has its own name before that of the Service.
-    const isKnown = host.split('.', 2).some((name) => services.includes(name)) || nodes.includes(host);
+    const isKnown = host.split('.', 2).some((name) => services.includes(name));
     const isOutside = outsideAddress(fullNameOf(host)) !== undefined;
-    if (isKnown || isOutside || isIPv4(host) || host === 'localhost' || host.includes('$')) return [];
-    return [source.mistake(path, `there is no Service "${host}"`, fixFor(host.split('.', 1)[0] ?? '', services))];
+    if (isOutside || nodes.includes(host) || isIPv4(host) || host === 'localhost' || host.includes('$')) return [];
+    const name = textBefore(host, '.');
+    if (!isKnown) return [source.mistake(path, `there is no Service "${host}"`, fixFor(name, services))];
+    const ports = portsOf(story, objects, name);
+    if (ports.length === 0 || !/^\d+$/.test(port) || ports.includes(Number(port))) return [];
+    return [source.mistake(path, `Service "${name}" has no port ${port}`, `use port ${ports.join(' or ')}`)];
   });
+}
+
+/** Returns the ports that the Services with a name ever have; none if any port might work. */
+function portsOf(story: Story, services: readonly Service[], name: string): number[] {
+  const named = services.filter(({ metadata }) => metadata.name === name);
+  // Their names resolve to other addresses, where the Service's ports do not matter.
+  const isDirect = named.some(({ spec }) => spec?.clusterIP === 'None' || spec?.type === 'ExternalName');
+  const patched = allActions(story).flatMap(([, { patch = {} }]) => Object.keys(patch).map(parseObjectName));
+  if (isDirect || patched.some((one) => one?.kind.kind === 'Service' && one.name === name)) return [];
+  return [...new Set(named.flatMap(({ spec }) => spec?.ports ?? []).map(({ port }) => port))];
 }
 
 function fixFor(name: string, known: Iterable<string>): string {
   const close = closestWord(name, known);
-  return close === undefined ? 'look at its name, or take it out' : `do you mean "${close}"?`;
+  return close === undefined ? 'check the name, or remove it' : `did you mean "${close}"?`;
 }

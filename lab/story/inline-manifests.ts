@@ -4,11 +4,11 @@ import type { Step } from './format/step.ts';
 import type { StoryManifests } from './story-manifests.ts';
 
 /** Returns a step with its objects inline. `pathOf` returns the new path of a file of changes. */
-export function withInlineManifests<Doing extends Step>(
-  step: Doing,
+export function withInlineManifests<Action extends Step>(
+  step: Action,
   manifests: Pick<StoryManifests, 'applied' | 'placed'>,
   pathOf: (file: string) => string,
-): Doing {
+): Action {
   const [objects, pod] = [manifests.applied.get(step), manifests.placed.get(step)];
   return {
     ...step,

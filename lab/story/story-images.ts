@@ -9,7 +9,7 @@ import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { Manifests } from './format/basic-values.ts';
+import type { ManifestSources } from './format/basic-values.ts';
 import type { Story } from './format/story.ts';
 import { checkSchema } from './schema-check.ts';
 import { mistakeOfProblem } from './story-manifests.ts';
@@ -76,7 +76,7 @@ function readFiles(path: string, place: StoryPlace, mistakes: Mistake[]): { file
 
 /** Replaces the manifests that a program applies by their objects. */
 function withObjects(entry: RegistryImage, place: StoryPlace, mistakes: Mistake[]): RegistryImage {
-  const manifests = entry.workload?.applies as Manifests | undefined;
+  const manifests = entry.workload?.applies as ManifestSources | undefined;
   if (manifests === undefined) return entry;
   const parts: unknown[] = [manifests].flat();
   const applies = parts.flatMap((part): object[] => {

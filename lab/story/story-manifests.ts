@@ -14,7 +14,7 @@ import {
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import type { YamlPath } from './field-path.ts';
-import type { Manifests } from './format/basic-values.ts';
+import type { ManifestSources } from './format/basic-values.ts';
 import type { StoryAction } from './format/step.ts';
 import type { Story } from './format/story.ts';
 import { ObjectOverrides } from './object-overrides.ts';
@@ -109,7 +109,7 @@ class ManifestCollector {
     this.#mistakes = mistakes;
   }
 
-  collect(path: YamlPath, manifests: Manifests | undefined): readonly Manifest[] {
+  collect(path: YamlPath, manifests: ManifestSources | undefined): readonly Manifest[] {
     const parts = manifests === undefined ? [] : Array.isArray(manifests) ? manifests : [manifests];
     return parts.flatMap((part: unknown, i) => {
       const at = Array.isArray(manifests) ? [...path, i] : path;

@@ -2,11 +2,27 @@
 
 import { InputError } from '../../deploy/input-error.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
+import type {
+  CheckFunction,
+  ClusterState,
+  Experiment,
+  MeasureFunction,
+  TrafficStats,
+} from '../story/code/experiment.ts';
 import type { Claim } from '../story/format/condition.ts';
+import type { StoryActions } from '../story/format/step.ts';
 import type { StoryCluster, TrafficPlan } from '../story/format/story.ts';
 import type { ServerFunction, ServerFunctions } from '../story/play/server-functions.ts';
+import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
 import { Unmet } from './unmet.ts';
-import { World } from './world.ts';
+import {
+  type Action,
+  type Manifests,
+  type ObjectSelector,
+  type WaitCondition,
+  type WaitOptions,
+  World,
+} from './world.ts';
 
 export type {
   ControllerFunction,
@@ -25,14 +41,48 @@ export {
   type ControllerTestResult,
   testController,
 } from '../controller/virtual/test-controller.ts';
-export type { Check, Experiment, Figure, Flow, Seen } from '../story/code/experiment.ts';
 export type { Claim, Condition } from '../story/format/condition.ts';
-export type { StoryActions as Deeds } from '../story/format/step.ts';
 export type { StoryCluster, TrafficPlan } from '../story/format/story.ts';
 export type { ServerFunction, ServerFunctions } from '../story/play/server-functions.ts';
-export type { TimelineLine as Line } from '../story/timeline/timeline-grouping.ts';
-export type { Awaited, Doing, Given, Patience, Wanted, World } from './world.ts';
+export type {
+  Action,
+  CheckFunction,
+  ClusterState,
+  Experiment,
+  Manifests,
+  MeasureFunction,
+  ObjectSelector,
+  StoryActions,
+  TimelineLine,
+  TrafficStats,
+  WaitCondition,
+  WaitOptions,
+  World,
+};
 export { InputError, Unmet };
+
+/** @deprecated Use `StoryActions`. */
+export type Deeds = StoryActions;
+/** @deprecated Use `Action`. */
+export type Doing = Action;
+/** @deprecated Use `Manifests`. */
+export type Given = Manifests;
+/** @deprecated Use `ObjectSelector`. */
+export type Wanted = ObjectSelector;
+/** @deprecated Use `WaitOptions`. */
+export type Patience = WaitOptions;
+/** @deprecated Use `WaitCondition`. */
+export type Awaited = WaitCondition;
+/** @deprecated Use `TimelineLine`. */
+export type Line = TimelineLine;
+/** @deprecated Use `ClusterState`. */
+export type Seen = ClusterState;
+/** @deprecated Use `TrafficStats`. */
+export type Flow = TrafficStats;
+/** @deprecated Use `CheckFunction`. */
+export type Check = CheckFunction;
+/** @deprecated Use `MeasureFunction`. */
+export type Figure = MeasureFunction;
 
 /** A cluster as in a story, with options for its run. */
 export interface WorldOptions extends Omit<StoryCluster, 'servers'> {

@@ -16,9 +16,9 @@ import type { ShownTable } from '../story/actions/show.ts';
 import type { ObjectOf } from '../story/code/kinds.ts';
 import { conditionParts, describeCondition, evaluateCondition, patienceFor } from '../story/conditions/conditions.ts';
 import { matchesSelector } from '../story/conditions/counts.ts';
-import type { DurationText, Manifests } from '../story/format/basic-values.ts';
+import type { DurationText, ManifestSources } from '../story/format/basic-values.ts';
 import type { Condition } from '../story/format/condition.ts';
-import type { Step } from '../story/format/step.ts';
+import type { Step, WrittenStep } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import { ClusterInvariants } from '../story/play/cluster-invariants.ts';
 import { watchableResources } from '../story/play/cluster-view.ts';
@@ -38,16 +38,16 @@ import { StoryBuilder } from './story-builder.ts';
 import { Unmet } from './unmet.ts';
 
 /** Files, folders and objects. Objects can have any type, since the API server validates them. */
-export type Given = string | object | readonly (string | object)[];
+export type Manifests = string | object | readonly (string | object)[];
 
 /** An action: a step of a story without a time, since it is done now. */
-export type Doing = Omit<Step, 'at' | 'after' | 'when' | 'within' | 'show' | 'apply'> & { apply?: Given };
+export type Action = Omit<WrittenStep, 'at' | 'after' | 'when' | 'within' | 'show' | 'apply'> & { apply?: Manifests };
 
 /** What a test waits for: a condition as in stories, or a function. */
-export type Awaited = Condition | (() => boolean);
+export type WaitCondition = Condition | (() => boolean);
 
 /** How long something may take, and its name in the error message. */
-export interface Patience {
+export interface WaitOptions {
   within?: DurationText;
   say?: string;
 }
@@ -66,13 +66,13 @@ export interface WorldSetting {
   servers?: ServerFunctions | undefined;
 }
 
-type WaitLimit = Patience & { within: DurationText };
+type WaitLimit = WaitOptions & { within: DurationText };
 
 /** The method that a test has called. */
 type CalledFunction = Parameters<typeof Error.captureStackTrace>[1];
 
 /** Selects objects. */
-export interface Wanted {
+export interface ObjectSelector {
   /** Their labels: `tier=frontend`. */
   matching?: string;
   /** By default all namespaces. */
@@ -159,8 +159,8 @@ export class World {
    *
    * @throws InputError, Unmet
    */
-  apply(manifests: Given): void {
-    this.#runTask(this.apply, () => this.#runStep({ apply: manifests as Manifests }, 'apply'));
+  apply(manifests: Manifests): void {
+    this.#runTask(this.apply, () => this.#runStep({ apply: manifests as ManifestSources }, 'apply'));
   }
 
   /**
@@ -168,19 +168,19 @@ export class World {
    *
    * @throws InputError, Unmet
    */
-  do(step: Doing): void {
+  do(step: Action): void {
     this.#runTask(this.do, () => this.#runStep(step as Step, 'do'));
   }
 
   /** Runs until a condition holds, by default for at most 10 minutes. @throws InputError, Unmet */
-  until(awaited: Awaited, patience: Patience = {}): void {
-    this.#runTask(this.until, () => this.#waitFor(awaited, { within: '10m', ...patience }, 'until'));
+  until(condition: WaitCondition, options: WaitOptions = {}): void {
+    this.#runTask(this.until, () => this.#waitFor(condition, { within: '10m', ...options }, 'until'));
   }
 
   /** Checks that a condition holds now, or within the given time. @throws InputError, Unmet */
-  expect(awaited: Awaited, patience: Patience = {}): void {
-    const within = typeof awaited === 'function' ? '0s' : formatMs(patienceFor(awaited));
-    this.#runTask(this.expect, () => this.#waitFor(awaited, { within, ...patience }, 'expect'));
+  expect(condition: WaitCondition, options: WaitOptions = {}): void {
+    const within = typeof condition === 'function' ? '0s' : formatMs(patienceFor(condition));
+    this.#runTask(this.expect, () => this.#waitFor(condition, { within, ...options }, 'expect'));
   }
 
   /** Runs for the given time. @throws InputError */
@@ -210,7 +210,7 @@ export class World {
    *
    * @throws KubectlError
    */
-  get<Resource extends string>(resource: Resource, { matching, namespace }: Wanted = {}): ObjectOf<Resource>[] {
+  get<Resource extends string>(resource: Resource, { matching, namespace }: ObjectSelector = {}): ObjectOf<Resource>[] {
     const isSelected = ({ metadata }: KubernetesObject) =>
       matchesSelector(matching, metadata.labels) && (namespace === undefined || metadata.namespace === namespace);
     return this.#list(resource).filter(isSelected) as ObjectOf<Resource>[];
@@ -261,17 +261,17 @@ export class World {
     }
   }
 
-  #waitFor(awaited: Awaited, limit: WaitLimit, call: string): void {
-    if (typeof awaited === 'function') {
-      this.#waitForFunction(awaited, limit, call);
+  #waitFor(condition: WaitCondition, limit: WaitLimit, call: string): void {
+    if (typeof condition === 'function') {
+      this.#waitForFunction(condition, limit, call);
       return;
     }
-    const counted = conditionParts(awaited).find(({ definition }) => definition.begin !== undefined);
+    const counted = conditionParts(condition).find(({ definition }) => definition.begin !== undefined);
     if (counted !== undefined) {
       const fix = `claim it of the whole run: cluster({ always: [{ ${counted.name}: ... }] })`;
       throw new InputError([{ file: call, field: counted.name, what: 'nobody has counted them until now', fix }]);
     }
-    this.#runStep({ when: awaited, ...limit }, call);
+    this.#runStep({ when: condition, ...limit }, call);
   }
 
   /** Waits for a function of the test. The story gets only the time that it took. */

@@ -5,7 +5,7 @@ import { dirname, relative, sep } from 'node:path';
 import { parse } from 'yaml';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
-import type { Manifests } from '../../lab/story/format/basic-values.ts';
+import type { ManifestSources } from '../../lab/story/format/basic-values.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import { experimentNames, shippedFile } from '../../lab/story/shipped-experiments.ts';
 import { allActions } from '../../lab/story/story-actions.ts';
@@ -48,7 +48,7 @@ export function shippedExperiments(own: Readonly<Record<string, string>> = {}): 
 
 /** Returns the files with manifests that a story names. */
 function filesNamedBy(story: Story, folder: string): Record<string, string> {
-  const manifests: readonly (Manifests | undefined)[] = [
+  const manifests: readonly (ManifestSources | undefined)[] = [
     story.manifests,
     ...allActions(story).flatMap(([, { apply, place }]) => [apply, place?.manifest]),
   ];

@@ -1,7 +1,7 @@
 /** The action `apply`: a user runs kubectl apply. */
 
 import { describeApplied } from '../../../deploy/kubectl/kubectl.ts';
-import type { Manifests } from '../format/basic-values.ts';
+import type { ManifestSources } from '../format/basic-values.ts';
 import { noteApplied } from '../play/applied-objects.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
 import { manifests } from '../schema/schema-builders.ts';
@@ -9,7 +9,7 @@ import type { ValidManifest } from '../story-manifests.ts';
 import type { ActionDefinition } from './definition.ts';
 import { runInOrder } from './kubectl.ts';
 
-export const apply: ActionDefinition<Manifests> = {
+export const apply: ActionDefinition<ManifestSources> = {
   schema: manifests('kubectl apply: files, folders or objects.'),
   // A dry run checks the objects.
   check: () => {},

@@ -10,7 +10,7 @@ import type { ServerFunction } from '../play/server-functions.ts';
 import type { Kinds } from './kinds.ts';
 
 /** Results of the requests of one traffic flow. */
-export interface Flow {
+export interface TrafficStats {
   readonly requests: number;
   readonly failed: number;
   /** Share of requests that succeeded, from 0 to 1. */
@@ -24,24 +24,24 @@ export interface Flow {
  * The argument of a function: all objects by kind as etcd holds them, traffic by name, and ms since the epoch. It is
  * read-only.
  */
-export type Seen = { readonly [Kind in keyof Kinds]: readonly Kinds[Kind][] } & {
-  readonly traffic: Readonly<Record<string, Flow>>;
+export type ClusterState = { readonly [Kind in keyof Kinds]: readonly Kinds[Kind][] } & {
+  readonly traffic: Readonly<Record<string, TrafficStats>>;
   readonly now: number;
 };
 
 /** Checks a condition: returns `true`, `false`, or a text that says what is the case instead. */
-export type Check = (seen: Seen) => boolean | string;
+export type CheckFunction = (cluster: ClusterState) => boolean | string;
 /** Returns a number to measure. */
-export type Figure = (seen: Seen) => number;
+export type MeasureFunction = (cluster: ClusterState) => number;
 
 /** A condition whose `is` can be a function. */
-type WithFunction<Part extends Condition> = Omit<Part, 'is'> & { is?: Check | string };
+type WithFunction<Part extends Condition> = Omit<Part, 'is'> & { is?: CheckFunction | string };
 /** A measure whose expression can be a function. */
 type MeasureWithFunction = Omit<Measure, Aggregation> & {
-  most?: Figure | string;
-  least?: Figure | string;
-  last?: Figure | string;
-  time?: Check | string;
+  most?: MeasureFunction | string;
+  least?: MeasureFunction | string;
+  last?: MeasureFunction | string;
+  time?: CheckFunction | string;
 };
 
 /** Everything that a story file can contain, and functions over the cluster. */

@@ -8,4 +8,4 @@ export type DurationText = string;
 export type CountComparison = number | string;
 
 /** Objects: a path relative to the story's file, or written inline. */
-export type Manifests = string | KubernetesObject | readonly (string | KubernetesObject)[];
+export type ManifestSources = string | KubernetesObject | readonly (string | KubernetesObject)[];

@@ -5,7 +5,7 @@ import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
 import type { ControlPlaneComponentName } from '../../../deploy/faults/fault-target.ts';
 import type { ClientChoice } from '../../../protocol/client-settings.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';
-import type { DurationText, Manifests } from './basic-values.ts';
+import type { DurationText, ManifestSources } from './basic-values.ts';
 import type { Claim, Expectation, Measure } from './condition.ts';
 import type { Step } from './step.ts';
 
@@ -25,7 +25,7 @@ export interface Story {
   /** The initial time of the cluster's clocks, in RFC 3339. */
   date?: string;
   cluster?: StoryCluster;
-  manifests?: Manifests;
+  manifests?: ManifestSources;
   traffic?: readonly TrafficPlan[];
   story?: readonly Step[];
   /** When the story ends and expectations are checked; by default right after the last step. */

@@ -68,7 +68,6 @@ export function oldBehavioursOf(component: string): Flag<readonly OldBehaviourNa
     if (!Array.isArray(names) || !names.every((name) => knownNames.includes(name))) return undefined;
     return names as OldBehaviourName[];
   };
-  const usage =
-    "Behaviours of older versions to take up, by the report of what came of them. (No flag of Kubernetes's.)";
+  const usage = 'Behaviours of older Kubernetes versions to restore, by name. (Not a Kubernetes flag.)';
   return { fallback: [], usage, read, form: `a list of ${knownNames.join(', ')}` };
 }

@@ -8,6 +8,7 @@ import type { ActiveFault, FaultContext, FaultTiming } from './fault-context.ts'
 import { type AimedAt, type AimForm, messageFields } from './fault-definition.ts';
 import { FaultError } from './fault-error.ts';
 import { type FaultLink, type FaultTarget, isPlace, isPod, type NamedTarget } from './fault-target.ts';
+import { isAddressPattern } from './parse-target.ts';
 
 /** A fault with its target as data. */
 export interface AimedFault {
@@ -33,16 +34,20 @@ type TargetReaders = {
 const readers: TargetReaders = {
   links: (inventory, link) => readLink(inventory, link, ['fault.a', 'fault.b']),
   messages(inventory, { from, to, between, oneWay = false, pods = {}, ...choice }) {
+    // An address selects senders or receivers directly. Any other target is one end of a one-way link.
+    const [sender, receiver] = [from, to].map((end) =>
+      between !== undefined || end === undefined || isAddressPattern(inventory.cluster, end) ? undefined : end,
+    );
+    const link =
+      between !== undefined
+        ? readLink(inventory, { a: between[0], b: between[1], oneWay, pods }, ['fault.between[0]', 'fault.between[1]'])
+        : (sender ?? receiver) &&
+          readLink(inventory, { a: sender ?? '*', b: receiver ?? '*', oneWay: true, pods }, ['fault.from', 'fault.to']);
     return {
       ...selectFields(choice, messageFields),
-      ...(from !== undefined && { from: completePattern(inventory, from, 'fault.from') }),
-      ...(to !== undefined && { to: completePattern(inventory, to, 'fault.to') }),
-      ...(between !== undefined && {
-        link: readLink(inventory, { a: between[0], b: between[1], oneWay, pods }, [
-          'fault.between[0]',
-          'fault.between[1]',
-        ]),
-      }),
+      ...(from !== undefined && sender === undefined && { from: completePattern(inventory, from, 'fault.from') }),
+      ...(to !== undefined && receiver === undefined && { to: completePattern(inventory, to, 'fault.to') }),
+      ...(link && { link }),
     };
   },
   target(inventory, { whom, container }) {

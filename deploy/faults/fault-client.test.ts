@@ -1,7 +1,7 @@
 /** The pods of a fault are found on all hosts. */
 
 import { expect, test } from 'vitest';
-import { type FaultClient, withFoundPods } from './fault-client.ts';
+import { type FaultClient, withComponentAddresses, withFoundPods } from './fault-client.ts';
 import type { FaultSpec } from './fault-command.ts';
 
 const fault: FaultSpec = { kind: 'cut', a: 'pods/app=shop', b: ['pod/db', 'pod/gone'] };
@@ -30,4 +30,20 @@ test('a single host finds its pods by itself, and places need no search', async 
   expect(await withFoundPods(clientOf('east'), fault)).toBe(fault);
   const places: FaultSpec = { kind: 'cut', a: 'node-1', b: '*' };
   expect(await withFoundPods(clientOf('east', 'west'), places)).toBe(places);
+});
+
+test('several hosts get the address pattern of a component, unless a place has its name', async () => {
+  const hosts: FaultClient = {
+    ...clientOf('east', 'etcd'),
+    request: async (host, request) =>
+      request.do === 'find' && request.pods[0] === 'host/etcd'
+        ? { host, did: 'find', found: {} }
+        : { host, did: 'refused', field: '', what: '', fix: '' },
+  };
+  const crash: FaultSpec = { kind: 'crash', whom: 'kube-scheduler' };
+  expect(await withComponentAddresses(hosts, crash)).toEqual({ kind: 'crash', whom: 'master.scheduler.*' });
+  expect(await withComponentAddresses(hosts, { kind: 'lose', between: ['etcd', ['dns', 'node-1']] })).toEqual({
+    kind: 'lose',
+    between: ['etcd', ['master.dns.*', 'node-1']],
+  });
 });

@@ -1,6 +1,6 @@
 /** A client that sends fault requests to all hosts of a cluster, and merges their answers. */
 
-import type { FaultSpec, FoundPods, LinkPlaces } from './fault-command.ts';
+import type { FaultSpec, FoundPods, LinkSpec, MessageSelector } from './fault-command.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from './fault-requests.ts';
 import { parsePods, placeKinds, replicasPattern } from './parse-target.ts';
 
@@ -101,7 +101,6 @@ export async function withFoundPods(hosts: FaultClient, fault: FaultSpec): Promi
 }
 
 function endsOf(fault: FaultSpec): string[] {
-  const ends: readonly LinkPlaces[] =
-    'a' in fault ? [fault.a, fault.b] : 'between' in fault ? (fault.between ?? []) : [];
-  return ends.flat();
+  const { a, b, between = [], from, to } = fault as Partial<LinkSpec> & MessageSelector;
+  return [a, b, ...between, from, to].flatMap((end) => end ?? []);
 }

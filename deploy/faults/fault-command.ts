@@ -6,7 +6,7 @@ import type { AimedAt, AimForm } from './fault-definition.ts';
 
 /** Selects the messages that a fault affects. A field that is not set selects all. */
 export interface MessageSelector {
-  /** Address or pattern of the sender, with or without the cluster's token in front. */
+  /** Address or pattern of the sender, with or without the cluster's token in front; or any other target. */
   readonly from?: string;
   /** Address or pattern of the receiver, or of the group that the message was sent to. */
   readonly to?: string;

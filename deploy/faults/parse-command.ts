@@ -6,7 +6,6 @@ import type { FaultCommand, FaultSpec } from './fault-command.ts';
 import { type AimForm, type FaultDefinition, parameterFormats, registryFailures } from './fault-definition.ts';
 import { FaultError } from './fault-error.ts';
 import { checkFields, type FieldFormat, fieldFormats, makeRequired } from './field-formats.ts';
-import { isAddressText } from './parse-target.ts';
 import { suggestFault } from './suggest-fault.ts';
 
 type Fields = Readonly<Record<string, FieldFormat>>;
@@ -99,13 +98,7 @@ function withLinkFields(form: AimForm, fault: Readonly<Record<string, unknown>>)
   if (whom !== undefined) return link([whom, from], [a, b, between, to, fault.kind === 'cut' ? undefined : from]);
   if (a !== undefined) return link([a, b], [between, from, to]);
   if (Array.isArray(between)) return link(between, [b, from, to]);
-  // Addresses select senders and receivers by themselves. Any other target is an end of a link.
-  const isName = (end: unknown) => typeof end === 'string' && (form === 'links' || !isAddressPattern(end));
-  return [from, to].some(isName) ? link([from, to], [b, between], { oneWay: true }) : fault;
-}
-
-function isAddressPattern(text: string): boolean {
-  return isAddressText(text) || ['*', 'registry'].includes(text);
+  return form === 'links' && (from ?? to) !== undefined ? link([from, to], [b, between], { oneWay: true }) : fault;
 }
 
 /** Parses a command. A command without an ID gets one from `makeId`. @throws FaultError */

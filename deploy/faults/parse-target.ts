@@ -86,8 +86,13 @@ export function replicasPattern(name: string): string | undefined {
 }
 
 /** Returns whether a text has the form of an address or a pattern, and not of a name. */
-export function isAddressText(text: string): boolean {
+function isAddressText(text: string): boolean {
   return /[.>]/.test(text) && !/^[^.]+\//.test(text);
+}
+
+/** Returns the same where a single token, such as `master`, also stands for all addresses below it. */
+export function isAddressPattern(cluster: string, text: string): boolean {
+  return isAddressText(text) || ['*', escapeToken(cluster), ...roles].includes(text);
 }
 
 /** Adds the cluster's token to an address pattern that omits it. @throws FaultError if it is not an address */

@@ -104,9 +104,9 @@ describe('troupe run', () => {
 
   test('prints warnings of the check, with --json as JSON', async () => {
     const unused = ['--set', 'cluster.images=[{image: wab}]'];
-    const warning = { field: 'cluster.images[0].image', fix: 'do you mean "web"?' };
+    const warning = { field: 'cluster.images[0].image', fix: 'did you mean "web"?' };
     expect(await runTroupe(['run', story, '--check', ...unused])).toBe(0);
-    expect(output.err).toMatch(/^warning: .*no container uses "wab"\n {4}fix: do you mean "web"\?\n$/);
+    expect(output.err).toMatch(/^warning: .*no container uses "wab"\n {4}fix: did you mean "web"\?\n$/);
     output.err = '';
     output.out = '';
     expect(await runTroupe(['run', story, '--check', '--json', ...unused])).toBe(0);

@@ -1,13 +1,12 @@
 /** `troupe fault`: injects faults into a live cluster, lists them and heals them. */
 
 import type { ArgsDef } from 'citty';
-import type { ParsedOptions } from '../deploy/faults/fault-arguments.ts';
+import { type ParsedOptions, readFaultDuration } from '../deploy/faults/fault-arguments.ts';
 import { type FaultKind, faultCatalog, faultKinds } from '../deploy/faults/fault-catalog.ts';
 import { type FaultClient, withComponentAddresses, withFoundPods } from '../deploy/faults/fault-client.ts';
 import { optionName } from '../deploy/faults/fault-definition.ts';
 import { clusterArgs, connectHosts } from './fault/fault-client.ts';
-import { durationArgs, parseFaultDuration } from './fault/fault-duration.ts';
-import { faultArguments, parseFaultArguments } from './fault/fault-options.ts';
+import { durationArgs, faultArguments, parseFaultArguments, readUsage } from './fault/fault-options.ts';
 import { makeFaultCommand, sendFault } from './fault/send-fault.ts';
 import { healFaults, listFaults } from './fault/table.ts';
 import { untilSignal } from './live/until-signal.ts';
@@ -42,11 +41,11 @@ const list = defineCommand({
 });
 
 const heal = defineCommand({
-  description: 'Ends faults.',
+  description: 'Heals faults.',
   examples: formatExamples(['heal cut-4f1a9c', 'heal --all']),
   args: {
-    ids: { type: 'positional', description: 'The ids that troupe fault list shows', required: false },
-    all: { type: 'boolean', description: 'Ends all faults' },
+    ids: { type: 'positional', description: 'The IDs that troupe fault list shows', required: false },
+    all: { type: 'boolean', description: 'Heals all faults' },
     ...clusterArgs,
   },
   run({ args }) {
@@ -60,20 +59,21 @@ const heal = defineCommand({
 /** The command. */
 export const command: CommandGroup = {
   description:
-    'Injects faults into a live cluster, lists them and ends them. Exit code: 0 done, 1 not done on all hosts, or bad input, 2 bad usage.',
+    'Injects, lists and heals faults in a live cluster. Exit code: 0 done, 1 failed on some hosts or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe fault cut node-3 node-4 --for 60s      no messages between the two for a minute
-  troupe fault cut node-3                       node-3 is cut off until Ctrl-C
-  troupe fault crash master.scheduler.0         kill -9
-  troupe fault crash node-2 --for 5m            a machine without power
+  troupe fault cut node-3 node-4 --for 60s      partitions the two for a minute
+  troupe fault cut node-3                       isolates node-3 until Ctrl-C
+  troupe fault crash kube-scheduler             kill -9 on all its replicas
+  troupe fault crash master.scheduler.0         kill -9 on one
+  troupe fault crash node-2 --for 5m            powers off a machine for five minutes
   troupe fault pause host/b --for 20s --nats nats://10.0.0.1:4222
-                                                a whole host of several, over NATS
-  troupe fault list                             the faults in force, and what they have affected
-  troupe fault heal --all                       ends all faults
+                                                pauses one host of several, over NATS
+  troupe fault list                             lists the active faults and their impact
+  troupe fault heal --all                       heals all faults
 
 With --for, a fault lasts this long on the cluster's clock. With --forever it lasts until it is healed. With neither it
-lasts as long as the command runs: Ctrl-C heals it, and it ends by itself ten seconds after the command was killed.
+lasts as long as the command runs: Ctrl-C heals it, and it expires ten seconds after the command is killed.
 `,
   parts: {
     ...Object.fromEntries(
@@ -94,7 +94,10 @@ function faultCommand(kind: FaultKind): CliCommand {
     run(line) {
       const options = line.args as unknown as ParsedOptions;
       checkPositionals(name, args, line.args._);
-      const request = makeFaultCommand(parseFaultArguments(kind, options), parseFaultDuration(options));
+      const request = makeFaultCommand(
+        parseFaultArguments(kind, options),
+        readUsage(() => readFaultDuration(options)),
+      );
       return withHosts(options, async (hosts, signal) => {
         const fault = await withFoundPods(hosts, await withComponentAddresses(hosts, request.fault));
         return sendFault(hosts, { ...request, fault }, signal);

@@ -158,7 +158,7 @@ test('a test breaks its API server in the words of troupe fault, and keeps the r
 
 test('a fault that meets nobody is no fault', async () => {
   const begin = (line: string) => admin.create<{ id: string }>('/troupe/control', { do: 'fault', line });
-  await expect(begin('crash master.schedular.0')).rejects.toThrow(/nothing lives at master\.schedular\.0/);
+  await expect(begin('crash master.schedular.0')).rejects.toThrow(/nothing is running at master\.schedular\.0/);
   const { id } = await begin('freeze manager --resource pods');
   const end = { do: 'heal', ids: [id] };
   await expect(admin.create('/troupe/control', end)).rejects.toThrow(/has affected nothing; the clients are admin/);

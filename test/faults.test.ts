@@ -102,7 +102,7 @@ describe.concurrent('a fault that a command holds', () => {
     expect(healing.said).toMatch(/^healed {2}slow messages between node-1 and everything by 50ms/);
     expect(code).toBe(0);
     expect(slow.said).toContain('it was healed by another command');
-    await cluster.until(/fault ends: crash node-2 .*: its commander is silent/);
+    await cluster.until(/fault ends: crash node-2 .*: its command stopped renewing it/);
   });
 
   test.skipIf(!hasNatsServer)(
@@ -115,19 +115,19 @@ describe.concurrent('a fault that a command holds', () => {
       const b = await start(/nodes ready 1\/1/, 'host', ...to, '--name', 'b', '--nodes', '1');
       const crashed = await run('fault', 'crash', 'node.node-2.kube-proxy', ...to);
       expect(crashed.said).toBe(
-        'crash node.node-2.kube-proxy: c.node.node-2.kube-proxy\n  a: nobody there\n  b: done: c.node.node-2.kube-proxy\n',
+        'crash node.node-2.kube-proxy: c.node.node-2.kube-proxy\n  a: no target here\n  b: done: c.node.node-2.kube-proxy\n',
       );
       const held = await start(heldMessage, 'fault', 'crash', 'node-2', ...to);
-      expect(held.said).toContain('  a: nobody there\n  b: in force: node-2\n');
+      expect(held.said).toContain('  a: no target here\n  b: in force: node-2\n');
       const lateHost = await start(/fault begins: crash node-2/, 'host', ...to, '--name', 'late', '--nodes', '1');
       await held.end('SIGKILL');
       const frozen = await run('fault', 'pause', 'host/b', '--for', '2s', ...to);
-      expect(frozen.said).toMatch(/a: nobody there\n {2}b: in force: .*\n {2}late: nobody there\n$/);
+      expect(frozen.said).toMatch(/a: no target here\n {2}b: in force: .*\n {2}late: no target here\n$/);
       const unknownCluster = await run('fault', 'list', ...to, '--cluster', 'other');
       expect(unknownCluster.code).toBe(1);
       expect(unknownCluster.said).toContain('knows no cluster other\n    fix: start it first: troupe up --nats URL');
       await Promise.all(
-        [a, b, lateHost].map((one) => one.until(/fault ends: crash node-2 .*: its commander is silent/)),
+        [a, b, lateHost].map((one) => one.until(/fault ends: crash node-2 .*: its command stopped renewing it/)),
       );
     },
   );

@@ -36,7 +36,7 @@ export async function connectHosts(args: ParsedOptions, signal: AbortSignal): Pr
 function connectLocally(args: RunArgs): ClusterAccess {
   const run = findRun(args, 'troupe fault');
   if (run === undefined) {
-    const fix = 'start one with troupe up, or name NATS servers by --nats URL';
+    const fix = 'start one with troupe up, or pass the NATS servers with --nats URL';
     throw new InputError([{ file: 'troupe fault', what: noRunMessage(args), fix }]);
   }
   const hosts: FaultClient = {

@@ -19,12 +19,12 @@ test.each(examples)('$example', ({ kind, example }) => {
 });
 
 test.each([
-  ['crash', /needs a machine.*\n.*write troupe fault crash/],
+  ['crash', /needs a target.*\n.*write troupe fault crash/],
   ['crash node-1 node-2', /takes no "node-2"/],
   ['crash node-1 --fro 5s', /has no option "--fro"\n.*did you mean "--for"/],
   ['crash node-1 --for', /--for needs a value/],
-  ['crash node-1 --for soon', /--for soon cannot be read/],
-  ['crash node-1 --for 5s --forever', /exclude each other/],
+  ['crash node-1 --for soon', /--for soon is not valid/],
+  ['crash node-1 --for 5s --forever', /cannot be combined/],
 ])('refuses %s', (line, error) => {
   expect(() => parseFaultLine(line.split(' '))).toThrow(error);
 });

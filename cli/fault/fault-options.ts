@@ -20,7 +20,7 @@ const booleanOption = (description: string) => ({ type: 'boolean', description }
 
 const placeDescription = 'A machine (a node, or master-0), a zone or a host; zone/NAME if a machine has the same name';
 const processDescription =
-  'pod/NAME or NAMESPACE/pod/NAME; pods/SELECTOR such as pods/app=web; or an address such as master.scheduler.0';
+  'a component such as kube-scheduler (all replicas); [NAMESPACE/]pod/NAME; pods/SELECTOR such as pods/app=web; or an address such as master.scheduler.0';
 
 const linkArgs = {
   a: positional(`${placeDescription}; ${processDescription}`),
@@ -32,12 +32,12 @@ const targetArgs = {
   links: linkArgs,
   messages: {
     ...linkArgs,
-    from: stringOption('Only messages from this sender: an address or a pattern', 'ADDRESS'),
-    to: stringOption('Only messages to this receiver or group', 'ADDRESS'),
-    message: stringOption('Only messages of this type, such as object.patch; * stands for any text', 'TYPE'),
+    from: stringOption('Only messages from this target, address or pattern', 'TARGET'),
+    to: stringOption('Only messages to this target, address or group', 'TARGET'),
+    message: stringOption('Only messages of this type, such as object.patch; * is a wildcard', 'TYPE'),
     resource: stringOption('Only requests to an API server about this resource', 'RESOURCE'),
     share: stringOption('Only a random share of them, such as 5%', 'SHARE'),
-    skip: stringOption('Lets this many messages pass first, on each host', 'N'),
+    skip: stringOption('Skips this many messages first, on each host', 'N'),
     count: stringOption('Affects at most this many messages, on each host', 'N'),
   },
   target: {
@@ -48,9 +48,15 @@ const targetArgs = {
   zone: { zone: positional('A zone') },
   cloud: { zone: positional('Only in this zone'), group: stringOption('Only a node group', 'NAME') },
   client: {
-    client: positional('An outside client: its user, or the program in its user agent; * stands for any text'),
+    client: positional('An external client: its user name, or the program in its user agent; * is a wildcard'),
   },
 } as const satisfies Record<AimForm, ArgsDef>;
+
+/** The options that say how long a fault lasts. */
+export const durationArgs = {
+  for: stringOption('How long the fault lasts', 'TIME'),
+  forever: booleanOption('Keeps the fault until it is healed'),
+} as const;
 
 /** Returns the arguments and options of a kind of fault. */
 export function faultArguments(kind: FaultKind): ArgsDef {

@@ -32,12 +32,12 @@ test('a fault that one host refuses is healed on the others, which may run an ol
 
 test('a fault of the cloud is in force only where the cloud runs', async () => {
   expect(await send({ kind: 'soldOut' }, { a: { ...begun, met: ['c.host.a.cloud'] }, b: begun })).toBe(0);
-  expect(output.out).toContain('  a: in force: c.host.a.cloud\n  b: nobody there\n');
+  expect(output.out).toContain('  a: in force: c.host.a.cloud\n  b: no target here\n');
   await expect(send({ kind: 'soldOut' }, { b: begun })).rejects.toThrow('the cloud is not running');
 });
 
 test('a caveat is printed once', async () => {
-  const answer = { ...begun, caveat: 'each host applies the rate by itself' };
+  const answer = { ...begun, caveat: 'each host applies the rate limit separately' };
   await send({ kind: 'throttle', rate: '1Mi/s' }, { a: answer, b: answer });
   expect(output.err.split(answer.caveat)).toHaveLength(2);
 });

@@ -57,7 +57,7 @@ export async function sendFault(hosts: FaultClient, command: FaultCommand, signa
   for (const line of hostLines(command, replies)) printLine(`  ${line}`);
   for (const caveat of new Set(applied.flatMap(({ caveat }) => caveat ?? []))) printWarning(caveat);
   if (!isHeld) return replies.unansweredHosts.length === 0 && refusal === undefined ? 0 : 1;
-  printLine('Ctrl-C heals it; it also ends when this process does.');
+  printLine('Ctrl-C heals it; it also expires when this process exits.');
   return keepInForce(hosts, command, signal);
 }
 
@@ -82,8 +82,8 @@ function refusalError({ kind }: FaultSpec, answers: readonly FaultAnswer[]): Inp
 }
 
 function noAnswerError(file: string, silent: readonly string[]): InputError {
-  const what = silent.length === 0 ? 'the cluster has no host that lives' : `no answer from ${silent.join(', ')}`;
-  return new InputError([{ file, what, fix: 'see which hosts live, and whether they are reached' }]);
+  const what = silent.length === 0 ? 'the cluster has no running host' : `no answer from ${silent.join(', ')}`;
+  return new InputError([{ file, what, fix: 'check with troupe cluster hosts that they are running and reachable' }]);
 }
 
 /** Returns whether a fault continues on a host after its answer. */
@@ -119,7 +119,8 @@ function describeOutcome({ id, fault, forMs, isForever }: FaultCommand, applied:
 function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostAnswers): Generator<string> {
   const isOne = answers.length + unansweredHosts.length === 1;
   for (const answer of answers) {
-    if (answer.did === 'refused' && answer.what.startsWith('there is no machine')) yield `${answer.host}: nobody there`;
+    if (answer.did === 'refused' && answer.what.startsWith('there is no machine'))
+      yield `${answer.host}: no target here`;
     else if (answer.did === 'refused') yield `${answer.host}: refused: ${answer.what}; ${answer.fix}`;
     else if ('id' in answer && !isOne) yield `${answer.host}: ${describeHostOutcome(fault, answer)}`;
   }
@@ -127,7 +128,7 @@ function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostA
 }
 
 function describeHostOutcome(fault: FaultSpec, { did, met }: AppliedFault): string {
-  if ((hasTarget(fault) || formOf(fault.kind) === 'cloud') && met.length === 0) return 'nobody there';
+  if ((hasTarget(fault) || formOf(fault.kind) === 'cloud') && met.length === 0) return 'no target here';
   const status = { begun: 'in force', done: 'done', known: 'in force', healed: 'healed', over: 'over' }[did];
   return met.length === 0 ? status : `${status}: ${joinNames(met)}`;
 }
@@ -148,13 +149,14 @@ async function keepInForce(hosts: FaultClient, command: FaultCommand, signal: Ab
     }
     if (answers.length === 0) throw noAnswerError(`troupe fault ${optionName(command.fault.kind)}`, unansweredHosts);
     const silentNow = unansweredHosts.join(', ');
-    if (silentNow !== silentBefore) printLine(silentNow === '' ? 'all hosts answer again' : `no answer: ${silentNow}`);
+    if (silentNow !== silentBefore)
+      printLine(silentNow === '' ? 'all hosts are responding again' : `no answer: ${silentNow}`);
     silentBefore = silentNow;
   }
   const { answers, unansweredHosts } = await askAllHosts(hosts, { do: 'heal', ids: [command.id] });
   const touched = answers.flatMap((answer) => (answer.did === 'heal' ? answer.healed : []));
   printLine(`healed  ${command.id}  touched ${touched.reduce((sum, one) => sum + one.touched, 0)}`);
-  if (unansweredHosts.length > 0) printLine(`  no answer: ${unansweredHosts.join(', ')}; there it ends by itself`);
+  if (unansweredHosts.length > 0) printLine(`  no answer: ${unansweredHosts.join(', ')}; the fault will expire there`);
   return unansweredHosts.length === 0 ? 0 : 1;
 }
 

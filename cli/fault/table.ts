@@ -18,7 +18,7 @@ export async function listFaults(hosts: FaultClient, isJson: boolean): Promise<n
   const { answers, unansweredHosts } = await askAllHosts(hosts, { do: 'faults' });
   const faults = mergeFaults(answers.filter((answer): answer is FaultList => answer.did === 'faults'));
   if (isJson) for (const fault of faults) printJson(JSON.stringify(fault));
-  else if (faults.length === 0) printLine('no fault is in force');
+  else if (faults.length === 0) printLine('no active faults');
   else for (const line of formatFaults(faults, answers.length + unansweredHosts.length)) printLine(line);
   if (unansweredHosts.length > 0 && !isJson) printLine(`no answer: ${unansweredHosts.join(', ')}`);
   return unansweredHosts.length === 0 ? 0 : 1;
@@ -38,7 +38,7 @@ function formatFaults(faults: readonly ClusterFault[], hosts: number): string[] 
 
 function describeEnd({ leftMs, isForever }: ClusterFault): string {
   if (leftMs !== undefined) return `in ${formatDuration(Math.ceil(leftMs / 1000) * 1000)}`;
-  return isForever === true ? 'when healed' : 'with its commander';
+  return isForever === true ? 'when healed' : 'with its command';
 }
 
 /** Heals the faults with these ids, or all. Returns the exit code. @throws InputError if an id is unknown */
@@ -55,17 +55,18 @@ export async function healFaults(hosts: FaultClient, ids: readonly string[] | 'a
   const healReplies = answers.filter((answer): answer is HealReply => answer.did === 'heal');
   const healed = mergeFaults(healReplies.map(({ host, healed }) => ({ host, faults: healed })));
   for (const { id, words, touched } of healed) printLine(`healed  ${words}  ${id}  touched ${touched}`);
-  if (healed.length === 0) printLine('no fault was in force');
+  if (healed.length === 0) printLine('no active faults to heal');
   if (unansweredHosts.length > 0)
     printLine(
-      `no answer: ${unansweredHosts.join(', ')}; there they end when their time is over, or when another host tells`,
+      `no answer: ${unansweredHosts.join(', ')}; the faults end there when they expire, or when those hosts reconnect`,
     );
   return unansweredHosts.length === 0 ? 0 : 1;
 }
 
 function unknownFault(id: string, inForce: readonly string[]): InputError {
   const close = closestWord(id, inForce);
-  const alternatives = inForce.length === 0 ? 'none is' : `these are: ${inForce.join(', ')}`;
+  const alternatives =
+    inForce.length === 0 ? 'there are no active faults' : `the active faults are ${inForce.join(', ')}`;
   const fix = close === undefined ? alternatives : `did you mean "${close}"?`;
-  return new InputError([{ file: 'troupe fault heal', what: `no fault "${id}" is in force`, fix }]);
+  return new InputError([{ file: 'troupe fault heal', what: `there is no active fault "${id}"`, fix }]);
 }

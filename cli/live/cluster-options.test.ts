@@ -19,7 +19,7 @@ test.each<[Partial<ClusterOptions>, string]>([
   [{ cpu: 'x' }, '--cpu: "x" is not a quantity'],
   [{ nodes: '70000', cpu: '2' }, '--nodes: 70000 is more than 65000'],
   [{ gpus: '8xh1000' }, '--gpus: there is no GPU type "h1000"'],
-  [{ zones: 'a,b_' }, '--zones: "b_" is no name for a zone'],
+  [{ zones: 'a,b_' }, '--zones: "b_" is not a valid zone name'],
   [{ etcd: '9' }, '--etcd: 9 is more than 7'],
   [{ controlPlane: '2000' }, '--control-plane: 2000 is more than 1000'],
   [{ nodeGroups: ['name=a,max=1', 'name=b,max=x'] }, '--node-group name=b,max=x: max: "x" is not a whole number'],

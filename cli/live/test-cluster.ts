@@ -75,7 +75,7 @@ export class TestCluster {
     const forMs = length === undefined ? undefined : parseDuration(length);
     if (length !== undefined && forMs === undefined)
       throw new InputError([
-        { file: 'fault', field: 'for', what: `"${length}" is not a duration`, fix: 'write one like 30s' },
+        { file: 'fault', field: 'for', what: `"${length}" is not a duration`, fix: 'write one such as 30s' },
       ]);
     const ids = (await this.#child.perform({ do: 'fault', fault, forMs })) as string[];
     return { heal: async () => void (await this.#child.perform({ do: 'heal', ids })) };
@@ -92,7 +92,8 @@ export class TestCluster {
     await this.#child.perform({ do: 'stop' });
     this.#child.end();
     rmSync(this.#folder, { recursive: true, force: true });
-    if (failed && this.#record !== undefined) process.stderr.write(`see it again: npx troupe walk ${this.#record}\n`);
+    if (failed && this.#record !== undefined)
+      process.stderr.write(`inspect it: npx troupe trace walk ${this.#record}\n`);
   }
 }
 
@@ -105,7 +106,7 @@ class ClusterProcess {
   constructor() {
     this.#process.on('message', ({ number, ...reply }: TestClusterReply) => this.#pending.get(number)?.(reply));
     this.#process.on('exit', () => {
-      for (const settle of this.#pending.values()) settle({ error: 'the process of the cluster has ended' });
+      for (const settle of this.#pending.values()) settle({ error: 'the cluster process has exited' });
     });
   }
 
@@ -117,7 +118,7 @@ class ClusterProcess {
     const reply = await new Promise<Omit<TestClusterReply, 'number'>>((settle) => {
       this.#pending.set(number, settle);
       const message: TestClusterMessage = { number, task };
-      this.#process.send(message, (error) => error && settle({ error: 'the cluster has ended' }));
+      this.#process.send(message, (error) => error && settle({ error: 'the cluster has stopped' }));
     });
     this.#pending.delete(number);
     if (this.#pending.size === 0) {

@@ -37,7 +37,7 @@ export function checkAcrossHosts(
   if (link !== undefined && hasCloudMachines(link, host, cloudZones))
     return 'the machines of node groups are not affected, since the other hosts do not know them';
   if (kind === 'throttle' && !isDecidedByOneHost(aimedAt as MessageChoice))
-    return 'each host applies the rate by itself, so together they can exceed it';
+    return 'each host applies the rate limit separately, so together they can exceed it';
   return undefined;
 }
 
@@ -52,7 +52,7 @@ function checkCounters({ machines }: ClusterInventory, messages: MessageChoice):
   const [host = 'NAME'] = machines.get('master-0')?.hosts ?? [];
   throw new FaultError(
     `fault.${option}`,
-    `--${option} needs a single sender in a cluster of several hosts, since each host would count by itself`,
+    `--${option} needs a single sender in a cluster of several hosts, since each host would count separately`,
     `use --from with one node, replica or host, such as --from host.${host}.gateway for the kubectl requests to host ${host}, and name neither a link nor a single API server; or use --share`,
   );
 }

@@ -83,7 +83,7 @@ export function readFault(inventory: ClusterInventory, fault: FaultSpec): AimedF
   const aimedAt = read(inventory, fault as FaultSpecOf<'crash'>);
   for (const [name, { notForMachines }] of Object.entries(parameters)) {
     if (notForMachines === undefined || !(name in fault) || !isPlace(aimedAt as FaultTarget)) continue;
-    throw new FaultError(`fault.${name}`, `is for a process; ${notForMachines}`, 'leave it out');
+    throw new FaultError(`fault.${name}`, `only applies to a process; ${notForMachines}`, 'remove it');
   }
   return { kind, aimedAt, parameters: selectFields(fault, Object.keys(parameters)) };
 }

@@ -114,7 +114,7 @@ export function readFaultDuration({ for: span, forever }: ParsedOptions): FaultD
   if (forMs === 0)
     throw new FaultError('for', '--for 0 is too short', 'write how long the fault lasts, such as --for 60s');
   if (forMs !== undefined && forever === true)
-    throw new FaultError('for', '--for and --forever exclude each other', 'leave one out');
+    throw new FaultError('for', '--for and --forever cannot be combined', 'remove one of them');
   return { ...(forMs !== undefined && { forMs }), ...(forever === true && { isForever: true }) };
 }
 
@@ -140,7 +140,7 @@ function readParameters(kind: FaultKind, parsed: ParsedOptions): Record<string, 
 /** Checks the value of an option against its format, and returns it. @throws FaultError */
 function checkOption<Value>(option: string, value: Value, format: FieldFormat): Value {
   if (format.isValid(value)) return value;
-  throw new FaultError(option, `--${option} ${value} cannot be read`, `write ${format.description}`);
+  throw new FaultError(option, `--${option} ${value} is not valid`, `write ${format.description}`);
 }
 
 /** Reads the target of a fault. @throws FaultError */
@@ -173,7 +173,7 @@ function readMessageSelector(parsed: ParsedOptions): Record<string, unknown> {
     const value = parsed[name];
     if (typeof value !== 'string') continue;
     if (!/^\d+$/.test(value))
-      throw new FaultError(name, `--${name} ${value} is no number from 0 on`, `write --${name} 3`);
+      throw new FaultError(name, `--${name} must be a whole number, not "${value}"`, `write --${name} 3`);
     selector[name] = Number(value);
   }
   return selector;

@@ -26,7 +26,7 @@ const matches = (pattern: RegExp) => (value: unknown) => typeof value === 'strin
 
 /** The common formats. */
 export const fieldFormats = {
-  text: { isValid: isText, description: 'a text' },
+  text: { isValid: isText, description: 'a string' },
   flag: { isValid: (value) => typeof value === 'boolean', description: 'true or false' },
   ms: { isValid: (value) => isNumber(value) && (value as number) >= 0, description: 'a number of ms, 0 or more' },
   lastingMs: {

@@ -105,7 +105,7 @@ describe('a fault lasts as long as its command says', () => {
     time.advance(100);
     expect(reportedFaults.map(({ what, band }) => [what, band])).toEqual([
       ['cut n1 and n2', { id: 'f1', is: 'begin' }],
-      ['cut n1 and n2: ended, since its time is over; it has affected 1', { id: 'f1', is: 'end' }],
+      ['cut n1 and n2: ended, since it expired; it has affected 1', { id: 'f1', is: 'end' }],
     ]);
     expect(Number(reportedFaults[1]?.atMs) - Number(reportedFaults[0]?.atMs)).toBeCloseTo(5_000, 1);
     expect(isReachable('n1', 'n2')).toBe(true);
@@ -121,7 +121,7 @@ describe('a fault lasts as long as its command says', () => {
     expect(isReachable('n1', 'n2')).toBe(false);
     time.advance(10_001);
     expect(isReachable('n1', 'n2')).toBe(true);
-    expect(reportedFaults.at(-1)?.what).toContain('its commander is silent');
+    expect(reportedFaults.at(-1)?.what).toContain('its command stopped renewing it');
     // The commander was only away. When it repeats the command, the fault is in force again.
     expect(command({ kind: 'cut', a: 'n1', b: 'n2' })).toMatchObject({ did: 'begun' });
   });
@@ -273,7 +273,7 @@ describe('the effects of faults', () => {
     expect(engine.isUp('n1')).toBe(false);
     expect(command({ kind: 'restart', whom: 'node.n1.kubelet' }, { id: 'f5' })).toMatchObject({
       did: 'refused',
-      what: 'node.n1.kubelet is on n1, which has no power',
+      what: 'node.n1.kubelet is on n1, which is powered off',
     });
     time.advance(101);
     expect([engine.isUp('n1'), engine.isUp('n2')]).toEqual([false, true]);
@@ -402,8 +402,8 @@ describe('an invalid fault is refused with the field and the fix, and nothing is
   test.each<[object, string, string, string]>([
     [{ kind: 'cutt', a: 'n1', b: 'n2' }, 'fault.kind', 'there is no kind "cutt"', 'did you mean "cut"?'],
     [
-      { kind: 'cut', a: 'n1' },
-      'fault.b',
+      { kind: 'cut', b: 'n1' },
+      'fault.a',
       'is missing',
       'give a machine, a zone, a host, an address, or a list of them',
     ],
@@ -415,23 +415,23 @@ describe('an invalid fault is refused with the field and the fix, and nothing is
     [
       { kind: 'lose', to: 'mastr.etcd.0' },
       'fault.to',
-      '"mastr.etcd.0" is no address of this cluster',
+      '"mastr.etcd.0" is not an address in this cluster',
       'did you mean "master.etcd.0"?',
     ],
     [
       { kind: 'lose', to: 'a..b' },
       'fault.to',
-      '"a..b" is no address',
+      '"a..b" is not an address',
       'write one such as node.NODE.kubelet or master.scheduler.0',
     ],
-    [{ kind: 'lose', oneWay: true }, 'fault.oneWay', 'is for a link', 'give its two ends as between'],
+    [{ kind: 'lose', oneWay: true }, 'fault.oneWay', 'only applies to a link', 'give its two ends as between'],
     [
       { kind: 'crash', whom: 'n1', silent: true },
       'fault.silent',
-      'is for a process; a machine without power does both',
-      'leave it out',
+      'only applies to a process; powering off a machine already implies it',
+      'remove it',
     ],
-    [{ kind: 'pause' }, 'fault.whom', 'is missing', 'give a text'],
+    [{ kind: 'pause' }, 'fault.whom', 'is missing', 'give a string'],
     [
       { kind: 'disk', whom: 'n1' },
       'fault',
@@ -442,7 +442,7 @@ describe('an invalid fault is refused with the field and the fix, and nothing is
       { kind: 'skew', whom: 'n1', ahead: '1s', behind: '1s' },
       'fault.behind',
       'a clock is ahead or behind, not both',
-      'leave one out',
+      'remove one of them',
     ],
     [{ kind: 'skew', whom: 'zone/est', drift: '3ppm' }, 'fault.whom', 'there is no zone "est"', 'did you mean "east"?'],
   ])('%j', (fault, field, what, fix) => {

@@ -121,7 +121,7 @@ export class HostFaults {
    * A fault whose lease is nearly over is not begun: its commander may be gone.
    */
   adoptFrom(faults: readonly FaultReport[], past: readonly string[]): void {
-    for (const id of past) if (this.#activeFaults.has(id)) this.#end(id, 'healed', 'it was ended meanwhile');
+    for (const id of past) if (this.#activeFaults.has(id)) this.#end(id, 'healed', 'it ended on another host');
     for (const { words, touched, met, leftMs, leaseLeftMs, ...command } of faults) {
       if (this.#activeFaults.has(command.id) || this.#ended.has(command.id)) continue;
       if (leaseLeftMs !== undefined && leaseLeftMs < commandLeaseMs / 2) continue;
@@ -135,7 +135,7 @@ export class HostFaults {
         if (!(error instanceof FaultError)) throw error;
         // Its target may be a machine of the cloud, which only the other host knows.
         if (error.field === 'fault.whom' && this.#options.ownNodes !== undefined) continue;
-        this.#log(`the fault "${words}" (${command.id}) of another host cannot be carried out here: ${error.message}`);
+        this.#log(`the fault "${words}" (${command.id}) of another host cannot be applied here: ${error.message}`);
       }
     }
   }
@@ -177,7 +177,7 @@ export class HostFaults {
     const { id, fault } = command;
     const existing = this.#activeFaults.get(id) ?? this.#ended.get(id);
     if (existing !== undefined && !deepEqual(existing.command.fault, fault)) {
-      const fix = 'give each fault an id of its own, or none';
+      const fix = 'give each fault a unique id, or omit it';
       throw new FaultError('command.id', `"${id}" is another fault: ${describeFault(existing.command.fault)}`, fix);
     }
     if (existing === undefined) {
@@ -250,7 +250,7 @@ export class HostFaults {
   }
 
   #endAt(id: string, fault: FaultInForce, endsAtMs: number): void {
-    const end = () => this.#end(id, 'over', 'its time is over');
+    const end = () => this.#end(id, 'over', 'it expired');
     const { callAt = (atMs, call) => scheduleAt(this.#engine, this.#time, atMs, call) } = this.#options;
     fault.callOff = callAt(endsAtMs, end);
   }
@@ -260,7 +260,7 @@ export class HostFaults {
     fault.callOff();
     fault.leaseEndsAt = this.#time.now() + forMs;
     // Not remembered as `over`: a commander that was only cut off from this host can continue its fault.
-    const end = () => this.#end(fault.command.id, undefined, 'its commander is silent');
+    const end = () => this.#end(fault.command.id, undefined, 'its command stopped renewing it');
     fault.callOff = this.#time.wait(forMs, end);
   }
 
@@ -280,7 +280,7 @@ export class HostFaults {
 
   #heal({ ids, all }: Record<string, unknown>): FaultAnswer {
     const isList = Array.isArray(ids) && ids.every((id) => typeof id === 'string');
-    if (all !== true && !isList) throw new FaultError('ids', 'says not which', 'give a list of ids, or "all": true');
+    if (all !== true && !isList) throw new FaultError('ids', 'is missing', 'give a list of ids, or "all": true');
     const healIds = all === true ? [...this.#activeFaults.keys()] : [...new Set(ids as string[])];
     const healed: FaultReport[] = [];
     for (const id of healIds) {
@@ -351,9 +351,9 @@ function checkInstant({ fault, forMs, isForever }: FaultCommand): void {
   const field = forMs !== undefined ? 'command.forMs' : 'command.isForever';
   const why =
     faultCatalog[fault.kind].endedBy === 'restart'
-      ? 'what watches over a process starts it again'
-      : `a ${fault.kind} is over at once`;
-  throw new FaultError(field, why, 'do not say how long it lasts');
+      ? 'a crashed process is restarted automatically'
+      : `a ${fault.kind} is instantaneous`;
+  throw new FaultError(field, why, 'omit the duration');
 }
 
 /** Returns a new ID that says what the fault is: `cut-4f1a9c`. */

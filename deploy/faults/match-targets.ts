@@ -116,8 +116,8 @@ export function checkPower({ engine, inventory }: TargetScope, target: FaultTarg
   const [address = ''] = addressesOf(inventory.cluster, target) ?? [];
   const { machine = '' } = engine.inspectActor(address) ?? {};
   if (machine === '' || engine.isUp(machine)) return;
-  const fix = `give the machine power first: troupe fault restart ${machine}`;
-  throw new FaultError('fault.whom', `${name} is on ${machine}, which has no power`, fix);
+  const fix = `power it on first: troupe fault restart ${machine}`;
+  throw new FaultError('fault.whom', `${name} is on ${machine}, which is powered off`, fix);
 }
 
 /** Returns an existing address close to one that no actor has. */

@@ -83,7 +83,7 @@ function endsAt(context: FaultContext, { target, title }: NamedTarget, missingEn
   const actors = actorPatterns(target.address);
   const unnamed = found.find((root) => !actors.some((pattern) => matchesSubject(pattern, root)));
   if (unnamed === undefined) return ends.map((end, i) => (i === 0 ? { ...end, actors } : end));
-  const what = `${title} is only a part of a process, and other hosts cannot tell of which`;
+  const what = `${title} is only part of a process, and other hosts cannot tell which one`;
   throw new FaultError('fault.between', what, `name the process: ${unnamed}`);
 }
 

@@ -115,7 +115,7 @@ export function parseFaultCommand(value: unknown, makeId: (fault: FaultSpec) => 
   });
   const { id, by = 'somebody', at = Date.now(), forMs, isForever } = rest as Partial<FaultCommand>;
   if (forMs !== undefined && isForever === true) {
-    throw new FaultError('command.isForever', 'and forMs exclude each other', 'give one of them');
+    throw new FaultError('command.isForever', 'cannot be combined with forMs', 'give one of them');
   }
   return {
     id: id ?? makeId(fault),
@@ -131,7 +131,7 @@ export function parseFaultCommand(value: unknown, makeId: (fault: FaultSpec) => 
 function checkCombination(fault: FaultSpec): void {
   checkParameters(fault.kind, fault);
   if ('oneWay' in fault && !('a' in fault) && !('between' in fault)) {
-    throw new FaultError('fault.oneWay', 'is for a link', 'give its two ends as between');
+    throw new FaultError('fault.oneWay', 'only applies to a link', 'give its two ends as between');
   }
 }
 
@@ -147,7 +147,7 @@ export function checkParameters(kind: FaultKind, fault: object): void {
   checkFields('fault', given, parameterFields(definition));
   if (exclusive === undefined) return;
   const [one, other, why] = exclusive;
-  if (one in given && other in given) throw new FaultError(`fault.${other}`, why, 'leave one out');
+  if (one in given && other in given) throw new FaultError(`fault.${other}`, why, 'remove one of them');
 }
 
 /** Lists alternatives: `a, b or c`. */

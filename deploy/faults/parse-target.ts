@@ -100,7 +100,11 @@ export function completeAddress(clusterName: string, written: string, field: str
   const cluster = escapeToken(clusterName);
   const tokens = written.split('.');
   if (/\s/.test(written) || tokens.includes(''))
-    throw new FaultError(field, `"${written}" is not an address`, 'write one like node.NODE.kubelet or master.etcd.0');
+    throw new FaultError(
+      field,
+      `"${written}" is not an address`,
+      'write one such as node.NODE.kubelet or master.scheduler.0',
+    );
   const [first = '', second = ''] = tokens;
   if (first === '*' || first === '>' || (first === cluster && ['', '>', '*', ...roles].includes(second)))
     return written;

@@ -154,8 +154,8 @@ measure:
 
   test('a step has two actions', () => {
     expect(mistakesOf('name: a\nstory:\n  - crash: {component: etcd}\n    heal: all\n')).toEqual([
-      'a.yaml:4:5: story[0].heal: a step does one thing, and this one does crash and heal',
-      '    fix: make a step of each',
+      'a.yaml:4:5: story[0].heal: a step has one action, but this one has crash and heal',
+      '    fix: split it into separate steps',
     ]);
   });
 
@@ -167,9 +167,9 @@ story:
 `;
     expect(mistakesOf(text)).toEqual([
       'a.yaml:3:33: story[0].skew.drift: "fast" is not parts per million such as 200ppm, or -200ppm',
-      '    fix: here stands: how much too fast the clock and its timers run from now on; a negative drift is slow',
+      '    fix: here stands: how much faster the clock and its timers run from now on; negative for slower',
       'a.yaml:4:33: story[1].lose.share: "120%" is not a percentage such as 5%',
-      '    fix: here stands: a random share of them',
+      '    fix: here stands: only a random share of the messages',
     ]);
   });
 
@@ -189,13 +189,13 @@ story:
       'a.yaml:3:5: story[0].skew: a skew does nothing without parameters',
       '    fix: add ahead, behind or drift',
       'a.yaml:4:45: story[1].skew.behind: a clock is ahead or behind, not both',
-      '    fix: leave one out',
+      '    fix: remove one of them',
       'a.yaml:5:33: story[2].skew.drift: is "-1000000ppm"',
       '    fix: give parts per million such as 200ppm or -200ppm, more than -1000000ppm and at most 100000000ppm',
       'a.yaml:6:12: story[3].skew.pod: this fault affects the whole machine',
       '    fix: name its node: {node: {most: app=web}}',
       'a.yaml:7:12: story[4].disk.component: this fault affects the whole machine',
-      '    fix: leave component out',
+      '    fix: remove "component"',
       'a.yaml:8:5: story[5].disk: a disk does nothing without parameters',
       '    fix: add fsync, failure, full or tearsWrites',
       'a.yaml:9:5: story[6].failProbes: only programs in pods can have this fault',
@@ -220,10 +220,10 @@ story:
       'a.yaml:8:26: story[3].crash.node.pick: 0 is less than 1',
     ]);
     expect(mistakesOf(text.split('\n').slice(0, 6).join('\n'))).toEqual([
-      'a.yaml:4:5: story[0].for: "for" says how long a fault lasts, and there is none here',
-      expect.stringMatching(/^ {4}fix: faults that last are crash, cut, /),
-      'a.yaml:6:5: story[1].for: the kubelet restarts containers by itself',
-      '    fix: leave "for" out',
+      'a.yaml:4:5: story[0].for: "for" only applies to a lasting fault',
+      expect.stringMatching(/^ {4}fix: the lasting faults are crash, cut, /),
+      'a.yaml:6:5: story[1].for: the kubelet restarts containers automatically',
+      '    fix: remove "for"',
     ]);
   });
 
@@ -246,22 +246,22 @@ story:
   - heal: {node: lost}
 `;
     expect(mistakesOf(text)).toEqual([
-      'a.yaml:3:35: story[0].at.state: it is at "message" already',
-      '    fix: make a step of each',
-      'a.yaml:4:35: story[1].at.of: says nothing of "message"',
-      '    fix: what can be said of it: nth, from, to, about, field, value',
+      'a.yaml:3:35: story[0].at.state: the step is already triggered by "message"',
+      '    fix: split it into separate steps',
+      'a.yaml:4:35: story[1].at.of: does not apply to "message"',
+      '    fix: valid fields are nth, from, to, about, field, value',
       'a.yaml:5:17: story[2].at.state: there is no state of kube-scheduler "leeding"',
       '    fix: did you mean "leading"?',
       'a.yaml:6:5: story[3].at: a state needs its actor',
       '    fix: add "of: { component: kube-scheduler }"',
-      'a.yaml:7:28: story[4].at.value: nobody knows of what',
+      'a.yaml:7:28: story[4].at.value: a value needs its field',
       '    fix: add "field: spec.nodeName"',
-      'a.yaml:8:11: story[5].lose: the step is at no message',
-      '    fix: say at which: at: { message: object.changed }',
-      'a.yaml:10:5: story[6].every: it would never end',
+      'a.yaml:8:11: story[5].lose: the step is not triggered by a message',
+      '    fix: add a trigger: at: { message: object.changed }',
+      'a.yaml:10:5: story[6].every: it would repeat forever',
       '    fix: say how often: add "times: 5"',
       'a.yaml:11:14: story[7].random[0]: does nothing',
-      '    fix: say what is done, as crash: { node: node-1 }',
+      '    fix: add an action, such as crash: node-1',
       'a.yaml:11:45: story[7].random[1].crash.node: there is no node "nod-1"',
       '    fix: did you mean "node-1"?',
       // Only one of several random actions may have given that name.

@@ -59,7 +59,7 @@ function replayHint(story: string): string[] {
   const file = join(tmpdir(), `troupe-${createHash('sha256').update(story).digest('hex').slice(0, 8)}.yaml`);
   try {
     writeFileSync(file, story);
-    return [`  see it again: npx troupe run ${shellQuote(file)}`];
+    return [`  repeat: npx troupe run ${shellQuote(file)}`];
   } catch {
     return [];
   }

@@ -224,7 +224,7 @@ describe('invariants are checked', () => {
     const world = wrongWorld('the scheduler binds to a node that never was');
     const { message } = thrownBy(Unmet, () => world.runFor('10s'));
     expect(message).toMatch(
-      /^at 0:[\d.]+, not so: a pod is bound once, to a node that exists: pod default\/web is bound to nowhere/,
+      /^at 0:[\d.]+, not true: a pod is bound once, to a node that exists: pod default\/web is bound to nowhere/,
     );
     // It is reported only once.
     world.runFor('10s');
@@ -234,7 +234,7 @@ describe('invariants are checked', () => {
     const world = wrongWorld('the scheduler forgets some pods');
     world.runFor('10s');
     expect(thrownBy(Unmet, () => world.end()).message).toContain(
-      'not so: in the end all feasible pods run: pod default/web waits',
+      'not true: in the end all feasible pods run: pod default/web waits',
     );
   });
 
@@ -250,7 +250,7 @@ test('a violated `always` claim fails the step in which it is violated, once', (
   const world = cluster({ nodes: 1, always: [claim] });
   world.apply(web);
   const { message } = thrownBy(Unmet, () => world.apply({ ...web, metadata: { ...web.metadata, name: 'other' } }));
-  expect(message).toMatch(/^at 0:\d\d\.\d, not so: one at most: 2 <= 1 is not so \(other, web\)\n/);
+  expect(message).toMatch(/^at 0:\d\d\.\d, not true: one at most: 2 <= 1 is not so \(other, web\)\n/);
   world.runFor('1s');
-  expect(() => world.expect({ messages: { count: 0 } })).toThrow('nobody has counted them until now');
+  expect(() => world.expect({ messages: { count: 0 } })).toThrow('they were not counted from the start');
 });

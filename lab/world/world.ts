@@ -268,8 +268,8 @@ export class World {
     }
     const counted = conditionParts(condition).find(({ definition }) => definition.begin !== undefined);
     if (counted !== undefined) {
-      const fix = `claim it of the whole run: cluster({ always: [{ ${counted.name}: ... }] })`;
-      throw new InputError([{ file: call, field: counted.name, what: 'nobody has counted them until now', fix }]);
+      const fix = `assert it for the whole run: cluster({ always: [{ ${counted.name}: ... }] })`;
+      throw new InputError([{ file: call, field: counted.name, what: 'they were not counted from the start', fix }]);
     }
     this.#runStep({ when: condition, ...limit }, call);
   }
@@ -318,7 +318,7 @@ export class World {
       ...this.#run.findViolations().map(({ expected, seen, atMs }) => ({ invariant: expected, what: seen, atMs })),
     ];
     const messages = all
-      .map(({ invariant, atMs, what }) => `at ${formatElapsed(atMs)}, not so: ${invariant}: ${what}`)
+      .map(({ invariant, atMs, what }) => `at ${formatElapsed(atMs)}, not true: ${invariant}: ${what}`)
       .filter((word) => !this.#reportedViolations.has(word));
     for (const message of messages) this.#reportedViolations.add(message);
     if (messages.length > 0) throw this.#unmet(messages.join('\n'));
@@ -326,7 +326,7 @@ export class World {
 }
 
 function describeFailure(within: DurationText | undefined, expected: string): string {
-  return within === undefined || parseMs(within) === 0 ? `not so: ${expected}` : `not within ${within}: ${expected}`;
+  return within === undefined || parseMs(within) === 0 ? `not true: ${expected}` : `not within ${within}: ${expected}`;
 }
 
 /** Parses a duration from a test. @throws InputError */

@@ -78,7 +78,7 @@ test('a node that is cut off becomes NotReady, and Ready again after the cut is 
     new RegExp(`^healed {2}cut node-3 and everything {2}${id} {2}touched \\d+\n$`),
   );
   await untilPrinted(nodes, /node-3 +Ready/);
-  expect((await runFaultCommand('list')).out).toBe('no fault is in force\n');
+  expect((await runFaultCommand('list')).out).toBe('no active faults\n');
 });
 
 test('a cut ends by itself after its duration', async () => {
@@ -86,7 +86,7 @@ test('a cut ends by itself after its duration', async () => {
   await runFaultCommand('cut node-2 --for 90s');
   await untilPrinted(nodes, /node-2 +NotReady/);
   await untilPrinted(nodes, /node-2 +Ready/);
-  expect((await runFaultCommand('list')).out).toBe('no fault is in force\n');
+  expect((await runFaultCommand('list')).out).toBe('no active faults\n');
 });
 
 test('a scheduler that is killed is restarted and schedules pods again', async () => {
@@ -97,7 +97,7 @@ test('a scheduler that is killed is restarted and schedules pods again', async (
   expect(await runFaultCommand('crash master.schedular.0')).toEqual({
     code: 1,
     out: '',
-    err: 'troupe fault crash: nothing lives at master.schedular.0\n    fix: did you mean "master.scheduler.0"?\n',
+    err: 'troupe fault crash: nothing is running at master.schedular.0\n    fix: did you mean "master.scheduler.0"?\n',
   });
 });
 
@@ -130,7 +130,7 @@ test('a liveness probe kills a program that hangs, and failing readiness probes 
   expect(await runFaultCommand('hang pod/web --for 90s')).toMatchObject({ code: 0 });
   await untilPrinted('get pod web --no-headers', /1\/1 +Running +[1-9]/);
   expect((await runFaultCommand('hang pod/wep --for 1s')).err).toContain(
-    'troupe fault hang: no program runs at pod/wep',
+    'troupe fault hang: no program is running at pod/wep',
   );
 });
 
@@ -150,7 +150,7 @@ test('a fault without a duration names its targets and rejects --for', async () 
     /^decay on the disk of node.node-2.network: c.node.node-2.network: record \d+ of \S+\n$/,
   );
   expect((await runFaultCommand('crash node.node-2.kubelet --for 1s')).err).toBe(
-    'troupe fault crash: what watches over a process starts it again\n    fix: do not say how long it lasts\n',
+    'troupe fault crash: a crashed process is restarted automatically\n    fix: omit the duration\n',
   );
   expect((await runFaultCommand('lag master.apiserver.0 --by 2s --for 1s')).out).toContain(
     'watch cache lags by 2s in master.',
@@ -163,7 +163,7 @@ test('an unknown name is refused with the nearest known one, and nothing is done
     'troupe fault cut: there is no machine, zone or host "node-4"\n    fix: did you mean "node-1"?\n',
   );
   expect((await runFaultCommand('heal cut-000000')).err).toBe(
-    'troupe fault heal: no fault "cut-000000" is in force\n    fix: none is\n',
+    'troupe fault heal: there is no active fault "cut-000000"\n    fix: there are no active faults\n',
   );
   expect((await runFaultCommand('slow --from node.node-9.> --by 1s --for 1s')).err).toContain(
     'there is no machine "node-9"',
@@ -178,9 +178,9 @@ test.each([
   ],
   ['cut a b c', 'troupe fault cut takes no "c"\n    fix: see troupe fault cut --help\n'],
   ['slow a b', 'troupe fault slow needs --by\n    fix: write troupe fault slow zone-a zone-b --by 80ms --for 10m\n'],
-  ['cut a --for soon', '--for soon cannot be read\n    fix: write a duration such as 40s, 500ms or 1m30s\n'],
-  ['cut a --for 1s --forever', '--for and --forever exclude each other\n    fix: leave one out\n'],
-  ['lose --share 3', '--share 3 cannot be read\n    fix: write a percentage such as 5%\n'],
+  ['cut a --for soon', '--for soon is not valid\n    fix: write a duration such as 40s, 500ms or 1m30s\n'],
+  ['cut a --for 1s --forever', '--for and --forever cannot be combined\n    fix: remove one of them\n'],
+  ['lose --share 3', '--share 3 is not valid\n    fix: write a percentage such as 5%\n'],
   ['lose --messag x', 'troupe fault lose has no option "--messag"\n    fix: did you mean "--message"?\n'],
   ['restart node-1 --for 1s', 'troupe fault restart has no option "--for"\n    fix: the options are'],
   ['registry gone', 'troupe fault registry takes no "gone"\n    fix: write unavailable or silent\n'],

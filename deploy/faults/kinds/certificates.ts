@@ -16,12 +16,12 @@ import { matchMachines, matchProcesses } from '../match-targets.ts';
 
 const certificate = {
   format: 'certificate',
-  says: 'Which one, as kubeadm names it; by default all that the machine or the component has, without authorities.',
+  says: 'The certificate, by its kubeadm name; by default all of the machine or component, except CAs.',
 } as const;
 
 export const certificateFaults = {
   expire: defineFault({
-    says: 'Ends certificates now. Open connections go on, and new ones fail.',
+    says: 'Expires certificates now. Open connections stay up, and new ones fail.',
     aim: 'machines and processes',
     parameters: { certificate },
     examples: ['expire master.scheduler.0', 'expire master-0 --certificate apiserver', 'expire node-3'],
@@ -39,7 +39,7 @@ export const certificateFaults = {
   }),
 
   renew: defineFault({
-    says: 'Makes new certificates, as `kubeadm certs renew`. The controller manager and the scheduler use theirs after a restart.',
+    says: 'Renews certificates, like `kubeadm certs renew`. The controller manager and the scheduler use theirs after a restart.',
     aim: 'machines and processes',
     parameters: { certificate },
     examples: ['renew master-0', 'renew master-0 --certificate apiserver', 'renew node-3'],

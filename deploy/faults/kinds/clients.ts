@@ -8,20 +8,20 @@ import { FaultError } from '../fault-error.ts';
 
 const writeParameter = {
   format: 'clientWrite',
-  says: 'Which one: verb, object, and which of several.',
+  says: 'The write: its verb, its object, and which occurrence.',
   isNeeded: true,
 } as const;
 
 export const clientFaults = {
   freeze: defineFault({
-    says: 'Shows a client the objects of a kind as they are now: its watches, and lists from the cache.',
+    says: "Freezes a client's view of one kind of object: its watches and its cached lists go stale.",
     aim: 'clients',
     parameters: {
       resource: { format: 'text', says: 'The kind.', isNeeded: true, example: 'deployments' },
-      revision: { format: 'text', says: 'As they were at this resourceVersion, not as they are now.' },
+      revision: { format: 'text', says: 'Freezes them at this resourceVersion instead of now.' },
       skip: {
         format: 'yes',
-        says: 'Healed, the client has to list again: it never sees what came and went meanwhile.',
+        says: 'Forces a relist when healed, so the client misses everything that came and went in between.',
       },
     },
     examples: [
@@ -40,7 +40,7 @@ export const clientFaults = {
   }),
 
   withhold: defineFault({
-    says: 'Does a write of a client, and withholds the answer until it is healed or the client has gone.',
+    says: "Applies a client's write, but withholds the response until the fault is healed or the client disconnects.",
     aim: 'clients',
     parameters: { write: { ...writeParameter, example: 'delete statefulsets/web #2' } },
     examples: ["withhold manager --write 'delete statefulsets/web #2' --for 1m"],
@@ -54,12 +54,12 @@ export const clientFaults = {
   }),
 
   failWrite: defineFault({
-    says: 'Answers one write of a client with an error, and does not carry it out.',
+    says: 'Fails one write of a client with an error, without applying it.',
     aim: 'clients',
     parameters: {
       write: { ...writeParameter, example: 'update statefulsets/web #2' },
-      error: { format: 'error', says: 'The HTTP status code of the answer.', isNeeded: true },
-      done: { format: 'yes', says: 'Carries it out all the same, as where only the answer is lost.' },
+      error: { format: 'error', says: 'The HTTP status code of the response.', isNeeded: true },
+      done: { format: 'yes', says: 'Applies the write anyway, as if only the response were lost.' },
     },
     examples: ["fail-write manager --write 'update statefulsets/web' --error 409 --for 1m"],
     apply: (context, client, { write, error, done = false }) =>
@@ -78,7 +78,7 @@ function clientFaultsOf({ clientFaults }: FaultContext, similar: string): Client
   if (clientFaults !== undefined) return clientFaults;
   throw new FaultError(
     'fault.client',
-    'faults of a single client only work in a cluster of one process',
+    'faults of a single client only work in a single-process cluster',
     `use troupe up without --nats, or affect all clients: troupe fault ${similar}`,
   );
 }

@@ -13,7 +13,7 @@ const internalError = 'Internal error. Please try again.';
 
 export const cloudFaults = {
   soldOut: defineFault({
-    says: 'Sells out machines: the cloud has no more in a zone, for a node group, or at all.',
+    says: 'Makes the cloud run out of capacity: in a zone, for a node group, or everywhere.',
     aim: 'the cloud',
     parameters: {},
     examples: ['sold-out --group workers --for 30m', 'sold-out zone-a --for 30m', 'sold-out --for 1h'],
@@ -25,18 +25,18 @@ export const cloudFaults = {
   }),
 
   failCloud: defineFault({
-    says: 'Makes the API of the cloud fail: no machine or disk can be ordered or changed. What runs goes on.',
+    says: 'Makes the cloud API fail: no machine or disk can be created or changed. Running machines are not affected.',
     aim: 'the cloud',
     parameters: {
-      share: { format: 'share', says: 'How many of the calls fail; all by default.', example: '80%' },
+      share: { format: 'share', says: 'The share of calls that fail; all by default.', example: '80%' },
       failure: {
         format: 'text',
-        says: 'The error of a call.',
+        says: 'The error that calls return.',
         example: 'RequestLimitExceeded: Request limit exceeded.',
       },
-      silent: { format: 'yes', says: 'Calls get no answer.' },
+      silent: { format: 'yes', says: 'Calls get no response.' },
     },
-    exclusive: ['failure', 'silent', 'a call without an answer has no error'],
+    exclusive: ['failure', 'silent', 'a call without a response has no error'],
     examples: [
       'fail-cloud --for 3h',
       "fail-cloud --share 80% --failure 'RequestLimitExceeded: Request limit exceeded.' --for 30m",
@@ -56,7 +56,7 @@ export const cloudFaults = {
   }),
 
   slowCloud: defineFault({
-    says: 'Makes the API of the cloud slow: each new machine, and each change of a disk, takes longer.',
+    says: 'Slows the cloud API: creating machines and changing disks takes longer.',
     aim: 'the cloud',
     parameters: { by: { format: 'span', says: 'How much longer.', isNeeded: true, example: '5m' } },
     examples: ['slow-cloud --by 5m --for 1h', 'slow-cloud zone-a --by 90s --for 30m'],
@@ -67,7 +67,7 @@ export const cloudFaults = {
   }),
 
   outage: defineFault({
-    says: 'Takes a whole zone away: its machines have no power, and the cloud neither makes machines nor moves disks there.',
+    says: 'Takes a zone down: its machines lose power, and the cloud cannot create machines or attach disks there.',
     aim: 'zones',
     parameters: {},
     examples: ['outage zone-a --for 30m'],

@@ -14,17 +14,22 @@ export const crashFaults = {
     parameters: {
       silent: {
         format: 'yes',
-        says: 'For a process: others get no notice, as when a cable is pulled.',
-        notForMachines: 'a machine without power does both',
+        says: 'For a process: its peers are not notified, as if a cable were pulled.',
+        notForMachines: 'powering off a machine already implies it',
       },
       loseUnsynced: {
         format: 'yes',
-        says: 'For a process: what it has not synced to disk is lost, as when its machine loses power.',
-        notForMachines: 'a machine without power does both',
+        says: 'For a process: unsynced writes are lost, as in a power failure.',
+        notForMachines: 'powering off a machine already implies it',
       },
     },
     button: { name: 'Crash', for: ['node', 'pod', 'replica', 'API server'], parameters: {} },
-    examples: ['crash master.scheduler.0', 'crash node-2 --for 5m', 'crash master.etcd.1 --silent --lose-unsynced'],
+    examples: [
+      'crash kube-scheduler',
+      'crash master.scheduler.0',
+      'crash node-2 --for 5m',
+      'crash master.etcd.1 --silent --lose-unsynced',
+    ],
     /** The end gives power back, and starts what is still down. */
     apply(context, target, { silent, loseUnsynced }, { id }) {
       if (isPlace(target)) return powerOff(context, target, id);
@@ -41,11 +46,11 @@ export const crashFaults = {
     endedBy: 'restart',
     impact: 'actors',
     measure: ({ engine }) => countImpact(engine, (note) => ({ ended: note })),
-    missing: 'does not run now',
+    missing: 'is not running',
   }),
 
   restart: defineFault({
-    says: 'Gives a machine power again, or starts a component again.',
+    says: 'Powers a machine back on, or restarts a component.',
     aim: 'machines and processes',
     parameters: {},
     examples: ['restart node-2', 'restart node.node-1.kubelet'],

@@ -12,10 +12,10 @@ import { matchMachines } from '../match-targets.ts';
 
 export const deviceFaults = {
   breakGpu: defineFault({
-    says: 'Breaks a GPU of a node, so that no new pod gets it. The pod that has it stays.',
+    says: 'Breaks a GPU of a node, so that no new pod gets it. A pod that is using it keeps running.',
     aim: 'GPUs',
     parameters: {
-      device: { format: 'text', says: 'Which one; by default the first.', example: 'gpu-3' },
+      device: { format: 'text', says: 'The GPU; by default the first.', example: 'gpu-3' },
       evicts: { format: 'yes', says: 'The taint of a DRA driver is NoExecute: pods that claim the GPU are deleted.' },
     },
     examples: ['break-gpu node-1 --for 1h', 'break-gpu node-1 --device gpu-3 --evicts'],
@@ -41,7 +41,7 @@ export const deviceFaults = {
     heading: ({ device = 'a GPU' }) => `break ${device} of`,
     endedBy: 'heal',
     impact: 'actors',
-    missing: 'has no GPU whose driver runs',
+    missing: 'has no GPU with a running driver',
   }),
 };
 
@@ -61,7 +61,7 @@ function devicesOn(context: FaultContext, target: FaultTarget, chosen: string | 
     if (!names.includes(name))
       throw new FaultError('fault.device', `${node} has no device "${name}"`, `there are ${names.join(', ')}`);
     if (evicts && driver.kind === 'nvidia' && driver.offers === 'extended-resource')
-      throw new FaultError('fault.evicts', 'a device plugin has no taints', 'leave it out, or set gpu-driver.type=dra');
+      throw new FaultError('fault.evicts', 'a device plugin has no taints', 'remove it, or set gpu-driver.type=dra');
     return { address, name };
   });
 }

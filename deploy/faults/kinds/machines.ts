@@ -16,18 +16,18 @@ const diskFullMessage = 'no space left on device';
 
 export const machineFaults = {
   lag: defineFault({
-    says: 'Makes the watch cache of an API server lag behind etcd. Its watches, and what it answers from the cache, are stale.',
+    says: 'Makes the watch cache of an API server lag behind etcd. Its watches and cached reads are stale.',
     aim: 'API servers',
     parameters: { by: { format: 'span', says: 'How far behind.', isNeeded: true } },
     button: { name: 'Lag', for: ['API server'], parameters: { by: '10s' } },
-    examples: ['lag master.apiserver.1 --by 30s --for 5m'],
+    examples: ['lag kube-apiserver --by 10s --for 1m', 'lag master.apiserver.1 --by 30s --for 5m'],
     otherOptions: {
       resource: {
-        says: 'For one kind of objects, use troupe fault freeze',
+        says: 'For one kind of object, use troupe fault freeze',
         hint: 'RESOURCE',
         what: 'troupe fault lag affects all kinds of objects',
         fix: (resource) =>
-          `leave out --resource, or show old objects of one kind to one client: troupe fault freeze CLIENT --resource ${resource} --for 30s`,
+          `omit --resource, or show old objects of one kind to one client: troupe fault freeze CLIENT --resource ${resource} --for 30s`,
       },
     },
     apply: (context, target, { by }) =>
@@ -56,7 +56,7 @@ export const machineFaults = {
       behind: { format: 'span', says: 'How far behind the clock is.' },
       drift: {
         format: 'drift',
-        says: 'How much too fast the clock and its timers run from now on; a negative drift is slow.',
+        says: 'How much faster the clock and its timers run from now on; negative for slower.',
       },
     },
     needsParameters: true,
@@ -90,7 +90,7 @@ export const machineFaults = {
     aim: 'machines',
     parameters: {
       fsync: { format: 'span', says: 'How long a sync takes; 1ms by default.' },
-      failure: { format: 'text', says: 'The error of every sync.', example: 'input/output error' },
+      failure: { format: 'text', says: 'The error that every sync returns.', example: 'input/output error' },
       full: { format: 'yes', says: 'Every sync fails with "no space left on device".' },
       tearsWrites: {
         format: 'yes',
@@ -123,7 +123,7 @@ export const machineFaults = {
     says: "Fills a node's disk. Its kubelet deletes images and evicts pods; on a full disk nothing can be written.",
     aim: 'machines',
     parameters: {
-      left: { format: 'share', says: 'How much of the disk is left; nothing by default.', example: '12%' },
+      left: { format: 'share', says: 'How much of the disk stays free; none by default.', example: '12%' },
     },
     button: { name: 'Fill disk', for: ['node'], parameters: {} },
     examples: ['fill node-3 --for 10m', 'fill node-3 --left 12% --for 10m'],
@@ -159,7 +159,7 @@ export const machineFaults = {
   }),
 
   pause: defineFault({
-    says: 'Stops processes as SIGSTOP does. Their messages and timers wait until the fault ends.',
+    says: 'Suspends processes, like SIGSTOP. Their messages and timers wait until the fault ends.',
     aim: 'machines and processes',
     parameters: {},
     button: { name: 'Pause', for: ['replica', 'API server'], parameters: {} },

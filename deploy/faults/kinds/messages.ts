@@ -12,7 +12,7 @@ const tcpTimeoutMs = 924_600;
 
 export const messageFaults = {
   cut: defineFault({
-    says: 'Lets no message through.',
+    says: 'Partitions the network: drops all messages on a link.',
     aim: 'links',
     parameters: {},
     button: { name: 'Cut off', for: ['node'], parameters: {} },
@@ -30,7 +30,7 @@ export const messageFaults = {
   }),
 
   reset: defineFault({
-    says: 'Breaks the streams of links, above all watches, as when connections are reset. Clients open them again.',
+    says: 'Resets the connections on a link, which breaks streams such as watches. Clients reconnect.',
     aim: 'links',
     parameters: {},
     examples: ['reset node-1', 'reset zone-a zone-b'],
@@ -45,7 +45,7 @@ export const messageFaults = {
   }),
 
   forget: defineFault({
-    says: 'Forgets the open connections of links, as when a load balancer gets a new address. Nothing arrives on them any more, and nobody is told. New connections work.',
+    says: 'Silently drops all traffic on the open connections of a link, as when a load balancer gets a new address. New connections work.',
     aim: 'links',
     parameters: {},
     examples: ['forget node-1 master-0 --for 20m', 'forget node.node-1.kubelet master.apiserver.0 --for 20m'],
@@ -85,7 +85,7 @@ export const messageFaults = {
   }),
 
   lose: defineFault({
-    says: 'Loses messages.',
+    says: 'Drops messages.',
     aim: 'messages',
     parameters: {},
     examples: [
@@ -99,7 +99,7 @@ export const messageFaults = {
   }),
 
   corrupt: defineFault({
-    says: 'Garbles messages. Their checksum is wrong, so the receiver drops them.',
+    says: 'Corrupts messages. The receiver drops them because of their checksum.',
     aim: 'messages',
     parameters: {},
     examples: ['corrupt node-1 master-0 --share 1% --for 1m'],
@@ -133,9 +133,9 @@ export const messageFaults = {
   }),
 
   throttle: defineFault({
-    says: 'Lets this many bytes pass in a second, each way; the rest waits.',
+    says: 'Limits the bandwidth in each direction; the excess is queued.',
     aim: 'messages',
-    parameters: { rate: { format: 'byteRate', says: 'How many.', isNeeded: true, example: '100Ki/s' } },
+    parameters: { rate: { format: 'byteRate', says: 'Bytes per second.', isNeeded: true, example: '100Ki/s' } },
     examples: ['throttle node-1 --rate 100Ki/s --for 1m'],
     apply: (context, messages, { rate }) =>
       affectMessages(context, messages, { bytesPerSecond: bytesPerSecondOf(rate) }),
@@ -145,10 +145,10 @@ export const messageFaults = {
   }),
 
   refuse: defineFault({
-    says: 'Answers requests to API servers with an error, and does not carry them out.',
+    says: 'Rejects requests to API servers with an error.',
     aim: 'requests',
     parameters: {
-      error: { format: 'error', says: 'The HTTP status code of the answer.', isNeeded: true },
+      error: { format: 'error', says: 'The HTTP status code of the response.', isNeeded: true },
       retryAfter: { format: 'span', says: 'When clients may retry, in whole seconds; by default 1s for a 429.' },
     },
     examples: ['refuse --error 429 --retry-after 2s --share 20% --for 1m'],

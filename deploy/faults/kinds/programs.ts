@@ -22,7 +22,7 @@ import { affectActors } from '../match-targets.ts';
 
 export const programFaults = {
   hang: defineFault({
-    says: 'Makes a program run on without answering.',
+    says: 'Makes a program hang: it keeps running, but stops responding.',
     aim: 'programs',
     parameters: {},
     button: { name: 'Hang', for: ['pod'], parameters: {} },
@@ -40,7 +40,7 @@ export const programFaults = {
   }),
 
   leak: defineFault({
-    says: 'Makes the memory of a program grow.',
+    says: 'Makes a program leak memory.',
     aim: 'programs',
     parameters: { rate: { format: 'byteRate', says: 'How fast.', isNeeded: true, example: '50Mi/s' } },
     button: { name: 'Leak memory', for: ['pod'], parameters: { rate: '50Mi/s' } },

@@ -7,7 +7,7 @@ import { matchMachines } from '../match-targets.ts';
 
 export const routeFaults = {
   flushRoutes: defineFault({
-    says: "Deletes the routing rules of a node's network plug-in, as a restart of systemd-networkd can. The node runs on without a network until it boots.",
+    says: "Deletes the routing rules of a node's network plug-in, as a restart of systemd-networkd can. The node keeps running without a network until it reboots.",
     aim: 'machines',
     parameters: {},
     examples: ['flush-routes node-3 --for 10m', 'flush-routes zone-a --forever'],

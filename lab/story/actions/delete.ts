@@ -21,7 +21,7 @@ const says = 'kubectl delete: objects by name, or the pods of a selection.';
 
 export const deleteObjects: ActionDefinition<string | readonly string[] | PodDeletion> = {
   schema: {
-    ...objectSchema(says, { pod, force: trueSchema('As kubectl delete --force: without a grace period.') }, ['pod']),
+    ...objectSchema(says, { pod, force: trueSchema('Like kubectl delete --force: without a grace period.') }, ['pod']),
     ...reference(says),
     type: ['string', 'array', 'object'],
     items: reference(''),

@@ -17,7 +17,7 @@ export function checkObjectNames(validator: StoryValidator, path: YamlPath, byNa
 /** Parses an object name. Its kind was checked when the story was read. */
 export function requireObjectName(text: string): ObjectName {
   const reference = parseObjectName(text);
-  if (reference === undefined) throw new StoryError(`there is no kind as in "${text}"`);
+  if (reference === undefined) throw new StoryError(`unknown kind in "${text}"`);
   return reference;
 }
 
@@ -57,7 +57,7 @@ function expectRefusal(context: ActionContext, command: () => unknown, text: str
     addToTimeline(context, 'act', `refused, as expected: ${error.message}`);
     return;
   }
-  throw new StoryError(`the cluster did not refuse this, and had to with "${text}"`);
+  throw new StoryError(`expected the cluster to refuse this with "${text}", but it did not`);
 }
 
 function runWithRetries(context: ActionContext, command: () => unknown): void {
@@ -81,7 +81,7 @@ export function* withRetries(context: ActionContext, command: () => Iterable<num
     } catch (error) {
       if (!(error instanceof KubectlError)) throw error;
       if (!error.isRetryable || engine.now() + retryDelayMs > untilMs) throw new StoryError(error.message);
-      if (tries === 1) addToTimeline(context, 'act', `${error.message}: tries again`);
+      if (tries === 1) addToTimeline(context, 'act', `${error.message}: retrying`);
       yield retryDelayMs;
     }
   }

@@ -7,7 +7,7 @@ import type { ActionDefinition } from './definition.ts';
 
 export const play: ActionDefinition<string> = {
   schema: textSchema(
-    'A file of changes, as `troupe import` writes it. A user makes them while the story continues.',
+    'A file of changes, as `troupe import` writes it. They are applied while the story continues.',
     'shop.jsonl',
   ),
   // The file is checked when it is read.

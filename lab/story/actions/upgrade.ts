@@ -39,7 +39,7 @@ export interface Upgrade {
 
 export const upgrade: ActionDefinition<Upgrade> = {
   schema: objectSchema(
-    'Another version for the whole cluster as with kubeadm, for its control plane, for nodes, or for a component.',
+    'Upgrades the whole cluster as kubeadm does, or only its control plane, some nodes or a component.',
     {
       to: { type: ['string', 'number'], description: 'The version.', examples: ['1.24'] },
       component: enumSchema(
@@ -51,9 +51,9 @@ export const upgrade: ActionDefinition<Upgrade> = {
       replica: integerSchema('Only this replica of the component; by default all, one after the other.'),
       node: { ...node, description: 'Only these nodes, or their component; by default all.' },
       batch: integerSchema('How many nodes at once; 1 by default.', 1),
-      drain: { type: 'boolean', description: 'Whether nodes are drained before; true by default.' },
-      replace: trueSchema('New machines take the place of the nodes.'),
-      force: trueSchema('Does it even if the version skew policy forbids it.'),
+      drain: { type: 'boolean', description: 'Whether nodes are drained first; true by default.' },
+      replace: trueSchema('Replaces the nodes with new machines.'),
+      force: trueSchema('Upgrades even if the version skew policy forbids it.'),
     } satisfies FieldSchemas<Upgrade>,
     ['to'],
   ),
@@ -67,12 +67,13 @@ export const upgrade: ActionDefinition<Upgrade> = {
     const isOfControlPlane = component !== undefined && !isAgent(component);
     const refuse = (field: keyof Upgrade, what: string, fix: string) =>
       validator.refuse([...path, field], what, fix, 'key');
-    if (node !== undefined && isOfControlPlane) refuse('node', `${component} runs on no node`, 'use "replica: ..."');
+    if (node !== undefined && isOfControlPlane)
+      refuse('node', `${component} does not run on a node`, 'use "replica: ..."');
     if (replica !== undefined && (component === 'control-plane' || !isOfControlPlane))
-      refuse('replica', 'is for a component of the control plane', 'name one, or leave replica out');
+      refuse('replica', 'only applies to a control plane component', 'name one, or remove "replica"');
     for (const field of ['drain', 'replace'] as const) {
       if ({ drain, replace }[field] !== undefined && component !== undefined)
-        refuse(field, 'is for whole nodes', 'leave component out');
+        refuse(field, 'only applies to whole nodes', 'remove "component"');
     }
   },
 
@@ -83,7 +84,7 @@ export const upgrade: ActionDefinition<Upgrade> = {
     const reason = value.force ? undefined : refuseUpgrade(versionsOf(context.cluster), plan.places, to);
     if (reason !== undefined) {
       const message = `the version skew policy forbids the upgrade to ${to}: ${reason}`;
-      throw new StoryError(`${message} (with "force: true" it is done all the same)`);
+      throw new StoryError(`${message} (add "force: true" to upgrade anyway)`);
     }
     reportAction(context, 'upgrade', [`${plan.title} to ${to}`]);
     runCommand(context, plan.run(to));

@@ -244,7 +244,7 @@ story:
 `);
   expect(outcome.stop).toBeUndefined();
   expect(outcome.faults).toMatchObject([{ atMs: 10_000, untilMs: 25_000 }]);
-  expect(lines.some((line) => /was refused .*: tries again$/.test(line))).toBe(true);
+  expect(lines.some((line) => /was refused .*: retrying$/.test(line))).toBe(true);
 });
 
 test('the story continues while kubectl drains a node: other requests are sent, and faults end', () => {
@@ -348,5 +348,5 @@ test('a step that expects a refusal fails without it, and with another one', () 
   const other = run(quota.replace('REFUSAL', 'denied by a webhook')).outcome;
   expect(other.stop?.what).toMatch(/exceeded quota: few.*: refused, but not with "denied by a webhook"$/);
   const allowed = run(quota.replace('REFUSAL', 'exceeded quota').replace('pods: 0', 'pods: 1')).outcome;
-  expect(allowed.stop?.what).toBe('the cluster did not refuse this, and had to with "exceeded quota"');
+  expect(allowed.stop?.what).toBe('expected the cluster to refuse this with "exceeded quota", but it did not');
 });

@@ -22,11 +22,15 @@ const labels = mapSchema('Labels.', { type: 'string' });
 const quantity: Schema = { type: ['string', 'number'], description: 'A quantity such as 500m, 4 or 8Gi.' };
 
 const taint = objectSchema(
-  'A taint, as kubelet --register-with-taints.',
+  'A taint, as for kubelet --register-with-taints.',
   {
     key: textSchema('Its key.'),
     value: { type: 'string', description: 'Its value.' },
-    effect: { type: 'string', description: 'What it does.', enum: ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] },
+    effect: {
+      type: 'string',
+      description: 'The effect of the taint.',
+      enum: ['NoSchedule', 'PreferNoSchedule', 'NoExecute'],
+    },
   },
   ['key', 'effect'],
 );
@@ -46,38 +50,38 @@ const machineFields = {
     type: 'array',
     items: textSchema('A zone.'),
     minItems: 1,
-    description: 'Their zones, in turn.',
+    description: 'Their zones, assigned round-robin.',
   },
 };
 
 /** A group of equal nodes. */
 export const nodeGroup = objectSchema(
-  'A group of equal nodes.',
+  'A group of identical nodes.',
   {
     count: { ...integerSchema('How many.', 1), maximum: maxNodes },
     prefix: textSchema('Their names are this prefix and a number from 1; `node-` by default.'),
     ...machineFields,
-    staticPods: mapSchema('Pod manifests in the manifest folder of each, by file name.', { type: 'object' }),
+    staticPods: mapSchema('Static pod manifests for each node, by file name.', { type: 'object' }),
   } satisfies FieldSchemas<NodeGroup>,
   ['count'],
 );
 
 /** Equal machines of the cloud. */
 const cloudGroup = objectSchema(
-  'Equal machines, as many as the cluster autoscaler wants.',
+  'A group of identical machines that the cluster autoscaler scales.',
   {
-    name: textSchema('Its name. Its nodes are called after it, and have it in the label `troupe/node-group`.', 'small'),
-    min: { ...integerSchema('The fewest machines; 0 by default.'), maximum: maxNodes },
-    max: { ...integerSchema('The most machines.', 1), maximum: maxNodes },
+    name: textSchema('Its name. Its nodes are named after it, and have it in the label `troupe/node-group`.', 'small'),
+    min: { ...integerSchema('The minimum number of machines; 0 by default.'), maximum: maxNodes },
+    max: { ...integerSchema('The maximum number of machines.', 1), maximum: maxNodes },
     ...machineFields,
-    price: { type: 'number', minimum: 0, description: 'What a machine costs in an hour, in any currency.' },
-    boot: duration('How long a new machine needs until its kubelet starts; 45s by default.'),
-    interruptions: rate('How often the cloud takes each machine back, such as `0.1/h`; never by default.'),
-    notice: duration('How long before that the node is told, and drained; 2m by default.'),
+    price: { type: 'number', minimum: 0, description: 'The hourly price of a machine, in any currency.' },
+    boot: duration('How long a new machine takes to start its kubelet; 45s by default.'),
+    interruptions: rate('How often the cloud reclaims each machine, such as `0.1/h`; never by default.'),
+    notice: duration('The notice before an interruption, during which the node is drained; 2m by default.'),
     available: integerSchema(
-      'How many such machines the cloud has; further orders fail. By default there is no limit.',
+      'How many such machines the cloud has; further requests fail. By default there is no limit.',
     ),
-    repair: duration('How long a node may not be Ready before its machine is replaced; by default none is.'),
+    repair: duration('How long a node may be NotReady before its machine is replaced; never by default.'),
   } satisfies FieldSchemas<StoryNodeGroup>,
   ['name', 'max'],
 );
@@ -89,17 +93,17 @@ const workload: Schema = {
   ...programSchema,
   properties: {
     ...(programSchema.properties as object),
-    applies: manifests('Manifests that it applies to the cluster when it has started: files, or objects.'),
+    applies: manifests('Manifests that it applies to the cluster after it starts: files, or objects.'),
   },
 };
 
 const image = objectSchema(
-  'An image of the registry. An image that is not listed can be pulled too, and serves its declared ports.',
+  'An image in the registry. An image that is not listed can be pulled too, and serves its declared ports.',
   {
     image: textSchema('A reference, a repository, or a pattern with `*`.', 'redis:7', 'example.com/*'),
-    about: textSchema('What it is, for readers.'),
-    sizeBytes: milliseconds('The size of its download, and on disk; 50 MB by default.'),
-    base: textSchema('The image on which it is built. A node that has it downloads only the rest.', 'node:22'),
+    about: textSchema('A description of the image.'),
+    sizeBytes: milliseconds('Its size, to download and on disk; 50 MB by default.'),
+    base: textSchema('Its base image. A node that has it downloads only the rest.', 'node:22'),
     failure: {
       type: 'string',
       description: 'Why it cannot be pulled.',
@@ -115,7 +119,7 @@ export const cluster = objectSchema('The cluster of the story.', {
   name: textSchema('The first token of all addresses; `c` by default.'),
   version: {
     type: ['string', 'number'],
-    description: 'The version of Kubernetes that it begins with; by default the newest.',
+    description: 'The initial Kubernetes version; by default the newest.',
     examples: ['1.24'],
   },
   nodes: {
@@ -130,18 +134,18 @@ export const cluster = objectSchema('The cluster of the story.', {
     type: 'array',
     items: cloudGroup,
     minItems: 1,
-    description: 'Groups of machines of the cloud. With them, the cluster autoscaler runs.',
+    description: 'Node groups in the cloud. They enable the cluster autoscaler.',
   },
   zones: {
     type: 'array',
     items: textSchema('A zone.'),
     minItems: 1,
-    description: 'The zones of the machines of the control plane, and of nodes without their own.',
+    description: 'The zones of the control plane machines, and of nodes that specify none.',
   },
   dns: {
     type: 'string',
     enum: ['built-in', 'pods'],
-    description: 'What resolves names: a server of the control plane, or CoreDNS in two pods as kubeadm makes it.',
+    description: 'The cluster DNS: a server in the control plane, or two CoreDNS pods as kubeadm installs them.',
   },
   controlPlane: objectSchema('How many replicas of each component run.', {
     ...Object.fromEntries(
@@ -153,17 +157,17 @@ export const cluster = objectSchema('The cluster of the story.', {
     etcd: { ...integerSchema('Members of etcd: 1, 3 or 5. A majority of them must run.', 1), maximum: 7 },
   }),
   settings: mapSchema(
-    'Settings by component, each flag by its own name.',
+    'Flags by component; docs/reference/settings.md lists them.',
     mapSchema('Flags of a component.', { type: ['string', 'number', 'boolean', 'array', 'object'] }),
     { examples: [{ 'kube-controller-manager': { 'node-monitor-grace-period': '20s' } }] },
   ),
   images: {
     type: 'array',
     items: { ...image, type: ['object', 'string'], minLength: 1 },
-    description: 'The images of the registry, and what their programs do; or files and folders with such lists.',
+    description: 'The images in the registry, and how their programs behave; or files and folders with such lists.',
   },
   certificates: objectSchema(
-    'When certificates end, counted from the start of the cluster. The others live as long as those of kubeadm: a year, and authorities ten.',
+    'When certificates expire, counted from the start of the cluster. The defaults are those of kubeadm: one year, and ten for CAs.',
     Object.fromEntries(Object.entries(certificates).map(([name, { says }]) => [name, duration(says)])),
   ),
   servers: mapSchema(
@@ -184,17 +188,17 @@ export const trafficPlan = objectSchema(
       'http://node-1:30080',
     ),
     host: textSchema(
-      'The host that the requests ask for, where an ingress controller is the target; by default the name in `to`.',
+      'The Host header, if the target is an ingress controller; by default the name in `to`.',
       'shop.example.com',
     ),
-    rate: rate('How many, at exponentially distributed intervals.'),
+    rate: rate('The request rate, with exponentially distributed intervals.'),
     from: duration('When it begins; by default as soon as everything in `manifests` is ready.'),
     until: duration('When it ends; never by default.'),
     node: textSchema('The node where requests enter; by default any, and the next one if it does not answer.'),
-    timeout: duration('The time after which a try of a request has failed; 1s by default.'),
+    timeout: duration('The timeout of each attempt; 1s by default.'),
     clients: integerSchema('The number of source addresses; 1 by default.', 1),
     client: clientSchema(
-      'How the clients keep connections and repeat requests; as browsers of many visitors by default.',
+      'How clients reuse connections and retry requests; by default like the browsers of many visitors.',
     ),
   } satisfies FieldSchemas<TrafficPlan>,
   ['name', 'to', 'rate'],

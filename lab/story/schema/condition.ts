@@ -16,7 +16,7 @@ const phase = { type: 'string', pattern: `^(?:${phases.join('|')})$`, title: `on
 /** The fields of a condition. All that are given must hold. */
 const [parts, definitions] = withDefinitions('condition', {
   ...conditionSchemas(),
-  over: duration('How far back `traffic` reaches, here and in `cel`; to its beginning by default.'),
+  over: duration('The time window for `traffic`, here and in `cel`; by default since the traffic began.'),
 } satisfies FieldSchemas<Condition>);
 
 function conditionSchemas() {
@@ -29,7 +29,7 @@ function conditionSchemas() {
 export { definitions };
 
 /** A condition. */
-export const condition = { ...objectSchema('What must be true: all parts that are given.', parts), minProperties: 1 };
+export const condition = { ...objectSchema('What must be true: every part that is set.', parts), minProperties: 1 };
 
 const during: Schema = {
   ...phase,
@@ -47,7 +47,7 @@ const weight: Schema = {
 };
 
 /** An `always` or `sometimes` claim. */
-export const claim = objectSchema('What must be true: all parts that are given.', {
+export const claim = objectSchema('What must be true: every part that is set.', {
   say: textSchema('What it means, for the verdict.'),
   weight,
   during,
@@ -55,7 +55,7 @@ export const claim = objectSchema('What must be true: all parts that are given.'
 } satisfies FieldSchemas<Claim>);
 
 /** An `eventually` claim: it becomes true at the end, and stays true. */
-export const eventual = objectSchema('What must be true: all parts that are given.', {
+export const eventual = objectSchema('What must be true: every part that is set.', {
   within: duration('How long after the end of the story it may take; 10m by default.'),
   say: textSchema('What it means, for the verdict.'),
   weight,
@@ -79,7 +79,7 @@ export const measure = objectSchema(
     least: textSchema('The minimum of this number or duration.', 'traffic.visitors.success'),
     last: textSchema('The last value of this expression.', 'events.size()'),
     time: textSchema(
-      'How long this expression is true in all.',
+      'The total time for which this expression is true.',
       'deployments.exists(d, d.status.unavailableReplicas > 0)',
     ),
     during,

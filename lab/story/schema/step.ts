@@ -43,30 +43,28 @@ export const actionSchemas: FieldSchemas<StoryActions> = {
 
 /** The fields of an action. */
 const actionFields: FieldSchemas<StoryAction> = {
-  for: duration(
-    'How long a fault lasts. It ends by itself, and the story continues meanwhile. By default it lasts until a step ends it.',
-  ),
+  for: duration('How long a fault lasts. The story continues meanwhile. By default it lasts until a step heals it.'),
   swizzle: duration('Affects the targets one by one within this time, and heals them one by one in another order.'),
-  say: textSchema('A text for the reader.'),
+  say: textSchema('A comment for the timeline.'),
   refused: textSchema(
-    'The cluster has to refuse what the step asks for, with a message that has this text.',
+    'Expects the cluster to refuse the request with a message that contains this text.',
     'exceeded quota',
   ),
   ...refsTo(actionSchemas),
 };
 
 const time = duration(
-  'A time since the start, or a point of the run at which the action is done. The previous step may already lead to the point.',
+  'A time since the start, or a trigger point at which the action runs. The previous step may already cause the trigger.',
 );
 
 /** A time since the start, or a trigger point. */
 const stepTimeSchema: Schema = {
   ...time,
   ...objectSchema(String(time.description), {
-    message: textSchema('Before a message of this type arrives; `*` stands for any text.', 'object.changed', 'lease.*'),
+    message: textSchema('Before a message of this type arrives; `*` is a wildcard.', 'object.changed', 'lease.*'),
     from: target('The sender of the message.'),
     to: target('The receiver of the message.'),
-    about: reference('The object of the message; `*` in its name stands for any text.'),
+    about: reference('The object of the message; `*` in its name is a wildcard.'),
     state: textSchema('After an actor has entered this state of its statechart.', 'leading', 'serving.raft.leader'),
     of: target('The actor whose state it is.'),
     writing: reference('Before etcd receives a write of this object. It may still refuse the write.'),
@@ -80,29 +78,27 @@ const stepTimeSchema: Schema = {
       type: ['string', 'number', 'boolean', 'null'],
       description: 'The new value of the field, or its value in the message; any by default, and `null` for none.',
     },
-    nth: integerSchema('Which occurrence is meant, counted from 1; the first by default.', 1),
+    nth: integerSchema('Which occurrence, counted from 1; the first by default.', 1),
   } satisfies FieldSchemas<TriggerPoint>),
   type: ['string', 'object'],
   minProperties: 1,
 };
 
 /** A step. */
-export const step = objectSchema('A step: a moment, at most one action, and a text.', {
+export const step = objectSchema('A step: a time, at most one action, and a comment.', {
   at: stepTimeSchema,
   after: duration('How long after the previous step; at once by default.'),
   when: { ...condition, description: 'Waits until this condition is true.' },
-  within: duration(
-    'How long the step waits for `when` or for a point of the run; 10m by default. After that the run fails.',
-  ),
+  within: duration('The timeout for `when` or a trigger point, after which the run fails; 10m by default.'),
   every: interval(
     'Repeats the action at this interval while the story continues; with `about`, at random intervals with this mean.',
   ),
-  times: integerSchema('How many times in all.', 1),
+  times: integerSchema('The total number of repetitions.', 1),
   random: {
     type: 'array',
     minItems: 1,
     items: { ...objectSchema('An action that may be chosen.', actionFields), minProperties: 1 },
-    description: "Does one of these actions, chosen at random with the story's seed; each time anew.",
+    description: "Runs one of these actions, chosen at random from the story's seed on every repetition.",
   },
   ...actionFields,
 } satisfies FieldSchemas<Step>);

@@ -22,20 +22,20 @@ const outage = objectSchema(
     source: {
       type: 'string',
       pattern: String.raw`^https?://\S+$`,
-      title: 'an address such as https://example.com/postmortem',
-      description: 'The address of the report.',
+      title: 'a URL such as https://example.com/postmortem',
+      description: 'The URL of the report.',
     },
-    cluster: textSchema('The cluster that it happened in, and how the one of the story differs.'),
-    standIn: textSchema('What plays the part of a cause that Troupe does not have.'),
+    cluster: textSchema('The cluster that it happened in, and how the simulated one differs.'),
+    standIn: textSchema('What stands in for a cause that Troupe does not simulate.'),
   } satisfies FieldSchemas<Outage>,
   ['by', 'date'],
 );
 
 /** A change with a name. */
 const variant = objectSchema(
-  'A change of the story.',
+  'A variant of the story.',
   {
-    about: textSchema('What is changed, for readers.'),
+    about: textSchema('A description of the change.'),
     set: {
       type: 'object',
       minProperties: 1,
@@ -51,19 +51,19 @@ export const storySchema = {
   $schema: 'http://json-schema.org/draft-07/schema#',
   title: 'a Troupe story',
   ...objectSchema(
-    'A cluster, what happens to it, and what must be true then.',
+    'A cluster, what happens to it, and what is expected.',
     {
       name: textSchema('The name of the story.', 'guestbook'),
       about: textSchema('Its hypothesis in plain words.'),
-      theme: textSchema('The group that lists of experiments show it in.', 'Nodes and zones'),
-      question: textSchema('What a reader of such a list can find out by it.'),
+      theme: textSchema('Its category in lists of experiments.', 'Nodes and zones'),
+      question: textSchema('The question that it answers, shown in such lists.'),
       outage,
-      variants: mapSchema('Changes of the story by their names, such as `fixed`.', variant),
+      variants: mapSchema('Variants of the story by name, such as `fixed`.', variant),
       seed: {
         type: ['integer', 'string'],
         description: 'The seed of the run; 1 by default. The same seed gives the same run.',
       },
-      date: instant("The first time on the cluster's clocks; 2026-01-01T00:00:00Z by default."),
+      date: instant("The initial time on the cluster's clocks; 2026-01-01T00:00:00Z by default."),
       cluster,
       manifests: firstManifests,
       traffic: { type: 'array', items: trafficPlan, description: 'Requests from outside the cluster.' },
@@ -72,17 +72,17 @@ export const storySchema = {
       always: {
         type: 'array',
         items: claim,
-        description: 'What is true at all times, from when it is first true until the end.',
+        description: 'What must stay true from the first time it holds until the end.',
       },
       sometimes: {
         type: 'array',
         items: claim,
-        description: 'What is true at some moment with at least one of the seeds. Otherwise the lab has shown nothing.',
+        description: 'What must be true at some point with at least one seed; otherwise the experiment proves nothing.',
       },
       eventually: {
         type: 'array',
         items: eventual,
-        description: 'What becomes true after the story, and stays true for a minute.',
+        description: 'What must become true after the story, and stay true for a minute.',
       },
       expect: { type: 'array', items: expectation, description: 'What must be true at the end.' },
       measure: {
@@ -93,7 +93,7 @@ export const storySchema = {
       assume: {
         type: 'array',
         items: textSchema('The name of an assumption, or of one of its items.', ...assumptionNames, 'kinds:Rollout/*'),
-        description: 'What the run may assume without saying so.',
+        description: 'Assumptions that the run may make without reporting them.',
       },
       strict: { type: 'boolean', description: 'Whether the run fails on an assumption that is not in `assume`.' },
     } satisfies FieldSchemas<Story>,

@@ -121,10 +121,10 @@ export function messages(
   required: string[] = [],
 ): Schema {
   const which = {
-    message: textSchema('Only messages of this type; `*` stands for any text.', 'object.changed', 'kv.*'),
+    message: textSchema('Only messages of this type; `*` is a wildcard.', 'object.changed', 'kv.*'),
     resource: textSchema('Only requests to an API server about this resource.', 'pods'),
-    share: percent('A random share of them.'),
-    count: integerSchema('Only this many, the first ones.', 1),
+    share: percent('Only a random share of the messages.'),
+    count: integerSchema('Only the first this many.', 1),
   };
   return links(description, { ...which, ...rest }, required);
 }

@@ -24,14 +24,14 @@ export function checkCluster(validator: StoryValidator): void {
     const path = ['cluster', 'nodeGroups', i];
     for (const zone of group.zones ?? []) validator.zones.add(zone);
     checkGroup(validator, path, { ...group, count: max, prefix: `${name}-` }, 'name');
-    if (min > max) validator.refuse([...path, 'min'], `${min} is more than max, ${max}`, 'make max larger');
+    if (min > max) validator.refuse([...path, 'min'], `${min} is more than max, ${max}`, 'raise max');
     const isTaken = cluster?.nodeGroups?.slice(0, i).some((other) => other.name === name);
-    if (isTaken) validator.refuse([...path, 'name'], `there are two groups "${name}"`, 'give one another name');
+    if (isTaken) validator.refuse([...path, 'name'], `there are two groups "${name}"`, 'rename one of them');
   }
   validator.addNodes(nodesOf(nodeGroupsOf(cluster)));
   for (const zone of cluster?.zones ?? []) validator.zones.add(zone);
   if (cluster?.name !== undefined && !/^[\w-]+$/.test(cluster.name)) {
-    validator.refuse(['cluster', 'name'], `"${cluster.name}" is no name`, 'use letters, digits and dashes');
+    validator.refuse(['cluster', 'name'], `"${cluster.name}" is not a valid name`, 'use letters, digits and dashes');
   }
   if (cluster?.version !== undefined && readVersion(cluster.version) === undefined) {
     const { what, fix } = explainVersion(cluster.version);
@@ -67,7 +67,7 @@ export function checkQuantity(validator: StoryValidator, path: YamlPath, amount:
 /** Checks that a key and its value are a valid label. */
 export function checkLabel(validator: StoryValidator, path: YamlPath, key: string, value: string | null): void {
   for (const message of qualifiedName(key))
-    validator.refuse(path, `"${key}" is no label: ${message}`, undefined, 'key');
+    validator.refuse(path, `"${key}" is not a valid label: ${message}`, undefined, 'key');
   for (const message of value === null ? [] : labelValue(value)) validator.refuse(path, `"${value}": ${message}`);
 }
 
@@ -112,7 +112,7 @@ function checkFlags(
   for (const [name, value] of Object.entries(settings)) {
     const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
     if (flag === undefined) {
-      const fix = suggestWord(name, 'flag', Object.keys(flags));
+      const fix = suggestWord(name, Object.keys(flags));
       validator.refuse([...path, name], `${component} has no flag --${name}`, fix, 'key');
       continue;
     }
@@ -120,7 +120,11 @@ function checkFlags(
       parseFlags(flags, { [name]: value });
     } catch (error) {
       if (!(error instanceof FlagError)) throw error;
-      validator.refuse([...path, name], `${JSON.stringify(value)} is no value for --${name}`, `write ${flag.form}`);
+      validator.refuse(
+        [...path, name],
+        `${JSON.stringify(value)} is not a valid value for --${name}`,
+        `write ${flag.form}`,
+      );
     }
   }
 }

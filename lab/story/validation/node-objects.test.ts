@@ -16,9 +16,9 @@ const registers = (fields: string) => playStory(read(withNode(fields), { isStore
 
 describe('a node', () => {
   test.each([
-    ['zones: [Zone A]', 'zones[0]: "Zone A" is no name for a zone'],
-    ['taints: [{key: a b, effect: NoSchedule}]', 'taints[0].key: "a b" is no key of a taint'],
-    ['taints: [{key: a, value: b/c, effect: NoSchedule}]', 'taints[0].value: "b/c" is no value of a taint'],
+    ['zones: [Zone A]', 'zones[0]: "Zone A" is not a valid zone name'],
+    ['taints: [{key: a b, effect: NoSchedule}]', 'taints[0].key: "a b" is not a valid taint key'],
+    ['taints: [{key: a, value: b/c, effect: NoSchedule}]', 'taints[0].value: "b/c" is not a valid taint value'],
     ['taints: [{key: a, effect: NoExecute}, {key: a, effect: NoExecute}]', 'taints[1].key: there are two taints'],
     ['capacity: {cpu: -1}', 'capacity.cpu: -1 must be greater than or equal to 0'],
     ['capacity: {example.com/fpga: 0.5}', '0.5 must be an integer'],
@@ -45,7 +45,7 @@ test.each([
   ['story: [{at: 1s, join: {count: 1, zones: [b_]}}]', 'story[0].join.zones[0]'],
   ['story: [{at: 1s, join: [{count: 1, zones: [b_]}]}]', 'story[0].join[0].zones[0]'],
 ])('zones are checked in %s', (text, place) => {
-  expect(() => read(text)).toThrow(`${place}: "b_" is no name for a zone`);
+  expect(() => read(text)).toThrow(`${place}: "b_" is not a valid zone name`);
 });
 
 test('the zones of the control plane alone can have any name', () => {
@@ -55,6 +55,6 @@ test('the zones of the control plane alone can have any name', () => {
 
 test('a misspelt resource gets a warning', () => {
   expect(read(withNode('capacity: {cpus: 2}')).warnings.map(describeMistake)).toEqual([
-    'a.yaml:2:41: cluster.nodes[0].capacity.cpus: no pod can request "cpus"\n    fix: do you mean "cpu"?',
+    'a.yaml:2:41: cluster.nodes[0].capacity.cpus: no pod can request "cpus"\n    fix: did you mean "cpu"?',
   ]);
 });

@@ -42,7 +42,7 @@ export function findUnknownResources(source: YamlSource, story: Story): Mistake[
       .filter((name) => !isNodeResource(name))
       .map((name) => {
         const close = closestWord(name, nodeResources);
-        const fix = close === undefined ? `give it a domain, as in example.com/${name}` : `do you mean "${close}"?`;
+        const fix = close === undefined ? `give it a domain, as in example.com/${name}` : `did you mean "${close}"?`;
         return source.mistake([...path, 'capacity', name], `no pod can request "${name}"`, fix, 'key');
       }),
   );
@@ -76,7 +76,7 @@ function nameMistakes(source: YamlSource, path: YamlPath, group: PlacedGroup[1])
 function zoneMistakes(source: YamlSource, path: YamlPath, zones: readonly string[] = []): Mistake[] {
   return zones.flatMap((zone, i) =>
     labelValue(zone).length > 0
-      ? source.mistake([...path, 'zones', i], `"${zone}" is no name for a zone`, nameForm)
+      ? source.mistake([...path, 'zones', i], `"${zone}" is not a valid zone name`, nameForm)
       : [],
   );
 }
@@ -101,9 +101,9 @@ function taintMistakes(source: YamlSource, path: YamlPath, taints: NodeGroup['ta
     const refuse = (field: string, what: string, fix: string) =>
       mistakes.push(source.mistake([...path, 'taints', i, field], what, fix));
     if (qualifiedName(key).length > 0)
-      refuse('key', `"${key}" is no key of a taint`, 'write one such as dedicated or example.com/gpu');
-    if (labelValue(value).length > 0) refuse('value', `"${value}" is no value of a taint`, nameForm);
-    if (seen.has(`${key}:${effect}`)) refuse('key', `there are two taints ${key}:${effect}`, 'take one out');
+      refuse('key', `"${key}" is not a valid taint key`, 'write one such as dedicated or example.com/gpu');
+    if (labelValue(value).length > 0) refuse('value', `"${value}" is not a valid taint value`, nameForm);
+    if (seen.has(`${key}:${effect}`)) refuse('key', `there are two taints ${key}:${effect}`, 'remove one of them');
     seen.add(`${key}:${effect}`);
   }
   return mistakes;

@@ -28,25 +28,26 @@ export function isFault(act: StoryAction): boolean {
 export function checkStepTime(validator: StoryValidator, path: YamlPath, step: Step, lastMs: number): void {
   const { at, after, when, within, every, times } = step;
   const refuse = (field: string, what: string, fix: string) => validator.refuse([...path, field], what, fix, 'key');
-  if (at !== undefined && after !== undefined) refuse('after', 'a step has "at" or "after", not both', 'leave one out');
+  if (at !== undefined && after !== undefined)
+    refuse('after', 'a step has "at" or "after", not both', 'remove one of them');
   if (typeof at === 'object') {
     checkTriggerPoint(validator, [...path, 'at'], at);
     if (when !== undefined)
-      refuse('when', 'a step is at a point of the run, or waits for a condition', 'make a step of each');
+      refuse('when', 'a step has a trigger point or a "when", not both', 'split it into separate steps');
   } else if (within !== undefined && when === undefined) {
-    refuse('within', '"within" says how long "when" is waited for, and there is none', 'add "when: ..."');
+    refuse('within', '"within" is the timeout for "when", which is missing', 'add "when: ..."');
   }
   if (typeof at === 'string' && parseMs(at) < lastMs) {
     validator.refuse(
       [...path, 'at'],
       `comes after a step at ${lastMs / 1000}s`,
-      'put the steps in the order of their times',
+      'put the steps in chronological order',
     );
   }
   if (when !== undefined) checkCondition(validator, [...path, 'when'], when);
   if (every !== undefined && times === undefined)
-    refuse('every', 'it would never end', 'say how often: add "times: 5"');
-  if (times !== undefined && every === undefined) refuse('times', 'nobody knows how far apart', 'add "every: 30s"');
+    refuse('every', 'it would repeat forever', 'say how often: add "times: 5"');
+  if (times !== undefined && every === undefined) refuse('times', '"times" needs an interval', 'add "every: 30s"');
 }
 
 /** Checks the duration of an action. */
@@ -57,8 +58,8 @@ export function checkDuration(validator: StoryValidator, path: YamlPath, act: St
   const refuse = (what: string, fix: string) => validator.refuse([...path, 'for'], what, fix, 'key');
   const isLasting = action === 'random' || isLastingFault(action);
   if (!isLasting || act.registry === 'available' || act.lose === 'message')
-    refuse('"for" says how long a fault lasts, and there is none here', `faults that last are ${lasting.join(', ')}`);
-  else if (act.crash?.pod !== undefined) refuse('the kubelet restarts containers by itself', 'leave "for" out');
+    refuse('"for" only applies to a lasting fault', `the lasting faults are ${lasting.join(', ')}`);
+  else if (act.crash?.pod !== undefined) refuse('the kubelet restarts containers automatically', 'remove "for"');
 }
 
 function checkSwizzle(validator: StoryValidator, path: YamlPath, act: StoryAction, action: string | undefined): void {

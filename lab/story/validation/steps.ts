@@ -71,7 +71,7 @@ function checkRandom(validator: StoryValidator, path: YamlPath, step: Step, node
   for (const [i, act] of (step.random ?? []).entries()) {
     withoutNewNames(validator, () => checkAction(validator, [...path, i], act, step, nodes));
     if (actionNameOf(act) === undefined)
-      validator.refuse([...path, i], 'does nothing', 'say what is done, as crash: { node: node-1 }');
+      validator.refuse([...path, i], 'does nothing', 'add an action, such as crash: node-1');
   }
 }
 
@@ -85,19 +85,23 @@ function checkAction(
 ): void {
   const actionNames = actionNamesIn(act);
   if (actionNames.length > 1) {
-    const what = `a step does one thing, and this one does ${actionNames.join(' and ')}`;
-    validator.refuse([...path, String(actionNames[1])], what, 'make a step of each', 'key');
+    const what = `a step has one action, but this one has ${actionNames.join(' and ')}`;
+    validator.refuse([...path, String(actionNames[1])], what, 'split it into separate steps', 'key');
   }
   checkDuration(validator, path, act);
   if (act.refused !== undefined && !refusableActions.includes(actionNames[0] ?? '')) {
-    const fix = `put it beside one of ${refusableActions.join(', ')}`;
+    const fix = `use it with one of ${refusableActions.join(', ')}`;
     validator.refuse([...path, 'refused'], 'there is no request here that the cluster could refuse', fix, 'key');
   }
   checkActionFields(validator, path, act);
   const { steps } = act;
   if (steps !== undefined) checkGroupOfSteps(validator, [...path, 'steps'], steps, nodes);
   if (act.lose === 'message' && !(typeof step.at === 'object' && step.at.state === undefined)) {
-    validator.refuse([...path, 'lose'], 'the step is at no message', 'say at which: at: { message: object.changed }');
+    validator.refuse(
+      [...path, 'lose'],
+      'the step is not triggered by a message',
+      'add a trigger: at: { message: object.changed }',
+    );
   }
 }
 
@@ -121,7 +125,7 @@ function checkActionFields(validator: StoryValidator, path: YamlPath, step: Stor
 function checkFault(validator: StoryValidator, path: YamlPath, kind: FaultKind, fault: object): void {
   for (const [name, { notForMachines }] of Object.entries(faultCatalog[kind].parameters)) {
     if (notForMachines === undefined || !(name in fault) || 'component' in fault) continue;
-    validator.refuse([...path, name], `is for a process; ${notForMachines}`, 'leave it out', 'key');
+    validator.refuse([...path, name], `only applies to a process; ${notForMachines}`, 'remove it', 'key');
   }
   try {
     checkParameters(kind, fault);
@@ -144,11 +148,11 @@ function checkMessages(
   const isOfTarget = targetFields.some((field) => field in selector);
   const isOneWay = from !== undefined || to !== undefined;
   const wholeTarget = [
-    'all to and from a target are meant already',
+    'a target already selects all messages to and from it',
     'write from and to, or between: [one, other]',
   ] as const;
   if (between !== undefined && (isOfTarget || isOneWay))
-    refuse('between', 'it names both ends already', 'leave the others out');
+    refuse('between', '"between" already names both ends', 'remove the other targets');
   else if (isOfTarget && to !== undefined) refuse('to', ...wholeTarget);
   else if (isOfTarget && from !== undefined && action !== 'cut') refuse('from', ...wholeTarget);
   // With a type or resource, messages of any actor can be meant.

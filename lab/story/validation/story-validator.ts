@@ -60,7 +60,7 @@ export class StoryValidator {
   ): void {
     const names = [...known];
     if (names.includes(word)) return;
-    this.refuse(path, `there is no ${kind} "${word}"`, suggestWord(word, kind, names), at);
+    this.refuse(path, `there is no ${kind} "${word}"`, suggestWord(word, names), at);
   }
 
   /** Checks that a name belongs to a node, or was given by an earlier step. */
@@ -71,7 +71,7 @@ export class StoryValidator {
     const replica = /^master-(\d+)$/.exec(name)?.[1];
     if (replica !== undefined && !this.nodes.has(name)) {
       const fix = `name what runs there: {component: kube-apiserver, replica: ${replica}}`;
-      this.refuse(path, `${name} is a machine of the control plane, and no node`, fix);
+      this.refuse(path, `${name} is a control plane machine, not a node`, fix);
     } else
       this.expectKnown(path, name, 'node', [...this.nodes, ...groups.map((group) => `${group}-1`), ...this.givenNames]);
   }
@@ -85,7 +85,7 @@ export class StoryValidator {
   expectRequestTarget(path: YamlPath, target: string): void {
     if (requestTarget.test(target)) return;
     const fix = 'write a target such as http://frontend/path or http://node-1:30080';
-    this.refuse(path, `"${target}" cannot be sent to`, fix);
+    this.refuse(path, `"${target}" is not a valid request target`, fix);
   }
 
   expectSelector(path: YamlPath, selector: string | undefined): void {
@@ -94,7 +94,7 @@ export class StoryValidator {
       parseSelector(selector);
     } catch (error) {
       if (!(error instanceof SelectorError)) throw error;
-      this.refuse(path, error.message, 'write a selector as kubectl -l takes it, such as tier=frontend,env!=test');
+      this.refuse(path, error.message, 'write a selector as for kubectl -l, such as tier=frontend,env!=test');
     }
   }
 
@@ -108,17 +108,17 @@ export class StoryValidator {
     }
     const word = kindWordOf(text);
     const words = resourceKinds.flatMap(({ resource, singular, shortNames }) => [resource, singular, ...shortNames]);
-    const fix = suggestWord(word, 'kind', words);
+    const fix = suggestWord(word, words);
     this.refuse(path, `there is no kind "${word}"`, fix, at);
     return undefined;
   }
 }
 
 /** Returns the most likely word, or a list of the known ones. */
-export function suggestWord(word: string, kind: string, known: readonly string[]): string {
+export function suggestWord(word: string, known: readonly string[]): string {
   const suggestion = closestWord(word, known);
   if (suggestion !== undefined) return `did you mean "${suggestion}"?`;
-  if (known.length === 0) return `there is none`;
+  if (known.length === 0) return 'there are none';
   const some = known.slice(0, 12).join(', ');
-  return known.length > 12 ? `some of them: ${some}` : `each ${kind} there is: ${some}`;
+  return known.length > 12 ? `some known names: ${some}` : `use one of ${some}`;
 }

@@ -27,7 +27,7 @@ const aimChecks: { readonly [Aim in AimIn<'target'>]: TargetCheck } = {
     const refuse = (field: string, fix: string) =>
       validator.refuse([...path, field], 'this fault affects the whole machine', fix, 'key');
     if (pod !== undefined) refuse('pod', 'name its node: {node: {most: app=web}}');
-    if (component !== undefined && !(component in controlPlaneComponents)) refuse('component', 'leave component out');
+    if (component !== undefined && !(component in controlPlaneComponents)) refuse('component', 'remove "component"');
   },
   GPUs(validator, path, { pod, component }) {
     if (pod !== undefined || component !== undefined)
@@ -60,23 +60,23 @@ export function checkTarget(validator: StoryValidator, path: YamlPath, action: T
     validator.expectKnown([...path, 'zone'], zone, 'zone', validator.zones);
     const [extraField] = ['node', 'pod', 'component'].filter((field) => field in target);
     if (extraField !== undefined)
-      validator.refuse([...path, extraField], 'a whole zone is meant already', `leave ${extraField} out`, 'key');
+      validator.refuse([...path, extraField], 'the target is already a whole zone', `remove "${extraField}"`, 'key');
   } else if (node === undefined && pod === undefined && component === undefined) {
-    validator.refuse(path, 'names nobody', 'say a node, a zone, a pod or a component');
+    validator.refuse(path, 'has no target', 'name a node, a zone, a pod or a component');
   }
   if (pod !== undefined && (node !== undefined || component !== undefined)) {
     const extraField = node !== undefined ? 'node' : 'component';
     validator.refuse(
       [...path, extraField],
-      'a pod is meant already',
-      `leave ${extraField} out; pods of a node: {pod: {node: ...}}`,
+      'the target is already a pod',
+      `remove "${extraField}"; for the pods of a node, write {pod: {node: ...}}`,
       'key',
     );
   }
   if (container !== undefined && pod === undefined)
     validator.refuse([...path, 'container'], 'a container needs its pod', 'add "pod: ..."', 'key');
   if (replica !== undefined && component === undefined)
-    validator.refuse([...path, 'replica'], 'nobody knows of what', 'add "component: ..."', 'key');
+    validator.refuse([...path, 'replica'], 'a replica needs its component', 'add "component: ..."', 'key');
   checkNode(validator, [...path, 'node'], node);
   checkPod(validator, [...path, 'pod'], pod);
   aimCheckOf(action)?.(validator, path, target);
@@ -93,10 +93,10 @@ function checkComponent(
 ): void {
   const isMaster = component in controlPlaneComponents;
   if (!isMaster && node === undefined && component in nodeComponents) {
-    validator.refuse(path, `every node has a ${component}`, 'add "node: ..." to say whose');
+    validator.refuse(path, `every node has a ${component}`, 'add "node: ..." to choose one');
   }
   if (isMaster && node !== undefined)
-    validator.refuse([...path, 'node'], `${component} runs on no node`, 'use "replica: ..."', 'key');
+    validator.refuse([...path, 'node'], `${component} does not run on a node`, 'use "replica: ..."', 'key');
   if (!isMaster && replica !== undefined)
     validator.refuse([...path, 'replica'], `${component} has no replicas`, 'use "node: ..."', 'key');
   const count = isMaster ? replicasOf(validator, component as ControlPlaneComponentName) : 0;
@@ -141,6 +141,6 @@ export function checkPod(validator: StoryValidator, path: YamlPath, choice: PodC
 function recordName(validator: StoryValidator, path: YamlPath, name: string | undefined): void {
   if (name === undefined) return;
   if (validator.nodes.has(name))
-    validator.refuse([...path, 'as'], `"${name}" is a node's name already`, 'give it another');
+    validator.refuse([...path, 'as'], `"${name}" is already the name of a node`, 'choose another name');
   validator.givenNames.add(name);
 }

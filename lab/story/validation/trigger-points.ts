@@ -19,19 +19,24 @@ const triggerFields = {
 export function checkTriggerPoint(validator: StoryValidator, path: YamlPath, point: TriggerPoint): void {
   const [kind, ...more] = (Object.keys(triggerFields) as (keyof typeof triggerFields)[]).filter((one) => one in point);
   if (kind === undefined) {
-    validator.refuse(path, 'says nothing that can come', `add one of ${Object.keys(triggerFields).join(', ')}`, 'key');
+    validator.refuse(path, 'has no trigger', `add one of ${Object.keys(triggerFields).join(', ')}`, 'key');
     return;
   }
   for (const field of more)
-    validator.refuse([...path, field], `it is at "${kind}" already`, 'make a step of each', 'key');
+    validator.refuse(
+      [...path, field],
+      `the step is already triggered by "${kind}"`,
+      'split it into separate steps',
+      'key',
+    );
   if (more.length > 0) return;
   const allowedFields: readonly string[] = [kind, 'nth', ...triggerFields[kind]];
   for (const field of Object.keys(point)) {
     if (allowedFields.includes(field)) continue;
     validator.refuse(
       [...path, field],
-      `says nothing of "${kind}"`,
-      `what can be said of it: ${allowedFields.slice(1).join(', ')}`,
+      `does not apply to "${kind}"`,
+      `valid fields are ${allowedFields.slice(1).join(', ')}`,
       'key',
     );
   }
@@ -44,9 +49,9 @@ export function checkTriggerPoint(validator: StoryValidator, path: YamlPath, poi
     if (target !== undefined) checkTarget(validator, [...path, field], 'at', target);
   }
   if (point.field !== undefined && pathOf(point.field) === undefined)
-    validator.refuse([...path, 'field'], `"${point.field}" is no field`, 'write one such as spec.nodeName');
+    validator.refuse([...path, 'field'], `"${point.field}" is not a field path`, 'write one such as spec.nodeName');
   if (point.value !== undefined && point.field === undefined)
-    validator.refuse([...path, 'value'], 'nobody knows of what', 'add "field: spec.nodeName"', 'key');
+    validator.refuse([...path, 'value'], 'a value needs its field', 'add "field: spec.nodeName"', 'key');
   if (point.state !== undefined) checkState(validator, path, point.state, point.of);
 }
 
@@ -63,7 +68,11 @@ function checkState(validator: StoryValidator, path: YamlPath, state: string, ta
   const { component, pod, container } = target;
   const kind = component ?? (pod === undefined ? undefined : container === 'pause' ? 'pause' : 'container');
   if (kind === undefined) {
-    validator.refuse([...path, 'of'], 'a machine has no states', 'say whose: { component: kubelet, node: node-1 }');
+    validator.refuse(
+      [...path, 'of'],
+      'a machine has no states',
+      'name a component: { component: kubelet, node: node-1 }',
+    );
     return;
   }
   let at: StateNode | undefined = actorDefinitions.find((one) => one.kind === kind)?.machine.root;

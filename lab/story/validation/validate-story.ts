@@ -19,7 +19,7 @@ import { StoryValidator } from './story-validator.ts';
 export function validateStory(source: YamlSource, story: Story): Pick<StoryValidator, 'mistakes' | 'expressions'> {
   const validator = new StoryValidator(source, story);
   if (story.date !== undefined && !isRfc3339(story.date))
-    validator.refuse(['date'], `${story.date} is no time`, 'write one such as 2026-01-01T00:00:00Z');
+    validator.refuse(['date'], `${story.date} is not a valid time`, 'write one such as 2026-01-01T00:00:00Z');
   checkVariantNames(validator);
   checkCluster(validator);
   checkTraffic(validator);
@@ -36,7 +36,11 @@ function checkTraffic(validator: StoryValidator): void {
   for (const [i, plan] of (validator.story.traffic ?? []).entries()) {
     const path = ['traffic', i];
     if (seen.has(plan.name))
-      validator.refuse([...path, 'name'], `there is traffic "${plan.name}" already`, 'give each a name of its own');
+      validator.refuse(
+        [...path, 'name'],
+        `there is already traffic named "${plan.name}"`,
+        'give each flow a unique name',
+      );
     seen.add(plan.name);
     validator.expectRequestTarget([...path, 'to'], plan.to);
     if (plan.node !== undefined) validator.expectNode([...path, 'node'], plan.node);
@@ -49,7 +53,7 @@ function checkClaims(validator: StoryValidator): void {
     for (const [i, condition] of (validator.story[field] ?? []).entries()) {
       const path = [field, i];
       if (conditionParts(condition).length === 0)
-        validator.refuse(path, 'expects nothing', 'say what, such as "ready: all"');
+        validator.refuse(path, 'expects nothing', 'add a condition, such as "ready: all"');
       checkCondition(validator, path, condition);
     }
   }
@@ -66,7 +70,12 @@ function checkMeasures(validator: StoryValidator): void {
         `add one of ${aggregations.join(', ')}, such as "most: pods.size()"`,
       );
     if (second !== undefined)
-      validator.refuse(['measure', i, second], `it takes "${first}" already`, 'make a measure of each', 'key');
+      validator.refuse(
+        ['measure', i, second],
+        `the measure already has "${first}"`,
+        'split it into separate measures',
+        'key',
+      );
     for (const what of aggregations) {
       const text = measure[what];
       if (text !== undefined)

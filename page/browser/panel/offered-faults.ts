@@ -75,7 +75,7 @@ function targetOf(selected: Selection, { pods, replicas }: ClusterSnapshot): Sel
     if (pod === undefined) return undefined;
     const { namespace, name } = pod;
     const whom = namespace === 'default' ? `pod/${name}` : `${namespace}/pod/${name}`;
-    return { is: 'pod', whom, fields: `pod: ${name}` };
+    return { is: 'pod', whom, fields: `pod: ${namespace === 'default' ? name : whom}` };
   }
   const replica = selected.is === 'replica' ? replicas.get(selected.address) : undefined;
   if (replica === undefined) return undefined;

@@ -93,14 +93,14 @@ test('an ambiguous selection of messages is refused', () => {
   expect(wrong.flatMap(mistakes)).toMatchInlineSnapshot(`
     [
       "story[0].cut.zone: there is no zone "c"; did you mean "a"?",
-      "story[0].hold.from: all to and from a target are meant already; write from and to, or between: [one, other]",
-      "story[0].cut.to: all to and from a target are meant already; write from and to, or between: [one, other]",
+      "story[0].hold.from: a target already selects all messages to and from it; write from and to, or between: [one, other]",
+      "story[0].cut.to: a target already selects all messages to and from it; write from and to, or between: [one, other]",
       "story[0].cut.between: is empty; write two ends, such as [node-1, node-2]",
       "story[0].cut.between[1]: there is no node "node-9"; did you mean "node-1"?",
-      "story[0].cut.between: it names both ends already; leave the others out",
-      "story[0].cut.between[1].node: a whole zone is meant already; leave node out",
-      "story[0].cut.from: every node has a kubelet; add "node: ..." to say whose",
-      "story[0].cut: is empty; write a target such as {node: node-1}",
+      "story[0].cut.between: "between" already names both ends; remove the other targets",
+      "story[0].cut.between[1].node: the target is already a whole zone; remove "node"",
+      "story[0].cut.from: every node has a kubelet; add "node: ..." to choose one",
+      "story[0].cut: is empty; write a target such as node-1 or {component: etcd}",
     ]
   `);
 });

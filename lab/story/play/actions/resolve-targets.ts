@@ -113,7 +113,7 @@ function hasContainers({ spec, status }: Pod): boolean {
 function containerTargets({ cluster }: TargetContext, pod: Pod, container: string | number | undefined): NamedTarget[] {
   const { name, namespace = '', uid = '' } = pod.metadata;
   const { nodeName, containers } = pod.spec;
-  if (nodeName === undefined) throw new StoryError(`pod ${name} is on no node yet`);
+  if (nodeName === undefined) throw new StoryError(`pod ${name} is not scheduled yet`);
   const all = containers.map((one) => one.name);
   const numbered = typeof container === 'number' ? all[container] : container;
   if (container !== undefined && numbered === undefined)

@@ -74,7 +74,7 @@ test('stops at what the version skew policy forbids, unless it is forced', () =>
   - show: nodes`;
   expect(play(cluster('1.24') + steps(''))).toEqual([
     'the version skew policy forbids the upgrade to 1.25: kubelet 1.25 of node-2 would be newer than kube-apiserver ' +
-      '1.24 (with "force: true" it is done all the same)',
+      '1.24 (add "force: true" to upgrade anyway)',
   ]);
   expect(play(cluster('1.24') + steps(', force: true'))).toEqual([
     'upgrade kubelet of node-2 to 1.25',
@@ -111,9 +111,9 @@ test('gives components the defaults of their version, and keeps the settings of 
 test.each([
   ['{ to: "1.19" }', '"1.19" is no version that is known here'],
   ['{ to: 1.30 }', 'write it in quotes: "1.30"'],
-  ['{ to: "1.24", component: kube-scheduler, node: node-1 }', 'kube-scheduler runs on no node'],
-  ['{ to: "1.24", component: kubelet, replica: 1 }', 'is for a component of the control plane'],
-  ['{ to: "1.24", component: kubelet, replace: true }', 'is for whole nodes'],
+  ['{ to: "1.24", component: kube-scheduler, node: node-1 }', 'kube-scheduler does not run on a node'],
+  ['{ to: "1.24", component: kubelet, replica: 1 }', 'only applies to a control plane component'],
+  ['{ to: "1.24", component: kubelet, replace: true }', 'only applies to whole nodes'],
   ['{ node: node-1 }', 'to'],
 ])('refuses %s', (step, message) => {
   expect(() => parseStory(`${cluster('1.23')}  - upgrade: ${step}`, { file: 'a.yaml', folder: '' })).toThrow(message);

@@ -126,7 +126,7 @@ function* replaceMachines(
     view.nodes.some((node) => node.metadata.name === name && nodeStatus(node) === 'Ready');
   const untilMs = engine.now() + joiningTimeoutMs;
   while (!added.every(isReady)) {
-    if (engine.now() > untilMs) throw new StoryError(`${added.join(', ')} did not get Ready within 10m`);
+    if (engine.now() > untilMs) throw new StoryError(`${added.join(', ')} did not become Ready within 10m`);
     yield 1_000;
   }
   if (isDrained) yield* drainNodes(context, nodes);
@@ -144,7 +144,7 @@ function groupOf({ groups, cluster }: ActionContext, name: string): NodeGroup {
     ({ prefix = 'node-' }) => name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length)),
   );
   if (group === undefined)
-    throw new StoryError(`${name} belongs to the cloud, which replaces its machines itself: leave out "replace"`);
+    throw new StoryError(`${name} belongs to the cloud, which replaces its own machines: remove "replace"`);
   const zone = cluster.nodesByName.get(name)?.zone;
   return { ...group, count: 1, ...(zone !== undefined && { zones: [zone] }) };
 }

@@ -5,9 +5,8 @@ import { expect, test } from 'vitest';
 import type { ParsedOptions } from '../../deploy/faults/fault-arguments.ts';
 import { faultCatalog, faultKinds } from '../../deploy/faults/fault-catalog.ts';
 import { checkArguments } from '../shared/arguments.ts';
-import { durationArgs } from './fault-duration.ts';
 import { parseFaultLine } from './fault-line.ts';
-import { faultArguments, parseFaultArguments } from './fault-options.ts';
+import { durationArgs, faultArguments, parseFaultArguments } from './fault-options.ts';
 
 const examples = faultKinds.flatMap((kind) => faultCatalog[kind].examples.map((example) => ({ kind, example })));
 

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { playStory } from './play/play-story.ts';
 import { parseStory } from './prepared-story.ts';
 import { StoryRecorder } from './record.ts';
@@ -17,4 +18,17 @@ test('a story with DNS in pods is recorded, although their manifests are in no f
   const recorder = new StoryRecorder(story, { path: join(folder, 'run.troupe'), level: 'inputs' }, 'test');
   expect(playStory(story, silentReporter, recorder).passed).toBe(true);
   expect(recorder.bytes).toBeGreaterThan(0);
+});
+
+test('a run and its trace have the same count of messages, whether it is recorded or not', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-record-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const text = '{ name: a, cluster: { nodes: 1 }, story: [{ at: 5s, crash: node-1 }], end: 20s }';
+  const story = parseStory(text, { file: 'a.yaml', folder: '' });
+  const path = join(folder, 'run.troupe');
+  const { messages } = playStory(story, silentReporter, new StoryRecorder(story, { path, level: 'messages' }, 'test'));
+  const reader = new TraceReader(path);
+  onTestFinished(() => reader.close());
+  expect(reader.index.kinds.get('message.sent')).toBe(messages);
+  expect(playStory(story, silentReporter).messages).toBe(messages);
 });

@@ -112,7 +112,7 @@ function checkFlags(
   for (const [name, value] of Object.entries(settings)) {
     const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
     if (flag === undefined) {
-      const fix = suggestWord(name, Object.keys(flags));
+      const fix = suggestWord(name, 'flag', Object.keys(flags));
       validator.refuse([...path, name], `${component} has no flag --${name}`, fix, 'key');
       continue;
     }

@@ -60,7 +60,7 @@ export class StoryValidator {
   ): void {
     const names = [...known];
     if (names.includes(word)) return;
-    this.refuse(path, `there is no ${kind} "${word}"`, suggestWord(word, names), at);
+    this.refuse(path, `there is no ${kind} "${word}"`, suggestWord(word, kind, names), at);
   }
 
   /** Checks that a name belongs to a node, or was given by an earlier step. */
@@ -108,17 +108,17 @@ export class StoryValidator {
     }
     const word = kindWordOf(text);
     const words = resourceKinds.flatMap(({ resource, singular, shortNames }) => [resource, singular, ...shortNames]);
-    const fix = suggestWord(word, words);
+    const fix = suggestWord(word, 'kind', words);
     this.refuse(path, `there is no kind "${word}"`, fix, at);
     return undefined;
   }
 }
 
 /** Returns the most likely word, or a list of the known ones. */
-export function suggestWord(word: string, known: readonly string[]): string {
+export function suggestWord(word: string, kind: string, known: readonly string[]): string {
   const suggestion = closestWord(word, known);
   if (suggestion !== undefined) return `did you mean "${suggestion}"?`;
-  if (known.length === 0) return 'there are none';
+  if (known.length === 0) return `the story has no ${kind}`;
   const some = known.slice(0, 12).join(', ');
   return known.length > 12 ? `some known names: ${some}` : `use one of ${some}`;
 }

@@ -130,6 +130,7 @@ describe('troupe exits with 2 on bad usage, and suggests the nearest name', () =
   test.each([
     [['rnu'], /^there is no command "rnu"\n {4}fix: the commands are run, up, ([\w-]+, )+\w+\n$/],
     [['runn', 'x'], 'there is no command "runn"\n    fix: did you mean "troupe run"?\n'],
+    [['fault', 'kill', 'x'], 'there is no command "fault kill"\n    fix: did you mean "troupe fault crash"?\n'],
     [['run', 'x', '--sede', '3'], 'troupe run has no option "--sede"\n    fix: did you mean "--seed"?\n'],
     [['run', 'x', '--seed'], '--seed needs a value\n    fix: write --seed N\n'],
     [['run'], 'troupe run needs a story\n    fix: name one, such as troupe run experiments/guestbook.yaml\n'],

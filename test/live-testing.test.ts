@@ -51,6 +51,14 @@ test('a component is named as in stories, and a mistake is refused with its fix'
   await expect(live.fault({ cut: { a: 'nod-1', b: '*' } })).rejects.toThrow('did you mean "node-1"?');
 });
 
+test('a target is written as in a story', async () => {
+  await live.fault({ crash: { component: 'kube-scheduler' } });
+  const { heal } = await live.fault({ pause: { component: 'kube-proxy', node: { pick: 'all' } } });
+  await heal();
+  await expect(live.fault({ crash: 'pod/gone' })).rejects.toThrow('nothing is running at pod/gone');
+  await expect(live.fault({ crash: { node: { most: 'app=gone' } } })).rejects.toMatchObject({ name: 'InputError' });
+});
+
 test('it settles when nobody writes any more', async () => {
   await create('last');
   await live.settled();

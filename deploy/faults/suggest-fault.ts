@@ -19,11 +19,12 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   drain: ['evict'],
 };
 
-/** Returns the one of `known` that a word most likely means; undefined if none is close. */
+/** Returns the one of `known` that a word most likely means, also after a command: `fault kill`. */
 export function closestFault(word: string, known: readonly string[]): string | undefined {
-  const letters = word.toLowerCase().replaceAll(/[-_]/g, '');
-  const meant = known.find((name) => Object.hasOwn(synonyms, name) && synonyms[name]?.includes(letters));
-  return meant ?? closestWord(word, known);
+  const before = word.slice(0, word.lastIndexOf(' ') + 1);
+  const letters = word.slice(before.length).toLowerCase().replaceAll(/[-_]/g, '');
+  const meant = Object.keys(synonyms).find((name) => synonyms[name]?.includes(letters));
+  return known.find((name) => name === `${before}${meant}`) ?? closestWord(word, known);
 }
 
 /** Returns the same as a question. */

@@ -1,6 +1,6 @@
 /** The exports of `troupe/testing`: clusters for tests, in virtual time (`cluster`) and live (`up`). */
 
 export * from '../lab/world/cluster.ts';
-export type { LiveFault } from './fault/live-fault.ts';
+export type { LiveFault } from '../lab/world/test-faults.ts';
 export { type RestClient, RestError } from './live/rest-client.ts';
 export { type TestCluster, type UpTestOptions, up } from './live/test-cluster.ts';

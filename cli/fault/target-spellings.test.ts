@@ -15,11 +15,11 @@ import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import { setUpRun } from '../../lab/story/play/set-up-run.ts';
 import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
 import { type Action, cluster } from '../../lab/world/cluster.ts';
+import { type LiveFault, TestFaults } from '../../lab/world/test-faults.ts';
 import { TroupeCommands } from '../../page/tab/troupe-commands.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
 import { readStep } from '../../replay/whatif/requested-change.ts';
-import { type LiveFault, TestFaults } from './live-fault.ts';
 
 const shape = { nodes: 3, zones: ['a', 'b'], controlPlane: { 'kube-scheduler': 3, 'kube-apiserver': 2 } };
 const pod = (namespace: string, nodeName: string) => ({

@@ -4,7 +4,7 @@ import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { applyObject } from '../../gateway/live/apply-manifest.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import { clusterSpecOf, dnsManifestsOf } from '../../lab/story/story-cluster.ts';
-import { type LiveFault, TestFaults } from '../fault/live-fault.ts';
+import { type LiveFault, TestFaults } from '../../lab/world/test-faults.ts';
 import { EphemeralCluster } from './ephemeral-cluster.ts';
 import { QuietWatch } from './quiet-cluster.ts';
 import type { RestAccess } from './rest-client.ts';

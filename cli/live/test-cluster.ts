@@ -8,8 +8,8 @@ import { stringify } from 'yaml';
 import { InputError } from '../../deploy/input-error.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
+import type { LiveFault } from '../../lab/world/test-faults.ts';
 import { parseDuration } from '../../protocol/flags.ts';
-import type { LiveFault } from '../fault/live-fault.ts';
 import { type RestAccess, RestClient } from './rest-client.ts';
 import type { TestClusterMessage, TestClusterReply, TestClusterTask } from './test-cluster-process.ts';
 

@@ -53,6 +53,8 @@ export type {
   MeasureFunction,
   ObjectSelector,
   StoryActions,
+  /** @deprecated Use `StoryActions`. */
+  StoryActions as Deeds,
   TimelineLine,
   TrafficStats,
   WaitCondition,
@@ -60,9 +62,6 @@ export type {
   World,
 };
 export { InputError, Unmet };
-
-/** @deprecated Use `StoryActions`. */
-export type Deeds = StoryActions;
 /** @deprecated Use `Action`. */
 export type Doing = Action;
 /** @deprecated Use `Manifests`. */

@@ -5,8 +5,15 @@ import { FaultError } from '../../../deploy/faults/fault-error.ts';
 import { controlPlaneComponents, isPod, nodeComponents } from '../../../deploy/faults/fault-target.ts';
 import { fieldsOfText, parsePods, parseTarget } from '../../../deploy/faults/parse-target.ts';
 import type { YamlPath } from '../field-path.ts';
-import type { LinkEnd, MessageSelector, NodeChoice, Target, TargetAliases, TargetChoice } from '../format/target.ts';
-import { targetFields } from '../format/target.ts';
+import {
+  type LinkEnd,
+  type MessageSelector,
+  type NodeChoice,
+  type Target,
+  type TargetAliases,
+  type TargetChoice,
+  targetFields,
+} from '../format/target.ts';
 import { type TargetRole, targetRole } from '../schema/target.ts';
 import { visitStory } from '../schema/validator.ts';
 import { defaultClusterName } from '../story-cluster.ts';

@@ -12,17 +12,17 @@ import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts
 import { parseFault, parseFaultKind } from '../../deploy/faults/parse-command.ts';
 import { fieldsOfText } from '../../deploy/faults/parse-target.ts';
 import { InputError } from '../../deploy/input-error.ts';
-import type { StoredObjects } from '../../lab/invariants/cluster/stored-objects.ts';
-import type { WrittenActions } from '../../lab/story/format/step.ts';
-import type { Story } from '../../lab/story/format/story.ts';
-import { type MessageSelector, targetFields } from '../../lab/story/format/target.ts';
-import { resolveLinks } from '../../lab/story/play/actions/links.ts';
-import { resolveTargets } from '../../lab/story/play/actions/resolve-targets.ts';
-import type { TargetContext } from '../../lab/story/play/run-context.ts';
-import { StoryError } from '../../lab/story/play/story-error.ts';
-import { storyRandom } from '../../lab/story/play/story-random.ts';
-import { parseTestStory } from '../../lab/world/story-builder.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
+import type { WrittenActions } from '../story/format/step.ts';
+import type { Story } from '../story/format/story.ts';
+import { type MessageSelector, targetFields } from '../story/format/target.ts';
+import { resolveLinks } from '../story/play/actions/links.ts';
+import { resolveTargets } from '../story/play/actions/resolve-targets.ts';
+import type { TargetContext } from '../story/play/run-context.ts';
+import { StoryError } from '../story/play/story-error.ts';
+import { storyRandom } from '../story/play/story-random.ts';
+import { parseTestStory } from './story-builder.ts';
 
 /** One fault, written as in a story or with the fields of `troupe fault`: `{ crash: 'node-1' }`. */
 export type LiveFault = {

@@ -18,6 +18,23 @@ const withoutNode = {
   },
 };
 
+/** Empties the descriptions of component flags, the last argument of each. Only the generated reference shows them. */
+const withoutFlagDescriptions = {
+  name: 'without-flag-descriptions',
+  transform(code, id) {
+    if (!/[\\/]actors[\\/].*[\\/]flags\.ts$/.test(id)) return null;
+    const descriptions = flagCalls(this.parse(code, { lang: 'ts' })).map((call) => call.arguments.at(-1));
+    return descriptions.reduceRight((rest, { start, end }) => `${rest.slice(0, start)}''${rest.slice(end)}`, code);
+  },
+};
+
+/** Returns the calls of the functions in `protocol/flags.ts` that define a flag, in the order of the source. */
+function flagCalls(node) {
+  if (typeof node !== 'object' || node === null) return [];
+  const isFlag = /^(?:duration|period|number|integer|bool|text|choice|list|map)$/.test(node.callee?.name);
+  return isFlag && node.arguments.length > 1 ? [node] : Object.values(node).flatMap(flagCalls);
+}
+
 /**
  * Bundles everything into the folder of a build. Returns the ids of the modules.
  *
@@ -47,7 +64,7 @@ async function pack(file, packed) {
 }
 
 async function bundleWorker(input, file) {
-  const options = { cwd: root, input, platform: 'browser', plugins: [withoutNode] };
+  const options = { cwd: root, input, platform: 'browser', plugins: [withoutNode, withoutFlagDescriptions] };
   // No getter of ours does anything, so a field that is read for nothing can go.
   const build = await rolldown({ ...options, treeshake: { propertyReadSideEffects: false } });
   const { output } = await build.write({

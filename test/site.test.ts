@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { decompress } from 'fzstd';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { loadStory } from '../lab/story/load-story.ts';
 import { runOnce } from '../lab/trial/run-once.ts';
 import { packValue } from '../page/browser/share/packed-value.ts';
 import { hashOf } from '../page/site/site-files.ts';
-import { formatRelease, parseRelease, releaseFile } from '../page/site/site-release.ts';
+import { formatRelease, onlineOnlyHeader, parseRelease, releaseFile } from '../page/site/site-release.ts';
 import { Firefox, hasFirefox } from '../page/site/testing/firefox.ts';
 import { FolderServer } from '../page/site/testing/folder-server.ts';
 import { lowContrast } from '../page/site/testing/low-contrast.ts';
@@ -103,6 +103,16 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
   });
 
   const text = (selector: string) => browser.textOf(selector);
+
+  test.each([
+    [{}, true],
+    [{ [onlineOnlyHeader]: 'true' }, false],
+  ])('with the headers %j, the page asks for a service worker: %s', async (headers, isAsked) => {
+    const own = await FolderServer.start(folder, path, headers);
+    onTestFinished(() => own.close());
+    await browser.goTo(own.url, isOpen);
+    await expect.poll(() => own.requested.includes(`${path}${releaseFile}`)).toBe(isAsked);
+  });
 
   test('five experiments have the fingerprints of Node', async () => {
     writeFileSync(join(folder, 'worker.js'), decompress(readFileSync(join(folder, 'cluster.zst'))));

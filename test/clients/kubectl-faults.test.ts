@@ -174,7 +174,7 @@ test.each([
   ['cutt node-1', 'there is no command "fault cutt"\n    fix: did you mean "troupe fault cut"?\n'],
   [
     'cut',
-    'troupe fault cut needs a machine, a zone, a host, pod/NAME or an address\n    fix: write troupe fault cut node-3 node-4 --for 60s\n',
+    'troupe fault cut needs a target: a machine, a zone, a host, a component, pod/NAME or an address\n    fix: write troupe fault cut node-3 node-4 --for 60s\n',
   ],
   ['cut a b c', 'troupe fault cut takes no "c"\n    fix: see troupe fault cut --help\n'],
   ['slow a b', 'troupe fault slow needs --by\n    fix: write troupe fault slow zone-a zone-b --by 80ms --for 10m\n'],

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { onlineOnlyHeader } from '../../page/site/site-release.ts';
 import { lowContrast } from '../../page/site/testing/low-contrast.ts';
 import { Browser, hasChromium } from '../../replay/export/testing/browser.ts';
 import { builtProgram } from '../built.ts';
@@ -32,6 +33,7 @@ describe.skipIf(!hasChromium)('troupe outages priorities', () => {
   test('plays the outage, and at a click its fix; Ctrl-C ends it', { timeout: 400_000 }, async () => {
     await expect.poll(() => printed).toContain('until Ctrl-C');
     const [url = ''] = /http:\/\/127\S+/.exec(printed) ?? [];
+    expect((await fetch(`${url.split('#')[0]}experiments.json`)).headers.has(onlineOnlyHeader)).toBe(true);
     await browser.goTo(url, button('With the fix'));
     expect(await browser.textOf('.variant-switch')).toContain('Grafana Labs, 2019-07-19');
     await browser.clickOn(button('60×'));

@@ -275,7 +275,9 @@ describe('troupe import of an audit log of kube-apiserver', () => {
 
   test('refuses a log without the written objects, as nothing of it can be played', async () => {
     expect((await importFile('meta.log', event(0, 'create', 'web'))).code).toBe(1);
-    expect(output.err).toContain('meta.log: has nothing to import\n    left out: 1 create deployments: because the log');
+    expect(output.err).toContain(
+      'meta.log: has nothing to import\n    left out: 1 create deployments: because the log',
+    );
     expect(output.err).toContain('(the Request or RequestResponse level would)');
   });
 

@@ -1,5 +1,6 @@
 /** Says what was probably meant by an unknown command or option. */
 
+import { closestFault } from '../../deploy/faults/suggest-fault.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { type UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { Arguments } from '../shared/cli-command.ts';
@@ -15,7 +16,7 @@ export async function unknownCommand(root: FoundCommand, group: string, word: st
   const rank = (path: string) => (groupOf(path) === group ? 0 : path.split(' ').length);
   const named = paths.sort((a, b) => rank(a) - rank(b)).map((path) => [nameOf(path), path] as const);
   const known = [...named.filter(([, path]) => rank(path) < 2), ...movedCommands(root), ...named];
-  const close = closestWord(
+  const close = (group === 'fault' ? closestFault : closestWord)(
     word,
     known.map(([name]) => name),
   );

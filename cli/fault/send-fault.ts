@@ -2,9 +2,10 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
+import { type AppliedFault, missingTarget } from '../../deploy/faults/begin-fault.ts';
 import { describeFault } from '../../deploy/faults/describe-fault.ts';
 import type { FaultDuration } from '../../deploy/faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, formOf } from '../../deploy/faults/fault-catalog.ts';
+import { formOf } from '../../deploy/faults/fault-catalog.ts';
 import { askAllHosts, type FaultClient, type HostAnswers } from '../../deploy/faults/fault-client.ts';
 import {
   commandRenewMs,
@@ -12,15 +13,12 @@ import {
   type FaultSpec,
   type TargetName,
 } from '../../deploy/faults/fault-command.ts';
-import { faultAims, optionName } from '../../deploy/faults/fault-definition.ts';
+import { optionName } from '../../deploy/faults/fault-definition.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
 import { makeFaultId } from '../../deploy/faults/host-faults.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
-import { closestWord } from '../../protocol/spelling.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';
-
-type AppliedFault = Extract<FaultAnswer, { id: string }>;
 
 /** The most names of processes and machines on one line. */
 const maxNames = 6;
@@ -59,7 +57,7 @@ export async function sendFault(hosts: FaultClient, command: FaultCommand, signa
   for (const line of hostLines(command, replies)) printLine(`  ${line}`);
   for (const caveat of new Set(applied.flatMap(({ caveat }) => caveat ?? []))) printWarning(caveat);
   if (!isHeld) return replies.unansweredHosts.length === 0 && refusal === undefined ? 0 : 1;
-  printLine('Ctrl-C heals it; it also ends when this process does.');
+  printLine('Ctrl-C heals it; it also expires when this process exits.');
   return keepInForce(hosts, command, signal);
 }
 
@@ -84,8 +82,8 @@ function refusalError({ kind }: FaultSpec, answers: readonly FaultAnswer[]): Inp
 }
 
 function noAnswerError(file: string, silent: readonly string[]): InputError {
-  const what = silent.length === 0 ? 'the cluster has no host that lives' : `no answer from ${silent.join(', ')}`;
-  return new InputError([{ file, what, fix: 'see which hosts live, and whether they are reached' }]);
+  const what = silent.length === 0 ? 'the cluster has no running host' : `no answer from ${silent.join(', ')}`;
+  return new InputError([{ file, what, fix: 'check with troupe cluster hosts that they are running and reachable' }]);
 }
 
 /** Returns whether a fault continues on a host after its answer. */
@@ -98,33 +96,12 @@ function hasTarget(fault: FaultSpec): fault is Extract<FaultSpec, TargetName> {
   return 'whom' in fault;
 }
 
-/** Returns what is wrong with a fault whose target no host knows. */
-export function targetError(fault: FaultSpec, applied: readonly AppliedFault[]): InputError | undefined {
-  if (formOf(fault.kind) === 'cloud' && applied.every(({ met }) => met.length === 0)) {
-    const fix = 'start the host of the first controller manager, which also runs the cloud';
-    return new InputError([{ file: `troupe fault ${optionName(fault.kind)}`, what: 'the cloud is not running', fix }]);
-  }
-  const missing = missingNameIn(fault, applied);
-  return missing === undefined ? undefined : noTargetError(fault.kind, missing, applied);
-}
-
-/** Returns a name in a fault that no host knows: its target, or an end of its link. */
-function missingNameIn(fault: FaultSpec, applied: readonly AppliedFault[]): string | undefined {
-  if (hasTarget(fault)) return applied.every(({ met }) => met.length === 0) ? fault.whom : undefined;
-  const [first] = applied;
-  return first?.missingEnds?.find((name) => applied.every(({ missingEnds }) => missingEnds?.includes(name)));
-}
-
-function noTargetError(kind: FaultKind, name: string, applied: readonly AppliedFault[]): InputError {
-  const file = `troupe fault ${optionName(kind)}`;
-  const aim = faultAims[faultCatalog[kind].aim];
-  if ('missing' in aim) return new InputError([{ file, what: `${aim.missing} at ${name}` }]);
-  const close = closestWord(
-    name,
-    applied.flatMap(({ near = [] }) => near).flatMap((near) => [near, near.slice(near.indexOf('.') + 1)]),
-  );
-  const fix = close === undefined ? 'name one that lives, or a pattern with > or *' : `did you mean "${close}"?`;
-  return new InputError([{ file, what: `nothing lives at ${name}`, fix }]);
+/** Returns the error for a fault whose target no host knows. */
+function targetError(fault: FaultSpec, applied: readonly AppliedFault[]): InputError | undefined {
+  const { what, fix = '' } = missingTarget(fault, applied) ?? {};
+  return what === undefined
+    ? undefined
+    : new InputError([{ file: `troupe fault ${optionName(fault.kind)}`, what, fix }]);
 }
 
 /** Describes in one line what was done. */
@@ -142,7 +119,8 @@ function describeOutcome({ id, fault, forMs, isForever }: FaultCommand, applied:
 function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostAnswers): Generator<string> {
   const isOne = answers.length + unansweredHosts.length === 1;
   for (const answer of answers) {
-    if (answer.did === 'refused' && answer.what.startsWith('there is no machine')) yield `${answer.host}: nobody there`;
+    if (answer.did === 'refused' && answer.what.startsWith('there is no machine'))
+      yield `${answer.host}: no target here`;
     else if (answer.did === 'refused') yield `${answer.host}: refused: ${answer.what}; ${answer.fix}`;
     else if ('id' in answer && !isOne) yield `${answer.host}: ${describeHostOutcome(fault, answer)}`;
   }
@@ -150,7 +128,7 @@ function* hostLines({ fault }: FaultCommand, { answers, unansweredHosts }: HostA
 }
 
 function describeHostOutcome(fault: FaultSpec, { did, met }: AppliedFault): string {
-  if ((hasTarget(fault) || formOf(fault.kind) === 'cloud') && met.length === 0) return 'nobody there';
+  if ((hasTarget(fault) || formOf(fault.kind) === 'cloud') && met.length === 0) return 'no target here';
   const status = { begun: 'in force', done: 'done', known: 'in force', healed: 'healed', over: 'over' }[did];
   return met.length === 0 ? status : `${status}: ${joinNames(met)}`;
 }
@@ -171,13 +149,14 @@ async function keepInForce(hosts: FaultClient, command: FaultCommand, signal: Ab
     }
     if (answers.length === 0) throw noAnswerError(`troupe fault ${optionName(command.fault.kind)}`, unansweredHosts);
     const silentNow = unansweredHosts.join(', ');
-    if (silentNow !== silentBefore) printLine(silentNow === '' ? 'all hosts answer again' : `no answer: ${silentNow}`);
+    if (silentNow !== silentBefore)
+      printLine(silentNow === '' ? 'all hosts are responding again' : `no answer: ${silentNow}`);
     silentBefore = silentNow;
   }
   const { answers, unansweredHosts } = await askAllHosts(hosts, { do: 'heal', ids: [command.id] });
   const touched = answers.flatMap((answer) => (answer.did === 'heal' ? answer.healed : []));
   printLine(`healed  ${command.id}  touched ${touched.reduce((sum, one) => sum + one.touched, 0)}`);
-  if (unansweredHosts.length > 0) printLine(`  no answer: ${unansweredHosts.join(', ')}; there it ends by itself`);
+  if (unansweredHosts.length > 0) printLine(`  no answer: ${unansweredHosts.join(', ')}; the fault will expire there`);
   return unansweredHosts.length === 0 ? 0 : 1;
 }
 

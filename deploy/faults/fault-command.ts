@@ -6,7 +6,7 @@ import type { AimedAt, AimForm } from './fault-definition.ts';
 
 /** Selects the messages that a fault affects. A field that is not set selects all. */
 export interface MessageSelector {
-  /** Address or pattern of the sender, with or without the cluster's token in front. */
+  /** Address or pattern of the sender, with or without the cluster's token in front; or any other target. */
   readonly from?: string;
   /** Address or pattern of the receiver, or of the group that the message was sent to. */
   readonly to?: string;
@@ -50,6 +50,7 @@ export interface TargetName {
    * One of these:
    * - a place: a machine, a zone, a host, or `*` for everything (`zone/NAME` or `host/NAME` where a
    *   machine has that name too)
+   * - a control plane component, which means all its replicas: `kube-scheduler`
    * - a pod: `pod/NAME`, or `NAMESPACE/pod/NAME`
    * - the address of an actor or a pattern, with or without the cluster's token in front; it means the whole process
    */

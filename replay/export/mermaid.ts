@@ -153,7 +153,9 @@ class Diagram {
     const { zeroMs, fromMs } = this.#context;
     const [from, to] = [fromMs, clockMs].map((ms) => Math.floor(ms - zeroMs)) as [number, number];
     const first =
-      to > from ? ` (--start ${formatDuration(from)} --until ${formatDuration(to)} selects the first ${arrowsMax})` : '';
+      to > from
+        ? ` (--start ${formatDuration(from)} --until ${formatDuration(to)} selects the first ${arrowsMax})`
+        : '';
     const problem = `has more messages in that range than the ${arrowsMax} that fit in a sequence diagram`;
     return new ExportError(problem, `narrow it with --start and --until${first}, --subject or --type`);
   }

@@ -1,8 +1,7 @@
 /** Which ResourceSlices a driver writes when its devices change, and with which generation. */
 
 import { expect, test } from 'vitest';
-import { decideWrites } from './slice-writes.ts';
-
+import { decideWrites, type ResourceSlice } from './slice-writes.ts';
 
 /** Makes a pool with one device in each slice. */
 const poolOf = (...devices: string[]) => ({

@@ -71,7 +71,7 @@ export class StoryValidator {
     const replica = /^master-(\d+)$/.exec(name)?.[1];
     if (replica !== undefined && !this.nodes.has(name)) {
       const fix = `name what runs there: {component: kube-apiserver, replica: ${replica}}`;
-      this.refuse(path, `${name} is a machine of the control plane, and no node`, fix);
+      this.refuse(path, `${name} is a control plane machine, not a node`, fix);
     } else
       this.expectKnown(path, name, 'node', [...this.nodes, ...groups.map((group) => `${group}-1`), ...this.givenNames]);
   }
@@ -85,7 +85,7 @@ export class StoryValidator {
   expectRequestTarget(path: YamlPath, target: string): void {
     if (requestTarget.test(target)) return;
     const fix = 'write a target such as http://frontend/path or http://node-1:30080';
-    this.refuse(path, `"${target}" cannot be sent to`, fix);
+    this.refuse(path, `"${target}" is not a valid request target`, fix);
   }
 
   expectSelector(path: YamlPath, selector: string | undefined): void {
@@ -94,7 +94,7 @@ export class StoryValidator {
       parseSelector(selector);
     } catch (error) {
       if (!(error instanceof SelectorError)) throw error;
-      this.refuse(path, error.message, 'write a selector as kubectl -l takes it, such as tier=frontend,env!=test');
+      this.refuse(path, error.message, 'write a selector as for kubectl -l, such as tier=frontend,env!=test');
     }
   }
 
@@ -118,7 +118,7 @@ export class StoryValidator {
 export function suggestWord(word: string, kind: string, known: readonly string[]): string {
   const suggestion = closestWord(word, known);
   if (suggestion !== undefined) return `did you mean "${suggestion}"?`;
-  if (known.length === 0) return `there is none`;
+  if (known.length === 0) return `the story has no ${kind}`;
   const some = known.slice(0, 12).join(', ');
-  return known.length > 12 ? `some of them: ${some}` : `each ${kind} there is: ${some}`;
+  return known.length > 12 ? `some known names: ${some}` : `use one of ${some}`;
 }

@@ -1,4 +1,4 @@
-/** The cluster of a browser tab: the worker of `troupe site`, played in this process. */
+/** The cluster of a browser tab: the worker of `troupe generate site`, played in this process. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

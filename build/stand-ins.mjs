@@ -1,4 +1,4 @@
-/** Bundles the programs that `troupe envtest` hands out. Each is one script, which needs nothing but Node. */
+/** Bundles the programs that `troupe test envtest` hands out. Each is one script, which needs nothing but Node. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

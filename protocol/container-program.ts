@@ -221,7 +221,7 @@ export interface ContainerProgram {
 export const programAnnotation = 'troupe/workload';
 
 /**
- * The label of the pod that stands for a real process behind a Service (`troupe forward`). Webhooks do not see this pod:
+ * The label of the pod that stands for a real process behind a Service (`troupe cluster forward`). Webhooks do not see this pod:
  * otherwise a webhook for pods could not be put behind its own Service.
  */
 export const forwardLabel = 'troupe/forward';

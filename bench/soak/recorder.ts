@@ -1,4 +1,4 @@
-/** `troupe record` during the whole soak, on a machine without faults, and afterwards a fetch of what NATS holds. */
+/** `troupe trace record` during the whole soak, on a machine without faults, and afterwards a fetch of what NATS holds. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ export class SoakRecorder {
       name: 'record',
       command: process.execPath,
       args: [...this.#command, '-o', join(folder, 'live.troupe')],
-      onEnd: (how) => this.#ownEnds.push(`troupe record has ended by itself (${how}): ${this.#program.tail(3)}`),
+      onEnd: (how) => this.#ownEnds.push(`troupe trace record has ended by itself (${how}): ${this.#program.tail(3)}`),
     });
   }
 

@@ -111,6 +111,7 @@ test.each([
   ['join', 'there is no command "join"', 'did you mean "troupe cluster join"?'],
   ['test-controler', 'there is no command "test-controler"', 'did you mean "troupe test controller"?'],
   ['lab rnu', 'there is no command "lab rnu"', 'did you mean "troupe lab run"?'],
+  ['fault kill x', 'there is no command "fault kill"', 'did you mean "troupe fault crash"?'],
   ['cluster up', 'there is no command "cluster up"', 'did you mean "troupe up"?'],
   ['fault puase', 'there is no command "fault puase"', 'did you mean "troupe fault pause"?'],
   ['help trace nonsense', 'there is no command "trace nonsense"', 'see troupe trace --help'],

@@ -24,7 +24,7 @@ export async function connectOverNats(args: RunArgs & NatsArgs, signal: AbortSig
     },
   });
   try {
-    // By name, as `troupe hosts` lists them: the document has them in the order in which they joined.
+    // By name, as `troupe cluster hosts` lists them: the document has them in the order in which they joined.
     const readNames = async () => hostsIn(await readCluster(link.nats, cluster)).toSorted();
     let hostNames = await readNames();
     // While the cluster document cannot be read, the last known hosts are used.

@@ -1,4 +1,4 @@
-/** The run of `troupe test-controller`: learns, plans, plays and tells. */
+/** The run of `troupe test controller`: learns, plans, plays and tells. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

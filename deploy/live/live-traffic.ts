@@ -8,7 +8,7 @@ import { clientAddress, controlPlaneGroup } from '../../protocol/subjects.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { externalMachine } from '../cluster/cluster-part.ts';
 
-/** A request of `troupe traffic`. */
+/** A request of `troupe cluster traffic`. */
 export type TrafficCommand =
   | { readonly do: 'traffic'; readonly to: string; readonly ratePerSecond: number; readonly timeoutMs?: number }
   /** Asks for the results since the last time. */

@@ -89,7 +89,7 @@ export class RunLog implements Recorder {
     return false;
   }
 
-  /** Returns the moment in the run, as `troupe walk --at` takes it, and the run's clock where it is another. */
+  /** Returns the moment in the run, as `troupe trace walk --at` takes it, and the run's clock where it is another. */
   #timesOf(atMs: number): { readonly at: string; readonly clock?: string } {
     const at = `${((atMs - this.#engine.epochMs) / 1000).toFixed(3)}s`;
     return Math.abs(atMs - Date.now()) > differenceMin ? { at, clock: new Date(atMs).toISOString() } : { at };

@@ -93,7 +93,7 @@ export function hostPermissions(cluster: string, host: PermittedHost): Permissio
   };
 }
 
-/** Returns the permissions of an operator who uses `troupe hosts`, `actors`, `fault` and `record`. */
+/** Returns the permissions of an operator who uses `troupe cluster hosts`, `actors`, `fault` and `record`. */
 export function operatorPermissions(cluster: string): Permissions {
   const c = escapeToken(cluster);
   return {

@@ -35,7 +35,7 @@ export interface TraceHeader {
   readonly disks: ReadonlyMap<string, ReadonlyMap<FileName, readonly unknown[]>>;
   /** The story that was played, if there was one. */
   readonly story?: RecordedStory;
-  /** The changes that `troupe whatif` made to the original run, the latest last; the recorded inputs have them too. */
+  /** The changes that `troupe trace whatif` made to the original run, the latest last; the recorded inputs have them too. */
   readonly changes?: readonly RecordedChange[];
 }
 

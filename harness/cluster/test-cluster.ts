@@ -19,7 +19,7 @@ export interface UpTestOptions extends StoryCluster {
   seed?: number | string;
   /** How much faster than the clock it runs; 1 by default. */
   speed?: number;
-  /** A file for the trace of the run, for `troupe walk` and `troupe trace`. */
+  /** A file for the trace of the run, for `troupe trace walk` and `troupe trace`. */
   record?: string;
 }
 

@@ -34,7 +34,7 @@ ${writesTable(reference, plan, run.writes)}
 <h2>See it again</h2>
 <pre>${escapeHtml(again(planName(plan)))}</pre>
 <p>The trace of this run is in <a href="${encodeURI(trace)}">${escapeHtml(trace)}</a>:</p>
-<pre>${escapeHtml(`troupe walk ${trace}\ntroupe export ${trace} -o run.html`)}</pre>
+<pre>${escapeHtml(`troupe trace walk ${trace}\ntroupe trace export ${trace} -o run.html`)}</pre>
 </html>
 `;
 }

@@ -93,7 +93,7 @@ export interface WorldOptions extends Omit<StoryCluster, 'servers'> {
   traffic?: readonly TrafficPlan[];
   /** Claims that must hold at all times, once they have held for the first time. A step that violates one fails. */
   always?: readonly Claim[];
-  /** A file for the trace of the run, for `troupe walk` and `troupe trace`. */
+  /** A file for the trace of the run, for `troupe trace walk` and `troupe trace`. */
   record?: string;
   /** Whether invariants are checked, such as that no pod runs twice; true by default. */
   invariants?: boolean;

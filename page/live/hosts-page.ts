@@ -1,5 +1,5 @@
 /**
- * The page of a cluster on several hosts. While a page is open all hosts record, as for `troupe record`; the merged
+ * The page of a cluster on several hosts. While a page is open all hosts record, as for `troupe trace record`; the merged
  * records tell what the page shows.
  */
 

@@ -25,7 +25,7 @@ export const usualPatience = { graceMs: 50_000, evictionMs: 300_000 };
 
 /**
  * Returns the story of a trace as it was played, or undefined: where there is none, where its files have changed since,
- * or where the run was changed by `troupe whatif`.
+ * or where the run was changed by `troupe trace whatif`.
  */
 export function storyOfTrace({ story, seed, changes = [] }: TraceHeader): PreparedStory | undefined {
   if (story === undefined || changes.length > 0) return undefined;

@@ -1,4 +1,4 @@
-/** Plays a recorded run with the change that the viewer has chosen, as `troupe whatif` does. */
+/** Plays a recorded run with the change that the viewer has chosen, as `troupe trace whatif` does. */
 
 import { InputError } from '../../deploy/input-error.ts';
 import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';

@@ -46,7 +46,7 @@ export class FileRecordings implements Recordings {
       }
     }
     const trace = new TraceReader(path);
-    // `troupe whatif` takes the end from the file itself, unless that has only inputs.
+    // `troupe trace whatif` takes the end from the file itself, unless that has only inputs.
     const ended = level === 'messages' ? new TraceReader(run.path) : trace;
     this.#first = { run, trace, lastedMs: Math.min((ended.span?.toMs ?? epochMs) - epochMs, ended.wholeForMs) };
     if (ended !== trace) ended.close();

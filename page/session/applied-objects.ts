@@ -50,7 +50,7 @@ function planOf({ name, target, ratePerSecond, timeoutMs }: TrafficInput): Traff
   return { name, to: target, rate: `${ratePerSecond}/s`, ...timeout };
 }
 
-/** Returns the requests that `troupe traffic` sends to a cluster now. */
+/** Returns the requests that `troupe cluster traffic` sends to a cluster now. */
 export function presentTraffic({ engine, spec }: Cluster): TrafficInput[] {
   const prefix = clientAddress(spec.name, 'traffic-');
   const addresses = engine.actors().filter((address) => address.startsWith(prefix));

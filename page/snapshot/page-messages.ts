@@ -37,7 +37,7 @@ export interface ChangedRun {
   readonly atMs: number;
   /** The change in words. */
   readonly text: string;
-  /** The option of `troupe whatif`, such as `--fault 'crash: { node: node-2 }'`. */
+  /** The option of `troupe trace whatif`, such as `--fault 'crash: { node: node-2 }'`. */
   readonly option: string;
   readonly fingerprint: string;
   /** What happened at another time than in the first run, or only in one of them. */

@@ -65,7 +65,7 @@ export class TroupeCommands {
   }
 
   async #carryOut(line: readonly string[], print: (line: string) => void, signal: AbortSignal): Promise<void> {
-    // `troupe pause` is an alias of `troupe cluster pause`.
+    // `troupe cluster pause` is an alias of `troupe cluster pause`.
     const isGrouped = line[0] === 'cluster';
     const [verb = '', ...words] = isGrouped ? line.slice(1) : line;
     if (verb === 'fault' && !isGrouped) await this.#fault(words, print, signal);

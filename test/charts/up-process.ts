@@ -17,7 +17,7 @@ const nodes = ['--nodes', '3', '--cpu', '16', '--memory', '64Gi'];
 export class UpProcess {
   readonly folder = mkdtempSync(join(tmpdir(), 'troupe-charts-'));
   readonly kubeconfig = join(this.folder, 'kubeconfig');
-  /** `troupe forward` and the like find the cluster by it. */
+  /** `troupe cluster forward` and the like find the cluster by it. */
   readonly env = { ...process.env, XDG_STATE_HOME: this.folder };
   readonly #child: ChildProcess;
   #client: RestClient | undefined;

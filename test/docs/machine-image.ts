@@ -15,7 +15,7 @@ import { troupeImageSpec } from '../../deploy/container/image-specs.ts';
 import { builtProgram } from '../built.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-/** `id` is for `troupe systemd`, and the last line for `certificates.sh`. */
+/** `id` is for `troupe generate systemd`, and the last line for `certificates.sh`. */
 const tools = [
   ...['bash', 'sleep', 'cat', 'cp', 'id', 'nats-server', 'kubectl'],
   ...['sh', 'openssl', 'mkdir', 'rm', 'sed', 'tr', 'paste'],

@@ -1,5 +1,5 @@
 // Package troupe lets a Go test break the cluster that it runs on, wait for it, and keep its trace. The API server of the
-// test has to be that of Troupe: KUBEBUILDER_ASSETS=$(troupe envtest). The package needs nothing but the standard library.
+// test has to be that of Troupe: KUBEBUILDER_ASSETS=$(troupe test envtest). The package needs nothing but the standard library.
 package troupe
 
 import (
@@ -65,7 +65,7 @@ func (c *Cluster) SettledFor(ctx context.Context, quiet time.Duration) error {
 	return c.ask(ctx, map[string]any{"do": "settle", "quietMs": quiet.Milliseconds(), "withinMs": within.Milliseconds()}, nil)
 }
 
-// KeepTrace writes the run of the cluster until now to a file, for `troupe walk` and `troupe rerun`.
+// KeepTrace writes the run of the cluster until now to a file, for `troupe trace walk` and `troupe trace rerun`.
 func (c *Cluster) KeepTrace(ctx context.Context, path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -99,7 +99,7 @@ func (c *Cluster) TraceIfFailed(t TestingT, folder string) {
 			t.Logf("the trace is not kept: %v; stop the environment in t.Cleanup, and not in a defer", err)
 			return
 		}
-		t.Logf("see the run with `troupe walk %s`; `until 1h` goes to its end", path)
+		t.Logf("see the run with `troupe trace walk %s`; `until 1h` goes to its end", path)
 	})
 }
 
@@ -123,7 +123,7 @@ func (c *Cluster) ask(ctx context.Context, question any, answer any) error {
 		return err
 	}
 	if response.StatusCode == http.StatusNotFound {
-		return errors.New("this API server is not that of Troupe: set KUBEBUILDER_ASSETS=$(troupe envtest)")
+		return errors.New("this API server is not that of Troupe: set KUBEBUILDER_ASSETS=$(troupe test envtest)")
 	}
 	if response.StatusCode != http.StatusOK {
 		refusal := struct{ Message string }{Message: response.Status}

@@ -1,4 +1,4 @@
-/** `testController` of `troupe/testing`: the plans of `troupe test-controller`, for a reconcile function in virtual time. */
+/** `testController` of `troupe/testing`: the plans of `troupe test controller`, for a reconcile function in virtual time. */
 
 import { InputError } from '../../../deploy/input-error.ts';
 import { compareObjects, maskOf } from '../differences.ts';

@@ -1,4 +1,4 @@
-/** The changes that the page offers for a recorded run, each as `troupe whatif` takes it. */
+/** The changes that the page offers for a recorded run, each as `troupe trace whatif` takes it. */
 
 import type { OfferedButton } from '../../../deploy/faults/fault-buttons.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';

@@ -37,7 +37,7 @@ interface RunDifference {
   readonly after: RequestSum;
   /** How many other things happened at another time. */
   readonly moved: number;
-  /** The option of `troupe whatif`. */
+  /** The option of `troupe trace whatif`. */
   readonly option: string;
 }
 

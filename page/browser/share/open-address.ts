@@ -40,7 +40,7 @@ export async function openAddress(workerFile: string): Promise<void> {
   effect(() => void noteInputs(inputs.value));
   effect(goOn);
   effect(stayWithEarlier);
-  // Without one the page only needs its server: troupe outages has none.
+  // Without one the page only needs its server: troupe lab outages has none.
   if (!response.headers.has(onlineOnlyHeader)) navigator.serviceWorker?.register(releaseFile).catch(() => {});
 }
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the files of the site in the browser, so that it opens without a network. `troupe site` writes the release in front
+ * Keeps the files of the site in the browser, so that it opens without a network. `troupe generate site` writes the release in front
  * of this file, so each release has another file, and browsers install it.
  */
 

@@ -100,7 +100,7 @@ export function commandOf({ command, args, workload, image, stdin }: ContainerCo
   return isFile(name) && (shellImage.test(image) || !subcommands.has(name)) ? args : undefined;
 }
 
-/** Words that are more often subcommands of a program than commands: `troupe host`, `go test`. */
+/** Words that are more often subcommands of a program than commands: `troupe cluster join`, `go test`. */
 const subcommands: ReadonlySet<string> = new Set(['env', 'find', 'host', 'kill', 'sort', 'test']);
 
 /** Images of an operating system, whose program is a shell. */

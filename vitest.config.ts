@@ -23,7 +23,8 @@ class LongestFirst extends BaseSequencer {
 }
 
 /** In virtual time a busy machine only makes a test slower. This limit ends a test that hangs. */
-const hangLimits = { testTimeout: 1_200_000, hookTimeout: 1_200_000 };
+const hangLimitMs = 1_200_000;
+const hangLimits = { testTimeout: hangLimitMs, hookTimeout: hangLimitMs, expect: { poll: { timeout: hangLimitMs } } };
 
 export default defineConfig({
   plugins: [compiledSources()],

@@ -83,7 +83,7 @@ describe('troupe export', () => {
     );
     expect(output.err).toContain('run.json cannot be inferred');
     expect(output.err).toContain('cannot be read and written at once');
-    expect(output.err).toMatch(/more messages in that range than .*\n {4}fix: narrow it with --from/);
+    expect(output.err).toMatch(/more messages in that range than .*\n {4}fix: narrow it with --start/);
     expect(output.err).toMatch(/none\/run\.csv: cannot be written/);
     expect(output.out).toBe('');
     expect(existsSync(pathOf('run.mmd'))).toBe(false);

@@ -52,7 +52,7 @@ test('types choose messages, and the cluster stays whole', () => {
 test('a file that would be too large says which messages it lacks', () => {
   const { read, warnings } = exportPart({}, -1);
   const { lacks } = read<EmbeddedRunHead>('run="0"').run;
-  expect(lacks).toMatch(/^messages and transitions after \S+ are omitted.*--from \S+ for the next ones$/);
+  expect(lacks).toMatch(/^messages and transitions after \S+ are omitted.*--start \S+ for the next ones$/);
   expect(warnings).toEqual([lacks]);
 });
 

@@ -9,15 +9,15 @@ export type ClientName = (typeof clientNames)[number];
 export interface ClientSettings {
   /** The client whose settings apply where none are given. */
   like?: ClientName;
-  /** How long it waits for the response of each try. */
+  /** The timeout of each attempt. */
   timeout?: string;
   /** How often it repeats a request that has failed. */
   retries?: number;
   /** The longest pause before the first retry. Each further one is twice as long, and drawn between 0 and that. */
   backoff?: string;
-  /** How many connections without a request it keeps for each host. */
+  /** How many idle connections it keeps per host. */
   idleConnections?: number;
-  /** How long it keeps a connection without a request. */
+  /** How long it keeps an idle connection. */
   idleTimeout?: string;
   /** How many requests a connection has on average before it closes it. */
   requestsPerConnection?: number;

@@ -36,7 +36,7 @@ export interface ProgramWrite {
   bytes?: number;
   /** How much it adds. The default is 0. */
   bytesPerSecond?: number;
-  /** At this size it stops to add, as a cache does. A log is rotated instead. */
+  /** It stops growing at this size, like a cache. A log is rotated instead. */
   maxBytes?: number;
 }
 
@@ -153,7 +153,7 @@ export interface ContainerProgram {
   exitAfterMs?: number;
   /** The time after which it ends as the task of a Job or of a Helm hook, where `exitAfterMs` is not set. */
   taskMs?: number;
-  /** The CPU time after which it ends, as a task that computes with one thread. On a busy node this takes longer. */
+  /** The CPU time after which it exits, like a single-threaded computation. On a busy node this takes longer. */
   taskCpuMs?: number;
   exitCode?: number;
   /**
@@ -182,7 +182,7 @@ export interface ContainerProgram {
    * a variable of the container or a flag of its command (`--secret-name=tls`).
    */
   applies?: readonly object[];
-  /** It goes on if its pod lacks the right to make these objects. By default it ends with an error. */
+  /** It keeps running if its pod may not create these objects. By default it exits with an error. */
   mayBeRefused?: boolean;
   /** What it lists from the API with the rights of its pod, as monitoring agents do. The more objects, the more it costs. */
   lists?: readonly ProgramList[];
@@ -197,13 +197,13 @@ export interface ContainerProgram {
   /** It is a DNS server of the cluster, as CoreDNS: it answers by its Corefile and by what it reads from the API. */
   dnsServer?: DnsServerProgram;
   /**
-   * Whether all its look-ups come from one UDP port, as those of Envoy, nginx and Netty do. By default each has a new
+   * Whether all its lookups come from one UDP port, as those of Envoy, nginx and Netty do. By default each has a new
    * port, as with Go and the C library.
    */
   keepsDnsPort?: boolean;
   /** Whether it reads the token of its service account only at its start. By default it always has a valid one. */
   keepsToken?: boolean;
-  /** It is a driver of devices, if this word is in its command line: the public DRA example driver. */
+  /** It is a device driver if this word is in its command line: the public DRA example driver. */
   deviceDriver?: 'dra-example-kubeletplugin';
   /**
    * The address of a real process that answers its requests: `127.0.0.1:9443`, or only a port of this machine. Without a

@@ -33,7 +33,7 @@ export function parseGpus(text: string): NodeGpus | GpuMistake {
   if (!Object.hasOwn(gpuTypes, type)) {
     const names = Object.keys(gpuTypes);
     const close = closestWord(type, names);
-    const fix = close === undefined ? `types: ${names.join(', ')}` : `do you mean "${close}"?`;
+    const fix = close === undefined ? `types: ${names.join(', ')}` : `did you mean "${close}"?`;
     return { what: `there is no GPU type "${name}"`, fix };
   }
   if (count < 1 || count > maxCount)

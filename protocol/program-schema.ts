@@ -44,14 +44,14 @@ const time = (description: string): Schema => ({
 
 const clientSettings = object('Its own settings.', {
   like: { type: 'string', enum: clientNames, description: 'The client whose settings apply where none are given.' },
-  timeout: time('How long it waits for the response of each try.'),
-  retries: { ...whole('How often it repeats a request that has failed; 0 by default.'), maximum: 10_000 },
-  backoff: time('The longest pause before the first retry, doubled for each further one; 100ms by default.'),
-  idleConnections: whole('How many connections without a request it keeps for each host.'),
-  idleTimeout: time('How long it keeps a connection without a request.'),
+  timeout: time('The timeout of each attempt.'),
+  retries: { ...whole('How often it retries a failed request; 0 by default.'), maximum: 10_000 },
+  backoff: time('The maximum backoff before the first retry, doubled for each later one; 100ms by default.'),
+  idleConnections: whole('How many idle connections it keeps per host.'),
+  idleTimeout: time('How long it keeps an idle connection.'),
   requestsPerConnection: whole('How many requests a connection has on average before it is closed.', 1),
   maxAge: time('The age at which it closes a connection.'),
-  keepalive: time('How often it shows on an unused connection that it is there (TCP keepalive).'),
+  keepalive: time('The interval of TCP keepalives on an idle connection.'),
   http2: { type: 'boolean', description: 'Whether all requests to a host share one connection.' },
 } satisfies Fields<ClientSettings>);
 
@@ -72,8 +72,8 @@ const dependency = object(
     target: text('Host and port, as the program would write it.', 'redis-leader:6379'),
     onPath: text('Requests with this prefix make the call; all by default.'),
     host: text('The Host header, where the target is a proxy.', 'ledger'),
-    timeoutMs: amount('ms until a try of the call counts as failed; 1,000 by default.'),
-    client: clientSchema('How it keeps connections and repeats calls; go by default.'),
+    timeoutMs: amount('The timeout of each attempt in ms; 1,000 by default.'),
+    client: clientSchema('How it pools connections and retries calls; go by default.'),
     required: { type: 'boolean', description: 'Whether the answer fails when the call does; true by default.' },
   } satisfies Fields<ProgramDependency>,
   'target',
@@ -85,18 +85,18 @@ const write = object(
     to: text('A folder, in a volume or in the container; `log` is its output.', '/var/cache', 'log'),
     bytes: amount('What it has written when it has started; 0 by default.'),
     bytesPerSecond: amount('How much it adds; 0 by default.'),
-    maxBytes: amount('At this size it stops to add, as a cache does.'),
+    maxBytes: amount('It stops growing at this size, like a cache.'),
   } satisfies Fields<ProgramWrite>,
   'to',
 );
 
 const apiList = object(
-  'Objects that it lists again and again.',
+  'Objects that it lists periodically.',
   {
     resource: text('The resource, with its group.', 'pods', 'deployments.apps'),
     namespace: text('The namespace; all by default.'),
-    everyMs: amount('ms from an answer to the next request.'),
-    timeoutMs: amount('ms until a request counts as failed; 60,000 by default.'),
+    everyMs: amount('The time from a response to the next request, in ms.'),
+    timeoutMs: amount('The timeout of a request in ms; 60,000 by default.'),
   } satisfies Fields<ProgramList>,
   'resource',
   'everyMs',
@@ -110,7 +110,7 @@ const routing = object('How an ingress controller or a mesh proxy gets its route
   ),
   needsEndpoints: {
     type: 'boolean',
-    description: 'After its start it loads no route while a Service has no endpoints, as linkerd before 1.0.',
+    description: 'At startup it loads no routes while a Service has no endpoints, like linkerd before 1.0.',
   },
 } satisfies Fields<ProxyRouting>);
 
@@ -140,7 +140,7 @@ const reply = object(
   {
     match: text('Words that the command line contains, in this order.', 'psql -c', 'rabbitmqctl status'),
     output: { type: 'string', description: 'What it prints.' },
-    errors: { type: 'string', description: 'What it prints as errors.' },
+    errors: { type: 'string', description: 'What it prints to stderr.' },
     exitCode: whole('Its exit code; 0 by default.'),
     afterMs: amount('The time that it takes, in ms.'),
   } satisfies Fields<CommandReply>,
@@ -163,14 +163,14 @@ export const programSchema = object('What the program in an image does; everythi
   startupCpuMs: amount('CPU time that it needs for that; by default a fifth of it.'),
   ports: list(whole('A port.', 1), 'The ports it listens on; by default the declared ones.'),
   defaultPorts: list(whole('A port.', 1), 'The ports it listens on if the container declares none.'),
-  latencyMs: amount('Mean time of an answer without CPU work and calls; 5 by default.'),
+  latencyMs: amount('Mean latency, not counting CPU work and calls; 5 by default.'),
   cpuMsPerRequest: amount('CPU time of a request in core-milliseconds; 1 by default.'),
   idleCpuMilli: amount('Millicores used while idle; 1 by default.'),
   memoryBytes: amount('The memory it uses.'),
   memoryBytesPerRequest: amount('The memory of a request until it is answered.'),
   memoryGrowthBytesPerSecond: amount('A memory leak.'),
   processes: whole('Its processes and threads; 10 by default.', 1),
-  processGrowthPerSecond: amount('Processes that it starts each second, as a fork bomb.'),
+  processGrowthPerSecond: amount('Processes that it starts each second, like a fork bomb.'),
   writes: list(write, 'What it writes to disk; by default too little to count.'),
   onFullDisk: {
     type: 'string',
@@ -179,23 +179,22 @@ export const programSchema = object('What the program in an image does; everythi
   },
   errorRate: { type: 'number', minimum: 0, maximum: 1, description: 'Share of requests answered with 500.' },
   concurrency: whole('How many requests it handles at once; others wait.', 1),
-  exitAfterMs: amount('Time after which it ends by itself.'),
-  taskMs: amount('Time after which it ends as the task of a Job or of a Helm hook.'),
-  taskCpuMs: amount('CPU time after which it ends, as a task that computes with one thread.'),
+  exitAfterMs: amount('Time after which it exits.'),
+  taskMs: amount('Time after which it exits when it runs in a Job or a Helm hook.'),
+  taskCpuMs: amount('CPU time after which it exits, like a single-threaded computation.'),
   exitCode: whole('Its exit code; 0 by default.'),
   keepsConnections: {
     type: 'boolean',
-    description:
-      'Whether it goes on serving open connections after SIGTERM; by default it closes those without a request.',
+    description: 'Whether it keeps serving open connections after SIGTERM; by default it closes idle ones.',
   },
   closesConnections: {
     type: 'boolean',
     description: 'Whether it closes each connection after one response; by default its clients decide.',
   },
-  shutdownMs: amount('Time from SIGTERM to its end; 10 by default.'),
+  shutdownMs: amount('Time from SIGTERM until it exits; 10 by default.'),
   failProbes: list(failingProbe, 'Periods in which probes fail.'),
   dependencies: list(dependency, 'The Services it calls while it answers.'),
-  lists: list(apiList, 'What it lists from the API again and again, as monitoring agents do.'),
+  lists: list(apiList, 'What it polls from the API, as monitoring agents do.'),
   ingressController: {
     type: 'string',
     enum: ingressControllers,
@@ -207,15 +206,15 @@ export const programSchema = object('What the program in an image does; everythi
     description: 'It passes requests on to the Service that their Host header names, as this proxy does.',
   },
   routing,
-  dnsServer: object('It is a DNS server of the cluster, as CoreDNS.', {
+  dnsServer: object('It is a DNS server of the cluster, like CoreDNS.', {
     cpuMsPerQuery: amount('CPU time of a query; 0.056 by default.'),
-    forwardLatencyMs: amount('How long the servers take that it asks for names outside of the cluster; 10 by default.'),
+    forwardLatencyMs: amount('The latency of the upstream servers for names outside the cluster; 10 by default.'),
     memoryBytesPerQuery: amount('Memory of a query until it is answered; 8,000 by default.'),
-    expireMs: amount('How long it knows the names of the cluster while the API does not answer; for ever by default.'),
+    expireMs: amount('How long it serves cluster names while the API is down; forever by default.'),
   } satisfies Fields<DnsServerProgram>),
   keepsDnsPort: {
     type: 'boolean',
-    description: 'Whether all its look-ups come from one UDP port, as with Envoy; by default each has a new one.',
+    description: 'Whether all its lookups come from one UDP port, as with Envoy; by default each has a new one.',
   },
   keepsToken: {
     type: 'boolean',
@@ -224,17 +223,17 @@ export const programSchema = object('What the program in an image does; everythi
   deviceDriver: {
     type: 'string',
     enum: ['dra-example-kubeletplugin'],
-    description: 'It is a driver of devices, if this word is in its command line.',
+    description: 'It is a device driver if this word is in its command line.',
   },
   forward: text('The address of a real process that answers, in a live cluster.', '127.0.0.1:9443'),
   says: list(logLine, 'Lines of its log.'),
   replies: list(pathReply, 'What it answers on some paths. The first match counts.'),
-  commands: list(reply, 'What commands answer that somebody runs in the container.'),
+  commands: list(reply, 'The results of commands that are run in the container.'),
   files: {
     type: 'object',
     additionalProperties: { type: 'string' },
     description: 'The text files of the image, by absolute path.',
   },
   applies: list({ type: 'object' }, 'Objects that it applies to the cluster when it has started.'),
-  mayBeRefused: { type: 'boolean', description: 'It goes on if its pod lacks the right to make these objects.' },
+  mayBeRefused: { type: 'boolean', description: 'It keeps running if its pod is not allowed to create them.' },
 } satisfies Fields<ContainerProgram>);

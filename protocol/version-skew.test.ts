@@ -27,7 +27,7 @@ test('a version can be written as in kubectl version, and an unknown one is refu
     undefined,
   ]);
   expect(explainVersion('1.19')).toEqual({
-    what: '"1.19" is no version that is known here',
+    what: '"1.19" is not a known version',
     fix: 'write one from 1.20 to 1.36',
   });
   expect(explainVersion(1.3).fix).toBe('write it in quotes: "1.30"');

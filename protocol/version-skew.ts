@@ -24,7 +24,7 @@ export function skewProblems(versions: ComponentVersions): string[] {
   const [oldest = '', newest = ''] = [servers.reduce(olderOf), servers.reduce((a, b) => (olderOf(a, b) === a ? b : a))];
   const problems: string[] = [];
   if (minorOf(newest) - minorOf(oldest) > 1)
-    problems.push(`kube-apiserver ${newest} cannot run beside ${oldest}: they may be one minor version apart`);
+    problems.push(`kube-apiserver ${newest} cannot run beside ${oldest}: they may be at most one minor version apart`);
   const check = (component: keyof ComponentVersions, mayLag: (version: string) => number) => {
     for (const [place, version] of Object.entries(versions[component])) {
       const lag = minorOf(newest) - minorOf(version);

@@ -49,7 +49,7 @@ export function explainVersion(given: unknown): { readonly what: string; readonl
   // YAML reads 1.30 as the number 1.3.
   const full = typeof given === 'number' ? versions.find((version) => version === `${given}0`) : undefined;
   const fix = full === undefined ? `write one from ${known}` : `write it in quotes: "${full}"`;
-  return { what: `${JSON.stringify(given)} is no version that is known here`, fix };
+  return { what: `${JSON.stringify(given)} is not a known version`, fix };
 }
 
 /** A default of a component that a version has changed. */

@@ -30,7 +30,7 @@ export async function soak(args: string[]): Promise<number> {
   try {
     const { values } = parseArgs({ args, options });
     const minutes = Number(values.minutes);
-    if (!Number.isInteger(minutes) || minutes < 1) throw new Error(`--minutes ${values.minutes} is no whole number`);
+    if (!Number.isInteger(minutes) || minutes < 1) throw new Error(`--minutes ${values.minutes} is not a whole number`);
     if (values['in-namespace'] !== true) return await enterNamespaces(args, values.seed);
     return await runInNamespace(minutes, values.seed, values.folder);
   } catch (error) {

@@ -98,7 +98,7 @@ export class TestControl {
     for (const { fault, words, touched } of healed) {
       if (!('client' in fault) || (touched > 0 && clients.some((one) => isClient(fault.client, one)))) continue;
       const names = [...new Set(clients.flatMap(({ user, userAgent }) => [user, userAgent.split('/')[0] ?? '']))];
-      throw new Error(`${words}: it is ended, and has affected nothing; the clients are ${names.join(', ')}`);
+      throw new Error(`${words}: it has ended without any effect; the clients are ${names.join(', ')}`);
     }
   }
 

@@ -16,7 +16,7 @@ These are all the flags that Troupe's components accept. Set them under \`cluste
 troupe run guestbook --set kube-controller-manager.node-monitor-grace-period=20s
 \`\`\`
 
-The defaults are those of the newest Kubernetes version; [Upgrades](../concepts/upgrades.md) lists where older versions differ. An unknown flag is an error. Durations are written as in Go (\`1m30s\`), lists as \`a,b\` and maps as \`cpu=100m,memory=1Gi\`, or as YAML.
+The defaults are those of the newest Kubernetes version. An unknown flag is an error. Durations are written as in Go (\`1m30s\`), lists as \`a,b\` and maps as \`cpu=100m,memory=1Gi\`, or as YAML.
 `;
 
 function formatDefault({ fallback, write }: Flag<unknown>): string {

@@ -86,7 +86,7 @@ function shapeFaults(state: AnyStateNode): string[] {
 function descriptorFaults(descriptor: string): string[] {
   const stem = descriptor.endsWith('.*') ? descriptor.slice(0, -2) : descriptor;
   if (descriptor === '*' || !stem.includes('*')) return [];
-  return [`the event "${descriptor}" is no wildcard XState knows; write "*", or end with ".*"`];
+  return [`the event "${descriptor}" is not a wildcard that XState knows; write "*", or end with ".*"`];
 }
 
 function transitionFaults(machine: AnyStateMachine, { guard, actions }: TransitionConfig): string[] {

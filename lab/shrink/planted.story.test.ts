@@ -2,7 +2,7 @@
  * A story that is not made for any bug reveals all planted ones, and can be shrunk to few faults.
  *
  * That takes minutes, so only one is tried here. To try those whose description matches, with a line for each, run
- * `PLANTED=. npx vitest run --project troupe lab/shrink/planted.test.ts --disable-console-intercept`.
+ * `PLANTED=. npx vitest run lab/shrink/planted.story.test.ts --disable-console-intercept`.
  */
 
 import { expect, test } from 'vitest';

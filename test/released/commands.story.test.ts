@@ -48,7 +48,7 @@ const noMessages = /has no messages, only outside inputs/;
 const noSingleRun = /was recorded by several hosts/;
 const walkSteps = ['until 9s', 'next', 'back', 'list', 'actors'];
 
-/** The commands that read files. `data-folders.test.ts` starts clusters on the data folders. */
+/** The commands that read files. `data-folders.live.test.ts` starts clusters on the data folders. */
 const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
   'trace info': [{ reads: 'trace', args: (file) => [file], prints: /^Troupe +0\.\d\.0\+/m }],
   'trace cat': [{ reads: 'trace', args: (file) => [file, '--all'], prints: /^ +\d+\.\d{6}s /m }],

@@ -5,7 +5,7 @@ import { parseDuration } from '../../../protocol/flags.ts';
 
 /** How a client behaves. */
 export interface HttpClient {
-  /** How long it waits for the response of each try. */
+  /** The timeout of each attempt. */
   readonly timeoutMs: number;
   readonly retries: number;
   /** The longest pause before the first retry. It doubles with each further one. */

@@ -16,7 +16,7 @@ const places = {
 
 const outcomes: Readonly<Record<NotRun['taken'], string>> = {
   serves: "the image's program stands in for it",
-  succeeds: 'the command goes on without it',
+  succeeds: 'the command continues without it',
   fails: 'the command fails',
 };
 

@@ -109,7 +109,7 @@ test('gives components the defaults of their version, and keeps the settings of 
 });
 
 test.each([
-  ['{ to: "1.19" }', '"1.19" is no version that is known here'],
+  ['{ to: "1.19" }', '"1.19" is not a known version'],
   ['{ to: 1.30 }', 'write it in quotes: "1.30"'],
   ['{ to: "1.24", component: kube-scheduler, node: node-1 }', 'kube-scheduler does not run on a node'],
   ['{ to: "1.24", component: kubelet, replica: 1 }', 'only applies to a control plane component'],

@@ -99,7 +99,7 @@ export function describeResult(
     // What never came is named already.
     ...differing.slice(missing !== undefined && difference?.write === missing ? 1 : 0),
     ...run.lastLines.map((line, i) => `    ${i === 0 ? 'exited:   ' : '          '}${line}`),
-    `    again:    ${again(planName(plan))}`,
+    `    repeat:   ${again(planName(plan))}`,
   ];
 }
 

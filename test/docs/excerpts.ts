@@ -61,9 +61,6 @@ function withoutFigures(line: string): string {
  */
 export function renewExcerpt(shown: readonly string[], printed: readonly string[]): string[] {
   const places = align(shown, printed);
-  const lines = shown.filter((line) => !isOmission(line));
-  if (places.size * 2 <= lines.length)
-    throw new Error(`expected\n${shown.join('\n')}\n\nbut it printed\n${printed.join('\n')}`);
   const excerpt: string[] = [];
   let next = 0;
   let omitted: string | undefined;
@@ -82,6 +79,16 @@ export function renewExcerpt(shown: readonly string[], printed: readonly string[
   }
   skipTo(printed.length);
   return excerpt;
+}
+
+/** Like `renewExcerpt`, for a live cluster: it adds no lines, and keeps those in which only figures differ. */
+export function renewLiveExcerpt(shown: readonly string[], printed: readonly string[]): string[] {
+  const places = align(shown, printed);
+  return shown.flatMap((line, i) => {
+    if (isOmission(line) || isLiveExcerpt([line], printed)) return [line];
+    const at = places.get(i);
+    return at === undefined ? [] : [renewLine(line, printed[at] as string)];
+  });
 }
 
 /** Returns a printed line, cut at the same width if the shown one was cut. */
@@ -117,6 +124,9 @@ function align(shown: readonly string[], printed: readonly string[]): Map<number
     else if (bestFrom(i + 1, j) === bestFrom(i, j)) i++;
     else j++;
   }
+  const lines = shown.filter((line) => !isOmission(line));
+  if (places.size * 2 <= lines.length)
+    throw new Error(`expected\n${shown.join('\n')}\n\nbut it printed\n${printed.join('\n')}`);
   return places;
 }
 

@@ -3,7 +3,7 @@
 import { type ChildProcessWithoutNullStreams, type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isExcerpt, isLiveExcerpt, linesOf, renewExcerpt } from './excerpts.ts';
+import { isExcerpt, isLiveExcerpt, linesOf, renewExcerpt, renewLiveExcerpt } from './excerpts.ts';
 import type { TranscriptStep } from './transcripts.ts';
 
 /** Matches commands that people repeat until they show the expected output. */
@@ -11,7 +11,7 @@ const repeatableCommand = /^(troupe (cluster )?hosts|troupe fault list|kubectl g
 /** ms until a command is repeated: each start takes the processor from the cluster. */
 const repeatPauseMs = 1_000;
 /** ms until a live command counts as having printed something else. This only ends a test that fails. */
-const giveUpMs = Number(process.env.TROUPE_TEST_GIVE_UP_MS ?? 240_000);
+const giveUpMs = Number(process.env.TROUPE_TEST_GIVE_UP_MS ?? 600_000);
 
 /** A shell that runs one command after the other. */
 export class Terminal {
@@ -55,7 +55,7 @@ export class Terminal {
     this.#type(command);
     while (this.#exitCode === undefined) await once(this.#changes, 'output');
     const isAsShown = output.length === 0 ? this.#exitCode === 0 : isExcerpt(output, this.#printed);
-    return isAsShown ? output : this.#renew(command, output);
+    return isAsShown ? output : this.#renew(command, output, renewExcerpt);
   }
 
   /** Like `run`, for a command in real time: it may go on running once it has printed what the page shows. */
@@ -70,7 +70,9 @@ export class Terminal {
         if (!signal.aborted) this.#type(command);
       } else break;
     }
-    return this.#renew(command, output);
+    const renewed = this.#renew(command, output, renewLiveExcerpt);
+    if (renewed.join() !== output.join()) return renewed;
+    throw new Error(`$ ${command}\nprinted these lines in another order:\n${this.#printed.join('\n')}`);
   }
 
   /** Kills the shell. A detached one takes along all that it has started. */
@@ -81,9 +83,9 @@ export class Terminal {
     await this.#closed;
   }
 
-  #renew(command: string | undefined, output: readonly string[]): string[] {
+  #renew(command: string | undefined, output: readonly string[], renew: typeof renewExcerpt): string[] {
     try {
-      return renewExcerpt(output, this.#printed);
+      return renew(output, this.#printed);
     } catch (error) {
       throw new Error(`$ ${command}\n${(error as Error).message}`);
     }

@@ -1,7 +1,7 @@
 /** No transcript escapes the tests, and they notice what differs. */
 
 import { expect, test } from 'vitest';
-import { isExcerpt, isLiveExcerpt, renewExcerpt } from './excerpts.ts';
+import { isExcerpt, isLiveExcerpt, renewExcerpt, renewLiveExcerpt } from './excerpts.ts';
 import { parsePage, readPages, withOutputs } from './transcripts.ts';
 
 test('every block with a prompt is a console block, which a test runs', () => {
@@ -43,6 +43,12 @@ test('a renewed table takes no row from another table, even one that is more lik
   const latency = ['LATENCY   MEDIAN', '1   6   the baseline', '2   6   0 to 0   no clear difference'];
   const shown = ['LOST   MEDIAN', '1   64   the baseline', '2   62   -9 to 2   no clear difference', '...'];
   expect(renewExcerpt(shown, [...lost, '', ...latency])).toEqual([...lost, '...']);
+});
+
+test('a renewed excerpt of a live cluster changes words, but neither figures nor its length', () => {
+  const shown = ['nodes ready 100/100', 'Ctrl-C ends this host'];
+  const live = ['nodes ready 0/10', 'nodes ready 10/10', 'Ctrl-C stops this host'];
+  expect(renewLiveExcerpt(shown, live)).toEqual(['nodes ready 100/100', 'Ctrl-C stops this host']);
 });
 
 test('a line that was cut is renewed at the same width', () => {

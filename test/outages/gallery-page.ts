@@ -77,7 +77,7 @@ function section(entry: GalleryEntry): string[] {
   ];
   return [
     `### ${titleOf(entry)}`,
-    `[${by}, ${date}](${source}). \`troupe lab outages ${name}\` runs [the story](../experiments/outages/${name}.yaml).`,
+    `[${by}, ${date}](${source}). \`troupe lab outages ${name}\` runs [the story](../../experiments/outages/${name}.yaml).`,
     story.about,
     `<img src="outages/${name}.svg" width="480" alt="${impact}">`,
     steps.map(({ atMs, text }, i) => `${i + 1}. ${formatElapsed(atMs).slice(0, -2)} ${text}`).join('\n'),

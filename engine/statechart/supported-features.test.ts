@@ -20,7 +20,7 @@ const refused: Record<string, [object, RegExp]> = {
   'an async action': [{ entry: async () => {} }, /"entry" is async.*self\.request/],
   'an async assign': [{ entry: assign({ a: async () => 1 }) }, /"assign" is async/],
   'an async guard': [{ always: { guard: async () => true, actions: 'known' } }, /a promise always passes/],
-  'a wildcard in the middle': [{ on: { 'pod.*.changed': {} } }, /"pod\.\*\.changed" is no wildcard/],
+  'a wildcard in the middle': [{ on: { 'pod.*.changed': {} } }, /"pod\.\*\.changed" is not a wildcard/],
   'two states of one id': [{ id: 'm' }, /two states have the id "m"/],
   'a parallel state without regions': [{ type: 'parallel', states: {} }, /needs regions/],
 };

@@ -210,6 +210,8 @@ describe('a trace of several hosts', () => {
     ]);
     const long = await troupe('export', copy, '--as', 'csv');
     expect(long.out).toContain(',"{""omittedCharacters"":40000}",');
-    expect(long.err).toMatch(/the content of \d+ records is too long for a spreadsheet and was omitted; --format jsonl/);
+    expect(long.err).toMatch(
+      /the content of \d+ records is too long for a spreadsheet and was omitted; --format jsonl/,
+    );
   });
 });

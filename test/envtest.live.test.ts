@@ -161,7 +161,7 @@ test('a fault that meets nobody is no fault', async () => {
   await expect(begin('crash master.schedular.0')).rejects.toThrow(/nothing is running at master\.schedular\.0/);
   const { id } = await begin('freeze manager --resource pods');
   const end = { do: 'heal', ids: [id] };
-  await expect(admin.create('/troupe/control', end)).rejects.toThrow(/has affected nothing; the clients are admin/);
+  await expect(admin.create('/troupe/control', end)).rejects.toThrow(/without any effect; the clients are admin/);
 });
 
 test('a mistake in a fault is named with its fix', async () => {

@@ -5,7 +5,7 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -144,6 +144,8 @@ export class NatsServer {
   /** Suspends its process (SIGSTOP): its connections stay open, but nothing is processed. */
   pause(): void {
     process.kill(this.pid, 'SIGSTOP');
+    // The signal takes effect only when a thread gets the processor. Until then, the others can still reply.
+    while (hasRunningThread(this.pid));
   }
 
   resume(): void {
@@ -227,4 +229,13 @@ function listens(port: number): Promise<boolean> {
     socket.once('error', () => tell(false));
     socket.setTimeout(1000, () => tell(false));
   });
+}
+
+/** Returns whether a process has a thread that is not stopped. Only Linux tells. */
+function hasRunningThread(pid: number): boolean {
+  const threads = `/proc/${pid}/task`;
+  return (
+    existsSync(threads) &&
+    readdirSync(threads).some((id) => /^State:\s+[RSD]/m.test(readFileSync(join(threads, id, 'status'), 'utf8')))
+  );
 }

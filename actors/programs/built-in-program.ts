@@ -82,8 +82,6 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   readonly startedAt: number;
   readonly isDiskFull: boolean;
 
-  /** Listens on one more port, for clients that open a connection. */
-  listen(port: number): void;
   /** Hands a request to the other programs of the process. Returns false if none of them serves requests. */
   passOn(request: ServedRequest): boolean;
   /** Answers a request with any payload, such as a reset or the response of another server. */

@@ -93,6 +93,8 @@ export interface Process<State = unknown, Note = unknown> {
   /** Writes a line to the container's log. */
   log(line: string, stream?: 'stdout' | 'stderr'): void;
 
+  /** Opens a port for HTTP, in addition to those of the image. If another container has it, the process exits with 1. */
+  listen(port: number): void;
   /** Answers a request, in `onRequest` or in any later handler. */
   respond(request: HttpRequest, response?: HttpResponse): void;
   /** Calls another server through the pod's network. `onResponse` gets the result. */

@@ -79,6 +79,10 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       const text = typeof line === 'object' ? JSON.stringify(line) : String(line);
       perform(() => logLines(process, text, stream));
     },
+    listen(port) {
+      checkPort(port);
+      perform(() => process.listen(port));
+    },
     respond(request, response = {}) {
       check(
         typeof request?.id === 'number',
@@ -175,6 +179,10 @@ function check(isRight: boolean, what: string, value: unknown, wanted: string): 
   if (isRight) return;
   const shown = typeof value === 'string' || typeof value === 'object' ? JSON.stringify(value) : String(value);
   throw new Error(`${what} must be ${wanted}, not ${shown.slice(0, 100)}`);
+}
+
+function checkPort(port: number): void {
+  check(Number.isInteger(port) && port >= 1 && port <= 65_535, 'a port', port, 'from 1 to 65535');
 }
 
 function checkMs(ms: number, what: string): void {

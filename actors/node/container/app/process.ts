@@ -189,7 +189,7 @@ export function openPort(self: AppContainerSelf, port: number): void {
 export function closePorts(kernel: Kernel): void {
   const { self } = kernel;
   const { input, plan, ended } = self.state;
-  if (plan === undefined || plan.ports.length === 0) return;
+  if (plan === undefined || (plan.ports.length === 0 && self.state.listeners === undefined)) return;
   const body: PortClose['body'] = { container: input.config.name };
   if (ended === undefined) self.state.isStopping = true;
   // A DNS server goes on to serve for a while.

@@ -70,7 +70,7 @@ const connectionRefused: Payload = { kind: 'reset', reason: 'refused' };
 
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
 function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
-  if (connection === undefined) return state.plan?.ports.includes(dst.port) === true;
+  if (connection === undefined) return state.plan?.ports.includes(dst.port) || state.listeners?.has(dst.port) === true;
   return connection.process === state.input.containerId && !state.accepted?.closed.has(flow);
 }
 

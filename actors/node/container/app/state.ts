@@ -184,6 +184,8 @@ export interface AppContainerState {
   reportedWorkBytes: number;
   queue: ServedRequest[];
   requestCount: number;
+  /** The ports that programs have opened by themselves. */
+  listeners?: Map<number, { program: string }>;
   /** The requests that a program holds, by their numbers. */
   held?: Map<number, ServedRequest>;
   /** Its calls to others, by the number of their present try. */

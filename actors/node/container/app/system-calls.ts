@@ -21,12 +21,13 @@ import { beginWork, setIdleLoad } from './cpu.ts';
 import * as writes from './file-writes.ts';
 import { filePaths, readContainerFile } from './files.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
+import { listen } from './listeners.ts';
 import { logOutput, writeLogLine } from './log.ts';
 import { enforceMemoryLimit, memoryBytes, reportWorkMemory } from './memory.ts';
 import { dropCall, startCall } from './outgoing-calls.ts';
 import { failsProbe } from './probes.ts';
 import { readProcFile } from './proc-files.ts';
-import { becomeProgram, endCommand, openPort } from './process.ts';
+import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
@@ -125,7 +126,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     sendResponse(this, request, status, payload);
   }
   listen(port: number) {
-    openPort(this.self, port);
+    listen(this.self, port, this.program.name);
   }
   passOn(request: ServedRequest) {
     return passOn(this, request);

@@ -8,6 +8,7 @@ import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { ObjectList, WriteOptions } from '../../protocol/messages/api.ts';
 import type { CommandAnswer, ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../protocol/messages/cri.ts';
+import type { DnsQuestion } from '../../protocol/messages/dns-records.ts';
 import type { InformerChanged, InformerInput } from '../../protocol/messages/informer.ts';
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
 import type { AttachRun, LogLine } from '../../protocol/messages/streaming.ts';
@@ -43,6 +44,7 @@ export interface CallAddress {
   waitsForResolver?: boolean;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
+  question?: DnsQuestion;
   /** The Host header, if it is not `host`. */
   hostHeader?: string;
   /** The whole request, if it is more than a GET of the path. */

@@ -6,6 +6,7 @@
 import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
+import type { DnsResponse } from './dns-records.ts';
 import type { ContainerConfig, PodNames, RuntimeContainerState } from './cri.ts';
 import type { LogLine } from './streaming.ts';
 
@@ -86,6 +87,8 @@ export interface CommandAnswer {
   /** The whole name that was found, its addresses, the status and text of a page, or the error; of DNS with its code. */
   name?: string;
   addresses?: readonly string[];
+  /** The response to a DNS question. */
+  dns?: DnsResponse;
   status?: number;
   text?: string;
   failure?: 'unknown-name' | 'refused' | 'unreachable' | 'timeout' | 'no-port';

@@ -2,6 +2,7 @@
 
 import type { NetworkPolicyEgressRule } from 'kubernetes-types/networking/v1.js';
 import type { Message } from '../message.ts';
+import type { DnsQuestion, DnsResponse } from './dns-records.ts';
 import type { Labels } from '../objects.ts';
 import type { TlsExpectation } from './egress.ts';
 
@@ -267,6 +268,8 @@ export interface DnsQueries {
   packets?: number;
   /** The local port of a program that keeps one socket for all look-ups. By default each try has a new one. */
   port?: number;
+  /** The one type of records that a tool such as `dig` asks for. The reply then has the whole `response`. */
+  question?: DnsQuestion;
 }
 
 /**
@@ -288,6 +291,7 @@ export type NameResolved = Message<
     services?: readonly ServiceRecord[];
     ttlSeconds: number;
     packets?: number;
+    response?: DnsResponse;
   }
 >;
 /**
@@ -300,6 +304,7 @@ export type NameRefused = Message<
     name: string;
     code: 'NXDOMAIN' | 'SERVFAIL' | 'NOERROR' | 'REFUSED' | 'UNREACHABLE';
     packets?: number;
+    response?: DnsResponse;
     /** The cluster has DNS servers of its own. Clients outside reach them by any node. */
     isInPods?: true;
   }

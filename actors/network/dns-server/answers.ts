@@ -12,6 +12,7 @@ import { clusterFirstDns } from '../resolver/pod-dns.ts';
 import { makeResolver } from '../resolver/resolv-conf.ts';
 import { dropOldest, forgetName, isCached, type OutsideCache } from './outside-answers.ts';
 import { type DnsAnswer, type DnsZone, type EmptyAnswerReason, type LookupResult, resolveNames } from './records.ts';
+import { answerQuestion } from './typed-answers.ts';
 
 /** What a DNS server knows. */
 export interface DnsKnowledge {
@@ -87,7 +88,14 @@ export function prepareReply(
   const { name, type, types = type === 'SRV' ? 1 : 2 } = body;
   const names = body.names ?? namesInNamespace(body, rules.domain);
   const outsideNames: string[] = [];
-  const result = resolveNames(zoneOf(server, rules, { asked: name, names, nowMs }, outsideNames), names, type);
+  const zone = zoneOf(server, rules, { asked: name, names, nowMs }, outsideNames);
+  const response =
+    body.question &&
+    answerQuestion({ ...zone, ttl: rules.ttl, allServices: [...server.services.objects.values()] }, names, body.question.type);
+  const result: LookupResult =
+    response === undefined
+      ? resolveNames(zone, names, type)
+      : { answer: response.code === 'NOERROR' ? { name: response.name, addresses: [] } : response.code as EmptyAnswerReason, tried: names.indexOf(response.name) + 1 };
   const answered = answeredQueries({ ...body, types }, rules.isAutopath === true ? 1 : result.tried);
   const { packets } = answered;
   const { count, waitMs, failure } = forwardQueries(server, rules, outsideNames, types);
@@ -95,6 +103,7 @@ export function prepareReply(
     failure === undefined
       ? replyOf(name, result, rules.ttl, packets)
       : { type: 'name.refused', body: { name, code: failure, packets } };
+  if (response !== undefined && failure === undefined) reply.body.response = response;
   // The resolver asks for the next name when it has the answer for the last one.
   const thenMs = (answered.names - 1) * roundTripMs + waitMs;
   return { reply, queries: answered.queries, waitMs: thenMs, forwarded: count };

@@ -30,7 +30,7 @@ export type EmptyAnswerReason = 'NXDOMAIN' | 'NOERROR' | 'SERVFAIL' | 'REFUSED';
 type RecordType = 'A' | 'SRV';
 
 /** The maximum number of ExternalNames to follow, in case they refer to each other. */
-const aliasesMax = 8;
+export const aliasesMax = 8;
 
 /** The result of a look-up, and how many of its names were tried. */
 export interface LookupResult {
@@ -51,7 +51,8 @@ export function resolveNames(zone: DnsZone, names: readonly string[], type: Reco
   return { answer, tried };
 }
 
-function lookUp(zone: DnsZone, name: string, type: RecordType, aliases: number): DnsAnswer | EmptyAnswerReason {
+/** Returns the records of one absolute name. `aliases` counts the ExternalNames that have led to it. */
+export function lookUp(zone: DnsZone, name: string, type: RecordType, aliases: number): DnsAnswer | EmptyAnswerReason {
   if (!isInZone(name, zone.domain)) return lookUpOutside(zone, name, type);
   if (zone.isUnsynced === true) return 'SERVFAIL';
   const answer = () => lookUpInZone(zone, name, type, aliases);
@@ -66,11 +67,18 @@ function lookUpInZone(zone: DnsZone, name: string, type: RecordType, aliases: nu
   const service = zone.service(question.namespace, question.service);
   if (service === undefined) return 'NXDOMAIN';
   if (service.spec.type === 'ExternalName') {
-    const target = service.spec.externalName ?? '';
-    if (isAddress(target)) return makeAnswer(name, [target]);
-    return aliases < aliasesMax ? lookUp(zone, target.replace(/\.$/, ''), type, aliases + 1) : 'NXDOMAIN';
+    const target = aliasOf(zone, name);
+    return target !== undefined && aliases < aliasesMax ? lookUp(zone, target, type, aliases + 1) : 'NXDOMAIN';
   }
   return type === 'SRV' ? lookUpPorts(zone, name, question, service) : lookUpAddresses(zone, name, question, service);
+}
+
+/** Returns the target of an ExternalName Service. CoreDNS ignores one that looks like an address. */
+export function aliasOf(zone: DnsZone, name: string): string | undefined {
+  const question = parseName(name, zone.domain);
+  const spec = question?.about === 'service' ? zone.service(question.namespace, question.service)?.spec : undefined;
+  const target = spec?.type === 'ExternalName' ? (spec.externalName ?? '') : undefined;
+  return target === undefined || isAddress(target) ? undefined : target.replace(/\.$/, '');
 }
 
 function lookUpOutside(zone: DnsZone, name: string, type: RecordType): DnsAnswer | EmptyAnswerReason {
@@ -82,7 +90,7 @@ function lookUpOutside(zone: DnsZone, name: string, type: RecordType): DnsAnswer
 function lookUpAddresses(
   zone: DnsZone,
   name: string,
-  question: DnsQuestion,
+  question: ZoneName,
   service: Service,
 ): DnsAnswer | EmptyAnswerReason {
   if (question.about === 'pod' || question.about === 'port') return 'NOERROR';
@@ -93,7 +101,7 @@ function lookUpAddresses(
   }
   const endpoints = zone.slices(question.namespace, question.service).flatMap(readyEndpoints);
   if (question.about === 'service')
-    return endpoints.length === 0 ? 'NOERROR' : makeAnswer(name, addressesOf(endpoints));
+    return endpoints.length === 0 ? 'NXDOMAIN' : makeAnswer(name, addressesOf(endpoints));
   const named = endpoints.filter((endpoint) => hostnameOf(endpoint) === question.hostname);
   return named.length === 0 ? 'NXDOMAIN' : makeAnswer(name, addressesOf(named));
 }
@@ -101,28 +109,32 @@ function lookUpAddresses(
 function lookUpPorts(
   zone: DnsZone,
   name: string,
-  question: DnsQuestion,
+  question: ZoneName,
   service: Service,
 ): DnsAnswer | EmptyAnswerReason {
-  if (question.about !== 'port' && question.about !== 'service') return 'NOERROR';
+  if (question.about === 'pod') return 'NOERROR';
   const base = `${service.metadata.name}.${service.metadata.namespace ?? ''}.svc.${zone.domain}`;
   const isRequested = (port: { name?: string; protocol?: string }) =>
-    question.about === 'service' ||
+    question.about !== 'port' ||
     (port.name === question.port && (port.protocol ?? 'TCP').toLowerCase() === question.protocol);
   const records =
-    service.spec.clusterIP === 'None'
+    service.spec.clusterIP === 'None' || question.about === 'endpoint'
       ? zone.slices(question.namespace, question.service).flatMap((slice) => {
-          const targets = new Set(readyEndpoints(slice).map((endpoint) => `${hostnameOf(endpoint)}.${base}`));
+          const hostnames = readyEndpoints(slice).map(hostnameOf);
+          const meant = hostnames.filter((one) => question.about !== 'endpoint' || one === question.hostname);
+          const targets = new Set(meant.map((one) => `${one}.${base}`));
           const ports = (slice.ports ?? []).filter(isRequested);
           return ports.flatMap(({ port = 0 }) => [...targets].map((target) => ({ target, port })));
         })
       : (service.spec.ports ?? []).filter(isRequested).map(({ port }) => ({ target: base, port }));
-  if (records.length === 0) return question.about === 'port' ? 'NXDOMAIN' : 'NOERROR';
+  // A headless Service without ports has endpoints all the same.
+  if (records.length === 0)
+    return question.about === 'port' || lookUpAddresses(zone, name, question, service) === 'NXDOMAIN' ? 'NXDOMAIN' : 'NOERROR';
   return { ...makeAnswer(name, []), services: records };
 }
 
 /** Returns the ready endpoints of a slice. The cluster has only IPv4. */
-function readyEndpoints({ addressType, endpoints = [] }: EndpointSlice): Endpoint[] {
+export function readyEndpoints({ addressType, endpoints = [] }: EndpointSlice): Endpoint[] {
   return addressType === 'IPv4' ? endpoints.filter(isEndpointReady) : [];
 }
 
@@ -131,7 +143,7 @@ function addressesOf(endpoints: readonly Endpoint[]): string[] {
 }
 
 /** Returns an endpoint's name within its Service: the pod's hostname, or its address with dashes. */
-function hostnameOf({ hostname, addresses }: Endpoint): string {
+export function hostnameOf({ hostname, addresses }: Endpoint): string {
   return hostname || (addresses[0] ?? '').replaceAll('.', '-');
 }
 
@@ -144,7 +156,7 @@ function isAddress(text: string): boolean {
 }
 
 /** The meaning of a name in the cluster's zone. */
-type DnsQuestion =
+type ZoneName =
   | { about: 'service'; namespace: string; service: string }
   /** An endpoint of a headless Service, by its hostname. */
   | { about: 'endpoint'; namespace: string; service: string; hostname: string }
@@ -163,7 +175,7 @@ export function isInZone(name: string, domain: string): boolean {
  * Parses a name in the cluster's zone. Returns undefined if the zone has no names of that form.
  * https://github.com/kubernetes/dns/blob/master/docs/specification.md
  */
-function parseName(name: string, domain: string): DnsQuestion | undefined {
+function parseName(name: string, domain: string): ZoneName | undefined {
   const labels = name
     .slice(0, -domain.length - 1)
     .toLowerCase()

@@ -21,14 +21,18 @@ const queryBytes = 64;
 export function forwardLookup(self: NetworkSelf, event: NameResolve): void {
   const { server } = event.body;
   const dst = { ip: server ?? clusterDnsIp, port: dnsPort };
-  const service = findService(self.state.services, { dst, protocol: 'UDP' });
+  const service = findService(self.state.services, { dst, protocol: protocolOf(event.body) });
   // A cache that has the address of the cluster's DNS takes its queries, except those that it sends itself.
   const cache = self.state.bound?.get(dst.ip);
   if (cache !== undefined && !event.from.startsWith(cache.slice(0, -'pause'.length)))
     transmitPacket(self, lookupPacket(self, event, { ip: self.state.input.nodeIP, port: dnsPort }));
   else if (service !== undefined) sendToService(self, lookupPacket(self, event, dst), service);
   else if (server !== undefined && isInCluster(self, server)) transmitPacket(self, lookupPacket(self, event, dst));
-  else if (isLookupAllowed(self, event.from, server)) askOthers(self, event);
+  else if (isLookupAllowed(self, event.from, server, protocolOf(event.body))) askOthers(self, event);
+}
+
+function protocolOf({ question }: NameResolve['body']): Packet['protocol'] {
+  return question?.isTcp === true ? 'TCP' : 'UDP';
 }
 
 function askOthers(self: NetworkSelf, event: NameResolve): void {
@@ -57,7 +61,7 @@ function lookupPacket(self: NetworkSelf, { from, request, body }: NameResolve, d
   const ip = podOfContainer(state, from)?.ip ?? state.input.nodeIP;
   return {
     flow: `${from}#${request}`,
-    protocol: 'UDP',
+    protocol: protocolOf(body),
     src: { ip, port: body.port ?? randomPort(self) },
     dst: dst.ip.startsWith(linkLocal) ? { ip: state.input.nodeIP, port: dst.port } : dst,
     origin: from,

@@ -54,7 +54,7 @@ function bind({ actor, input }: CacheProcess, addresses: readonly string[]): voi
 }
 
 function keyOf({ body }: Lookup): string {
-  return `${body.type} ${body.names ?? body.name}`;
+  return `${body.question ? `?${body.question.type}` : body.type} ${body.names ?? body.name}`;
 }
 
 /** Returns whether the first name that the client tries is the one that it was given. */

@@ -2,6 +2,7 @@
 
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
+import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
 
@@ -18,6 +19,7 @@ export interface ClusterQuery {
   headerHost?: string;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
+  question?: DnsQuestion;
 }
 
 /** The result of a query, and how long it took. */

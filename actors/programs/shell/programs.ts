@@ -9,6 +9,7 @@ import { archivePrograms } from './archive-programs.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { formatDate, plainFormat } from './date-format.ts';
+import { dnsPrograms } from './dns-programs.ts';
 import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolvePath } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
@@ -152,6 +153,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...checksumPrograms,
   ...largeFilePrograms,
   ...gpuPrograms,
+  ...dnsPrograms,
   true: succeed,
   ':': succeed,
   false: fail,

@@ -12,6 +12,7 @@ import {
   type Resolver,
   usesMusl,
 } from '../../../network/resolver/resolv-conf.ts';
+import type { CallAddress } from '../../../programs/built-in-program.ts';
 import { programOf } from '../../../programs/process-plan.ts';
 import { randomPort } from '../../network/udp-flows.ts';
 import type { AppContainerSelf, AppContainerState, KnownNames, LookupNote } from './state.ts';
@@ -22,11 +23,13 @@ export function hostsEntry({ state }: AppContainerSelf, name: string): readonly 
 }
 
 /** Asks the DNS server for a name, for a call, or another one. Returns the number of the request. */
-export function lookUp(self: AppContainerSelf, name: string, call: number, server?: string): number {
-  const resolver = resolverFor(self.state, server);
-  const query = firstQuery(resolver, name, self.state.input.namespace);
+export function lookUp(self: AppContainerSelf, target: CallAddress, call: number): number {
+  const { host, dnsServer, question } = target;
+  const resolver = resolverFor(self.state, dnsServer);
+  const query = firstQuery(resolver, host, self.state.input.namespace);
+  if (question !== undefined) Object.assign(query, { question, types: 1, packets: 1 });
   if (self.state.plan?.workload.keepsDnsPort === true) query.port = ownPort(self);
-  return sendQuery(self, resolver, query, { call, server });
+  return sendQuery(self, resolver, query, { call, server: dnsServer });
 }
 
 function resolverFor(state: AppContainerState, server: string | undefined): Resolver {

@@ -132,7 +132,7 @@ function connect(self: AppContainerSelf, call: OutgoingCall): CallEnd | undefine
   if (known !== undefined) return useAddresses(self, call, known);
   // A command waits for the resolver as long as that takes, and only then for the server.
   if (call.target.waitsForResolver) dropTask(self, call.timer);
-  call.lookup = lookUp(self, host, call.number, call.target.dnsServer);
+  call.lookup = lookUp(self, call.target, call.number);
   return undefined;
 }
 
@@ -199,6 +199,7 @@ export function handleDnsReply(self: AppContainerSelf, event: NameResolved | Nam
   call.lookup = 0;
   if (event.type === 'name.refused' && event.body.code === 'UNREACHABLE')
     return repeatCallLookup(self, call, event.note);
+  if (event.body.response !== undefined) return endTry(self, call, { isGood: true, dns: event.body.response });
   if (found === undefined) {
     const text = event.type === 'name.refused' ? event.body.code : 'NOERROR';
     return endTry(self, call, { isGood: false, failure: 'unknown-name', text });

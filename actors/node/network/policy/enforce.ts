@@ -76,16 +76,16 @@ const dnsPod: Pod = {
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'coredns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
-  spec: { containers: [{ name: 'coredns', ports: [{ name: 'dns', containerPort: 53, protocol: 'UDP' }] }] },
+  spec: { containers: [{ name: 'coredns', ports: [{ name: 'dns', containerPort: 53, protocol: 'UDP' }, { name: 'dns-tcp', containerPort: 53, protocol: 'TCP' }] }] },
 };
 
 /** Returns whether a pod's container may ask a DNS server, by default that of the cluster. */
-export function isLookupAllowed({ state }: NetworkSelf, container: string, server?: string): boolean {
+export function isLookupAllowed({ state }: NetworkSelf, container: string, server: string | undefined, protocol: Packet['protocol']): boolean {
   if (state.policy.policies.objects.size === 0) return true;
   const serverPod = server === undefined ? dnsPod : undefined;
   const peer = { ip: server ?? clusterDnsIp, pod: identityOf(serverPod) };
   const pod = podOfContainer(state, container);
-  return pod === undefined || passes(state, pod, 'egress', peer, { port: 53, protocol: 'UDP', pod: serverPod });
+  return pod === undefined || passes(state, pod, 'egress', peer, { port: 53, protocol, pod: serverPod });
 }
 
 /** Returns whether a pod of this node admits a connection from or to a peer. */

@@ -119,6 +119,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
   const { method, host, port, path, headerHost, dnsServer } = query;
   const target: CallAddress = { method, host, port, path, timeoutMs: queryTimeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
+  if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);

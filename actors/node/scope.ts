@@ -12,8 +12,7 @@ const container = {
   ...allOf('livenessProbe readinessProbe startupProbe restartPolicyRules stdin stdinOnce tty'),
   lifecycle: allOf('postStart preStop'),
   ports: allOf('containerPort hostPort name protocol'),
-  terminationMessagePath: only('/dev/termination-log'),
-  terminationMessagePolicy: only('File'),
+  ...allOf('terminationMessagePath terminationMessagePolicy'),
   // `findReadOnlyMounts` has the exception.
   volumeMounts: { ...allOf('mountPath name readOnly subPath'), mountPropagation: only('None') },
 };

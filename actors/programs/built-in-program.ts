@@ -125,6 +125,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */
   fetchVolumes(note: Note, deadlineMs?: number): void;
+  /** Fetches the counters of `/proc` and `/sys`, unless they are new. If it returns true, `onSynced` gets the note. */
+  fetchCounters(note: Note): boolean;
   /** Returns whether a program that polls a volume may fetch its contents again. */
   mayFetchVolumes(): boolean;
   /** Logs output that may end in the middle of a line. */

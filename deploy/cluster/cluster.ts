@@ -3,7 +3,7 @@
 import { type Addon, type Placement, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { copyWith } from '../../protocol/copy-object.ts';
-import { cpuMilli } from '../../protocol/kubernetes/quantity.ts';
+import { byteCount, cpuMilli } from '../../protocol/kubernetes/quantity.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import {
@@ -166,7 +166,8 @@ export class Cluster {
     };
     start('network', 'network', copyWith(nodeInput, { dns: controlPlaneGroup(name, 'dns'), cores }));
     const registry = this.hostActorAddress('registry');
-    start('runtime', 'container-runtime', { node: node.name, registry, ...this.#ownEgress() });
+    const machine = { cores, memoryBytes: byteCount(node.capacity.memory) };
+    start('runtime', 'container-runtime', { node: node.name, registry, machine, ...this.#ownEgress() });
     start('kubelet', 'kubelet', { node: markControlPlane(node, version), apiserver: this.apiserver });
     start('kube-proxy', 'kube-proxy', nodeInput);
     for (const addon of this.#addonsOn('nodes'))

@@ -6,8 +6,8 @@
 import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
-import type { DnsResponse } from './dns-records.ts';
 import type { ContainerConfig, PodNames, RuntimeContainerState } from './cri.ts';
+import type { DnsResponse } from './dns-records.ts';
 import type { LogLine } from './streaming.ts';
 
 /** The input of a pause container. */
@@ -44,7 +44,22 @@ export interface ContainerInput {
   logMaxBytes: number;
   /** The egress of its host. By default the cluster has only one. */
   egress?: string;
+  machine?: NodeSize;
 }
+
+/** The size of a node's machine. */
+export interface NodeSize {
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+/** Asks the runtime for the counters that a container reads in `/proc` and `/sys/fs/cgroup`. Reply: `node.measured`. */
+export type NodeMeasure = Message<'node.measure', { containerId: string }>;
+/** What the container and its node use. */
+export type NodeMeasured = Message<
+  'node.measured',
+  { cpu: ProcessorUsage; processes: number; nodeCpu: ProcessorUsage; nodeProcesses: number; nodeMemoryBytes: number }
+>;
 
 /**
  * Starts the process of a container; with a sandbox ID, that of the pause container. A duplicate has no effect. Reply:

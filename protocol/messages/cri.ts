@@ -75,6 +75,12 @@ export interface ContainerConfig {
   storage?: StorageLimits;
   /** How soon the kernel kills it when the node has no memory left, from -1000 to 1000. */
   oomScoreAdj?: number;
+  /** The file of its termination message, if it is not `/dev/termination-log`. */
+  terminationMessagePath?: string;
+  /** The policy FallbackToLogsOnError. */
+  fallsBackToLogs?: boolean;
+  /** The values of the pod's sysctls, by their files. */
+  sysctls?: Readonly<Record<string, string>>;
   /** The program from the pod's annotation. It has precedence over the command and the image. */
   workload?: ContainerProgram;
   /** An init container. Without a known program it exits when another container would be ready. */

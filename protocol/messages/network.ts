@@ -2,8 +2,8 @@
 
 import type { NetworkPolicyEgressRule } from 'kubernetes-types/networking/v1.js';
 import type { Message } from '../message.ts';
-import type { DnsQuestion, DnsResponse } from './dns-records.ts';
 import type { Labels } from '../objects.ts';
+import type { DnsQuestion, DnsResponse } from './dns-records.ts';
 import type { TlsExpectation } from './egress.ts';
 
 export interface SocketAddress {

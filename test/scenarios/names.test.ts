@@ -39,7 +39,8 @@ describe('a pod', () => {
     expect(run('host', 'nslookup web')).toMatchObject({ exitCode: 1 });
     expect(run('host', 'nslookup web').output).toContain("can't find web: NXDOMAIN");
     expect(run('host', 'nslookup example.com').exitCode).toBe(0);
-    expect(run('plain', 'nslookup nobody').output).toContain("*** Can't find nobody: No answer");
+    expect(run('plain', 'nslookup nobody').output).toContain("** server can't find nobody: NXDOMAIN");
+    expect(run('plain', 'nslookup -type=aaaa web').output).toContain("*** Can't find web: No answer");
     expect(run('host-with-dns', 'nslookup web').exitCode).toBe(0);
   });
 

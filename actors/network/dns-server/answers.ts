@@ -91,11 +91,19 @@ export function prepareReply(
   const zone = zoneOf(server, rules, { asked: name, names, nowMs }, outsideNames);
   const response =
     body.question &&
-    answerQuestion({ ...zone, ttl: rules.ttl, allServices: [...server.services.objects.values()] }, names, body.question.type);
+    answerQuestion(
+      { ...zone, ttl: rules.ttl, allServices: [...server.services.objects.values()] },
+      names,
+      body.question.type,
+    );
   const result: LookupResult =
     response === undefined
       ? resolveNames(zone, names, type)
-      : { answer: response.code === 'NOERROR' ? { name: response.name, addresses: [] } : response.code as EmptyAnswerReason, tried: names.indexOf(response.name) + 1 };
+      : {
+          answer:
+            response.code === 'NOERROR' ? { name: response.name, addresses: [] } : (response.code as EmptyAnswerReason),
+          tried: names.indexOf(response.name) + 1,
+        };
   const answered = answeredQueries({ ...body, types }, rules.isAutopath === true ? 1 : result.tried);
   const { packets } = answered;
   const { count, waitMs, failure } = forwardQueries(server, rules, outsideNames, types);

@@ -76,7 +76,7 @@ describe('a name', () => {
 
   test('of a headless Service resolves to its ready endpoints', () => {
     expect(a('db')).toEqual(['10.244.1.2', '10.244.2.2']);
-    expect(a('empty')).toBe('NOERROR');
+    expect(a('empty')).toBe('NXDOMAIN');
   });
 
   test('of an endpoint is its hostname, or its address with dashes', () => {

@@ -106,12 +106,7 @@ function lookUpAddresses(
   return named.length === 0 ? 'NXDOMAIN' : makeAnswer(name, addressesOf(named));
 }
 
-function lookUpPorts(
-  zone: DnsZone,
-  name: string,
-  question: ZoneName,
-  service: Service,
-): DnsAnswer | EmptyAnswerReason {
+function lookUpPorts(zone: DnsZone, name: string, question: ZoneName, service: Service): DnsAnswer | EmptyAnswerReason {
   if (question.about === 'pod') return 'NOERROR';
   const base = `${service.metadata.name}.${service.metadata.namespace ?? ''}.svc.${zone.domain}`;
   const isRequested = (port: { name?: string; protocol?: string }) =>
@@ -129,7 +124,9 @@ function lookUpPorts(
       : (service.spec.ports ?? []).filter(isRequested).map(({ port }) => ({ target: base, port }));
   // A headless Service without ports has endpoints all the same.
   if (records.length === 0)
-    return question.about === 'port' || lookUpAddresses(zone, name, question, service) === 'NXDOMAIN' ? 'NXDOMAIN' : 'NOERROR';
+    return question.about === 'port' || lookUpAddresses(zone, name, question, service) === 'NXDOMAIN'
+      ? 'NXDOMAIN'
+      : 'NOERROR';
   return { ...makeAnswer(name, []), services: records };
 }
 

@@ -59,12 +59,16 @@ function findRecords(zone: SearchableZone, name: string, type: string, depth: nu
       return [make(service === undefined ? server : fullNameOf(service, domain))];
     }
     if (own === '' && type === 'SOA') {
-      const changedMs = allServices.reduce((ms, one) => Math.max(ms, Date.parse(one.metadata.creationTimestamp ?? '') || 0), 0);
+      const changedMs = allServices.reduce(
+        (ms, one) => Math.max(ms, Date.parse(one.metadata.creationTimestamp ?? '') || 0),
+        0,
+      );
       return [make(`${server} hostmaster.${domain}. ${changedMs / 1000} 7200 1800 86400 ${zone.ttl}`)];
     }
     if (own === 'dns-version.' && type === 'TXT') return [make('"1.1.0"', 28_800)];
     if (own === 'ns.dns.') return type === 'A' ? [make(clusterDnsIp)] : [];
-    const isParent = (one: Service) => own === `${one.metadata.namespace}.svc.` || own === `${one.metadata.namespace}.pod.`;
+    const isParent = (one: Service) =>
+      own === `${one.metadata.namespace}.svc.` || own === `${one.metadata.namespace}.pod.`;
     if (['', 'svc.', 'pod.'].includes(own) || allServices.some(isParent)) return [];
     const alias = aliasOf(zone, name);
     if (alias !== undefined) {
@@ -91,7 +95,8 @@ function namesOf(zone: SearchableZone, ip: string): string[] {
   const { allServices, domain } = zone;
   const owner = allServices.find(({ spec }) => spec.clusterIP === ip);
   if (owner !== undefined) return [fullNameOf(owner, domain)];
-  const slicesOf = ({ metadata }: Service): readonly EndpointSlice[] => zone.slices(metadata.namespace ?? '', metadata.name);
+  const slicesOf = ({ metadata }: Service): readonly EndpointSlice[] =>
+    zone.slices(metadata.namespace ?? '', metadata.name);
   const names = allServices.flatMap((service) =>
     slicesOf(service)
       .flatMap(readyEndpoints)

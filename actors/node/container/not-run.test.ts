@@ -33,7 +33,7 @@ describe('a container reports what it did not run', () => {
     [sh('echo pong | nc -l -p 7300'), 'command succeeds nc -l'],
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
-    [sh('cat /sys/fs/cgroup/memory.max'), 'command fails the file /sys/fs/cgroup/memory.max'],
+    [sh('cat /sys/fs/cgroup/io.stat'), 'command fails the file /sys/fs/cgroup/io.stat'],
     [sh('set -e; false; sleep 9'), 'command succeeds set -e after a command that failed'],
     [sh('echo `date`'), 'command succeeds a command in backquotes'],
     [sh('printf %99999999s x'), 'command fails printf with a text of more than 16 MiB'],

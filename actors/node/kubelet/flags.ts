@@ -7,6 +7,7 @@ import {
   type Flag,
   type FlagValues,
   integer,
+  list,
   map,
   number,
   parseDuration,
@@ -75,6 +76,7 @@ export const flags = defineFlags({
   'system-reserved': map({}, 'resources reserved for the system, in addition to those that the machine declares'),
   'kube-reserved': map({}, 'resources reserved for Kubernetes, in addition to those that the machine declares'),
   'pod-max-pids': integer(-1, [-1, 2 ** 22], 'maximum number of processes and threads per pod; -1 for no limit'),
+  'allowed-unsafe-sysctls': list([], 'unsafe sysctls that pods may set, such as net.core.somaxconn or kernel.msg*'),
   'eviction-hard': bySignal(
     {
       'memory.available': '100Mi',

@@ -102,7 +102,8 @@ function admissionFacts(self: KubeletSelf): AdmissionFacts {
   const { state } = self;
   const { allocatable, used, podCount, ports, eviction } = state;
   const { pressures } = eviction.pressure;
-  return { node: currentNode(self), allocatable, used, podCount, usedPorts: ports, pressures };
+  const allowedSysctls = state.input.config['allowed-unsafe-sysctls'];
+  return { node: currentNode(self), allocatable, used, podCount, usedPorts: ports, pressures, allowedSysctls };
 }
 
 /** Returns the node from the API, or, before it is registered, the node that this kubelet would register. */

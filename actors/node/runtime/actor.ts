@@ -19,6 +19,7 @@ import * as folders from './folders.ts';
 import { listImages, removeImages } from './image-list.ts';
 import * as images from './images.ts';
 import { machine } from './machine.ts';
+import { measureNode } from './node-measurement.ts';
 import { handleMemoryGrowth } from './node-memory.ts';
 import * as kernel from './out-of-memory.ts';
 import * as recovery from './recovery.ts';
@@ -98,6 +99,7 @@ export const runtime = defineActor({
       removeRuntimeWatcher: watchers.removeRuntimeWatcher,
       requestContainerUsage: usage.requestContainerUsage,
       handleUsage: (self, event) => usage.handleContainerUsage(self, event.note, event.body),
+      measureNode,
       handleNodeUsage: usage.handleNodeUsage,
       killOverdue,
       handleMemoryGrowth,

@@ -142,6 +142,7 @@ export function finishCreate(self: RuntimeSelf, id: string): void {
     logMaxBytes: self.state.input.config['container-log-max-size'],
     ...(sandbox.record.config.names !== undefined && { names: sandbox.record.config.names }),
     ...(self.state.input.egress !== undefined && { egress: self.state.input.egress }),
+    ...(self.state.input.machine !== undefined && { machine: self.state.input.machine }),
   };
   if (self.isAlive(container.address)) self.stop(container.address);
   self.processor.setGroup(id, { parent: sandbox.record.config.podUid, ...processorGroupOf(config.resources) });

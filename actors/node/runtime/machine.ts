@@ -20,7 +20,7 @@ import type { LogRead } from '../../../protocol/messages/streaming.ts';
 import type * as host from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import type { ImageList, ImagesRemove } from './image-list.ts';
-import type { NoteWith, RequestNote } from './state.ts';
+import type { MeasurementNote, NoteWith, RequestNote } from './state.ts';
 
 type RuntimeRequest =
   | cri.SandboxRun
@@ -71,7 +71,8 @@ export const machine = setup({
       | WithNote<network.AddressReleased, NoteWith<'release'>>
       | WithNote<registry.ImageFetched | registry.LayersFetched | registry.ImageUnavailable, NoteWith<'pull'>>
       | WithNote<host.RequestExpired | host.DiskFailed, RequestNote | undefined>
-      | WithNote<host.ProcessorMeasured, number>
+      | container.NodeMeasure
+      | WithNote<host.ProcessorMeasured, number | MeasurementNote>
       | InternalEvent,
   },
   actions: actions(
@@ -111,6 +112,7 @@ export const machine = setup({
     'removeRuntimeWatcher',
     'requestContainerUsage',
     'handleNodeUsage',
+    'measureNode',
     'handleUsage',
     'killOverdue',
     'handleMemoryGrowth',
@@ -197,6 +199,7 @@ export const machine = setup({
         'runtime.watch': { actions: 'addRuntimeWatcher' },
         'runtime.stats': { actions: 'requestContainerUsage' },
         'usage.described': { actions: 'handleUsage' },
+        'node.measure': { actions: 'measureNode' },
         'processor.measured': { actions: 'handleNodeUsage' },
         'log.read': { actions: 'serveLog' },
         'folders.read': { actions: 'listFolders' },

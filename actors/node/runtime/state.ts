@@ -9,6 +9,8 @@ import type {
   ContainerLog,
   FoldersRead,
   MemoryGrowth,
+  NodeMeasure,
+  NodeSize,
   VolumeWrite,
   WrittenFiles,
 } from '../../../protocol/messages/container.ts';
@@ -33,6 +35,7 @@ export interface RuntimeInput {
   registry: string;
   /** The egress of its host, for containers that a real process stands behind. */
   egress?: string;
+  machine?: NodeSize;
   config: FlagValues<typeof flags>;
 }
 
@@ -183,8 +186,14 @@ export interface RequestNote {
 /** The note of the requests that set these fields. */
 export type NoteWith<Field extends keyof RequestNote> = Required<Pick<RequestNote, Field>>;
 
+/** The note of the measurements for `node.measure`. The second has the result of the first. */
+export interface MeasurementNote {
+  readonly question: NodeMeasure;
+  readonly cpu?: ProcessorUsage;
+}
+
 /** A read of folders in the cloud has the request that it answers, and a measurement the number of its query. */
-type RuntimeNote = RequestNote | FoldersRead | number;
+type RuntimeNote = RequestNote | FoldersRead | number | MeasurementNote;
 
 /** The runtime's access to the engine. */
 export type RuntimeSelf = Self<RuntimeState, RuntimeNote>;

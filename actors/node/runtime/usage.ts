@@ -5,9 +5,10 @@ import type { UsageDescribe, UsageDescribed } from '../../../protocol/messages/c
 import type { ContainerUsage, RuntimeStats, RuntimeUsage } from '../../../protocol/messages/cri.ts';
 import type { ProcessorMeasured } from '../../../protocol/messages/system.ts';
 import { filesOf, hasImageDisk, observeDisk } from './file-systems/file-systems.ts';
+import { continueMeasurement } from './node-measurement.ts';
 import { observeMemory } from './node-memory.ts';
 import { observeProcesses, processesOf } from './processes.ts';
-import type { NoteWith, RuntimeContainer, RuntimeSelf } from './state.ts';
+import type { MeasurementNote, NoteWith, RuntimeContainer, RuntimeSelf } from './state.ts';
 
 /** Requests the resource usage of all running containers, of one pod or of all. */
 export function requestContainerUsage(self: RuntimeSelf, event: RuntimeStats): void {
@@ -59,7 +60,12 @@ export function handleContainerUsage(
 }
 
 /** Handles the processor time of the whole node. */
-export function handleNodeUsage(self: RuntimeSelf, { note, body }: WithNote<ProcessorMeasured, number>): void {
+export function handleNodeUsage(self: RuntimeSelf, event: WithNote<ProcessorMeasured, number | MeasurementNote>): void {
+  const { note, body } = event;
+  if (typeof note !== 'number') {
+    continueMeasurement(self, note, event);
+    return;
+  }
   const query = self.state.readings.get(note);
   if (query === undefined) return;
   query.missing -= 1;

@@ -88,7 +88,8 @@ const nslookup: ShellProgram = (run, args) => {
   const question = type !== undefined || isTcp ? { type: type ?? 'A', isTcp } : undefined;
   const response = ask(run, isAddress(name) ? reverseName(name) : name, given && server, question);
   const lines = response?.answer.map(describeRecord) ?? [noServers];
-  if (response !== undefined && response.code !== 'NOERROR') lines.push(`** server can't find ${name}: ${response.code}`);
+  if (response !== undefined && response.code !== 'NOERROR')
+    lines.push(`** server can't find ${name}: ${response.code}`);
   else if (lines.length === 0) lines.push(`*** Can't find ${name}: No answer`);
   printLines(run, [`Server:\t\t${server}`, `Address:\t${server}:53`, '', ...lines, '']);
   run.status = response?.code === 'NOERROR' ? 0 : 1;
@@ -107,7 +108,8 @@ const host: ShellProgram = (run, args) => {
   run.status = response?.code === 'NOERROR' ? 0 : 1;
   if (response === undefined) return printLines(run, [noServers]);
   const { code, answer } = response;
-  if (given !== undefined) printLines(run, ['Using domain server:', `Name: ${given}`, `Address: ${server}#53`, 'Aliases: ', '']);
+  if (given !== undefined)
+    printLines(run, ['Using domain server:', `Name: ${given}`, `Address: ${server}#53`, 'Aliases: ', '']);
   if (code !== 'NOERROR') printLines(run, [`Host ${full} not found: ${responseCodes.indexOf(code)}(${code})`]);
   else if (answer.length === 0 && asked !== undefined) printLines(run, [`${response.name} has no ${asked} record`]);
   printLines(
@@ -137,8 +139,10 @@ function readDigArguments(run: CommandRun, args: readonly string[]) {
   for (const [i, arg] of args.entries()) {
     const [, no, option] = /^\+(no)?(.*)$/s.exec(arg) ?? [];
     if (option !== undefined) {
-      for (const one of option === 'all' ? digParts : [option === 'vc' ? 'tcp' : option]) options[no ? 'delete' : 'add'](one);
-      if (![...digParts, 'all', 'short', 'search', 'tcp', 'vc'].includes(option)) noteNotRun(run, `dig ${arg}`, 'succeeds');
+      for (const one of option === 'all' ? digParts : [option === 'vc' ? 'tcp' : option])
+        options[no ? 'delete' : 'add'](one);
+      if (![...digParts, 'all', 'short', 'search', 'tcp', 'vc'].includes(option))
+        noteNotRun(run, `dig ${arg}`, 'succeeds');
     } else if (arg.startsWith('@')) given = arg.slice(1);
     else if (args[i - 1] === '-x') [name, type] = [reverseName(arg), type ?? 'PTR'];
     else if (args[i - 1] === '-t' || recordType.test(arg)) type = arg.toUpperCase();
@@ -157,11 +161,22 @@ const dig: ShellProgram = (run, args) => {
   // It uses no search path by itself.
   const response = ask(run, options.has('search') ? name : `${withoutDot(name)}.`, given && server, { type, isTcp });
   run.status = response === undefined ? 9 : 0;
-  const print = (part: string, ...lines: string[]) => options.has(part) && !options.has('short') && printLines(run, lines);
-  print('cmd', '', `; <<>> DiG 9.18.49 <<>> ${args.join(' ')}`, ...(given ? ['; (1 server found)'] : []), ';; global options: +cmd');
+  const print = (part: string, ...lines: string[]) =>
+    options.has(part) && !options.has('short') && printLines(run, lines);
+  print(
+    'cmd',
+    '',
+    `; <<>> DiG 9.18.49 <<>> ${args.join(' ')}`,
+    ...(given ? ['; (1 server found)'] : []),
+    ';; global options: +cmd',
+  );
   if (response === undefined) return printLines(run, [noServers]);
   const { code, isAuthoritative, answer, authority, additional } = response;
-  if (options.has('short') && options.has('answer')) printLines(run, answer.map(({ data }) => data));
+  if (options.has('short') && options.has('answer'))
+    printLines(
+      run,
+      answer.map(({ data }) => data),
+    );
   const counts = `ANSWER: ${answer.length}, AUTHORITY: ${authority.length}, ADDITIONAL: ${additional.length}`;
   print(
     'comments',
@@ -179,7 +194,8 @@ const dig: ShellProgram = (run, args) => {
     additional: additional.map(format),
   };
   for (const [part, lines] of Object.entries(sections)) {
-    if (lines.length > 0) print(part, ...(options.has('comments') ? [`;; ${part.toUpperCase()} SECTION:`, ...lines, ''] : lines));
+    if (lines.length > 0)
+      print(part, ...(options.has('comments') ? [`;; ${part.toUpperCase()} SECTION:`, ...lines, ''] : lines));
   }
   print(
     'stats',
@@ -220,7 +236,8 @@ const getent: ShellProgram = (run, args) => {
   } else if (/^(hosts|ahosts|ahostsv4)$/.test(database)) {
     const found = key === undefined ? readHosts(run) : findHost(run, key, database === 'hosts' && isAddress(key));
     lines = found.flatMap(([ip = '', ...names], i) => {
-      const rests = database === 'hosts' ? [names.join(' ')] : [`STREAM ${i === 0 ? names[0] : ''}`, 'DGRAM  ', 'RAW    '];
+      const rests =
+        database === 'hosts' ? [names.join(' ')] : [`STREAM ${i === 0 ? names[0] : ''}`, 'DGRAM  ', 'RAW    '];
       return rests.map((rest) => `${ip.padEnd(15)} ${rest}`);
     });
   } else noteNotRun(run, `getent ${database}`, 'fails');

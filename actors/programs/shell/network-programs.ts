@@ -2,20 +2,15 @@
 
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { isAddress, targetOf } from '../workload/dependency.ts';
-import {
-  type CommandRun,
-  noteNotRun,
-  operands,
-  type QueryResult,
-  queryCluster,
-  type ShellProgram,
-} from './command-run.ts';
+import { noteNotRun, operands, type QueryResult, queryCluster, type ShellProgram } from './command-run.ts';
 import { writeFile } from './file-access.ts';
 import { failWithMessage, writeOutput } from './standard-streams.ts';
 
 const ping: ShellProgram = (run, args) => {
   const name = operands(args).find((arg) => !/^\d+$/.test(arg)) ?? '';
-  const answer = isAddress(name) ? { isGood: true, addresses: [name] } : queryCluster(run, { method: 'HOST', host: name, port: 0, path: '' });
+  const answer = isAddress(name)
+    ? { isGood: true, addresses: [name] }
+    : queryCluster(run, { method: 'HOST', host: name, port: 0, path: '' });
   const address = answer.addresses?.[0];
   if (!answer.isGood) failWithMessage(run, `ping: bad address '${name}'`);
   else if (address !== undefined) writeOutput(run, `PING ${name} (${address}): 56 data bytes\n`);

@@ -13,6 +13,7 @@ import { dnsPrograms } from './dns-programs.ts';
 import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolvePath } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
+import { kernelPrograms } from './kernel-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, valueCount } from './printf.ts';
@@ -32,7 +33,7 @@ import { textPrograms } from './text-programs.ts';
 /** Programs without a visible effect. They succeed at once. */
 const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
-const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'sysctl', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
+const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -154,6 +155,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...largeFilePrograms,
   ...gpuPrograms,
   ...dnsPrograms,
+  ...kernelPrograms,
   true: succeed,
   ':': succeed,
   false: fail,
@@ -184,10 +186,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
       if (name !== '') setVariable(run, name, value);
     }
   },
-  hostname: (run, args) => {
-    const { ip = '' } = run.environment;
-    writeOutput(run, `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.proc.variables.get('HOSTNAME') ?? '')}\n`);
-  },
   date: (run, args) => {
     const format = args.find((arg) => arg.startsWith('+'))?.slice(1);
     writeOutput(run, `${formatDate(format ?? plainFormat, run.environment.dateMs)}\n`);
@@ -211,12 +209,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
   whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
-  uname: (run, args) => {
-    const host = run.proc.variables.get('HOSTNAME') ?? '';
-    if (args.includes('-a')) writeOutput(run, `Linux ${host} 5.15.0 #1 SMP x86_64 GNU/Linux\n`);
-    else writeOutput(run, `${{ '-n': host, '-r': '5.15.0', '-m': 'x86_64' }[args[0] ?? ''] ?? 'Linux'}\n`);
-  },
-  nproc: (run) => writeOutput(run, '1\n'),
   basename: (run, [path = '', suffix = '']) => {
     const name = withoutTrailing(path, '/').replace(/^.*\//, '');
     writeOutput(run, `${suffix !== '' && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name}\n`);

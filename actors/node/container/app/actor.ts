@@ -39,6 +39,7 @@ import { explainWait, explainWork } from './explain-wait.ts';
 import { confirmWrite } from './file-writes.ts';
 import { changeGrowthRate } from './growth.ts';
 import { type Kernel, makeProgramTable, passMessage, runningWith, tellAll, tellRunning } from './kernel.ts';
+import { storeCounters } from './kernel-counters.ts';
 import * as log from './log.ts';
 import { machine } from './machine.ts';
 import { reportMemoryGrowth, setMemoryGrowth } from './memory.ts';
@@ -76,6 +77,7 @@ export function containerWith(added: readonly BuiltInProgram[]) {
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
+        storeCounters: inKernel(storeCounters),
         measureUsage: cpu.measureUsage,
         replyUsage: inKernel((kernel, event: WithNote<ProcessorMeasured, UsageDescribe | RequestAbandon>) => {
           const question = event.note;

@@ -16,6 +16,7 @@ import { saveDataFiles } from './sized-volumes.ts';
 import {
   type AppContainerSelf,
   addTask,
+  type CountersNote,
   type LookupNote,
   type ScheduledWork,
   timerToleranceMs,
@@ -26,7 +27,7 @@ import { stopVolume } from './written-files.ts';
 
 /** Handles a request without a reply. */
 export function handleTimeout(kernel: Kernel, event: RequestExpired): void {
-  const { call, volumes } = (event.note ?? {}) as Partial<LookupNote & VolumesNote>;
+  const { call, counters, volumes = counters } = (event.note ?? {}) as Partial<LookupNote & VolumesNote & CountersNote>;
   if (call !== undefined) continueAfterCall(kernel, handleDnsSilence(kernel.self, event));
   else if (volumes !== undefined) continueProgram(kernel, 'onSynced', volumes);
   else {

@@ -42,7 +42,7 @@ import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import { setup } from '../../../../protocol/setup.ts';
 import type { PoolHastened } from '../../../network/http/pool-state.ts';
 import type { MessageNote } from '../../../programs/built-in-program.ts';
-import type { ApiNote, LookupNote, VolumesNote, WorkPurpose } from './state.ts';
+import type { ApiNote, CountersNote, LookupNote, VolumesNote, WorkPurpose } from './state.ts';
 
 /** Events that a container raises to itself. */
 type InternalEvent =
@@ -60,6 +60,7 @@ export const machine = setup({
       | container.SignalSend
       | container.UsageDescribe
       | WithNote<container.VolumesListed, VolumesNote | undefined>
+      | WithNote<container.NodeMeasured, CountersNote>
       | container.VolumeWrite
       | WithNote<container.VolumeWritten, number | undefined>
       | container.ContainerHang
@@ -79,7 +80,7 @@ export const machine = setup({
       | SendFailed
       | PortRefused
       | WithNote<NameResolved | NameRefused, LookupNote>
-      | WithNote<RequestExpired, LookupNote | VolumesNote | ApiNote | MessageNote | undefined>
+      | WithNote<RequestExpired, LookupNote | VolumesNote | CountersNote | ApiNote | MessageNote | undefined>
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
@@ -101,6 +102,7 @@ export const machine = setup({
     'replyStarted',
     'replyInspected',
     'measureUsage',
+    'storeCounters',
     'replyUsage',
     'explainWait',
     'beginStartup',
@@ -212,6 +214,7 @@ export const machine = setup({
         'volumes.listed': { actions: 'handleVolumes' },
         'volume.written': { guard: 'isAwaitedWrite', actions: 'confirmWrite' },
         'volume.write': { actions: 'changeMountedFile' },
+        'node.measured': { actions: 'storeCounters' },
         'usage.describe': { actions: 'measureUsage' },
         'processor.measured': { actions: 'replyUsage' },
         'request.abandon': { actions: 'explainWait' },

@@ -36,6 +36,7 @@ import { memoryBytes, reportMemoryGrowth } from './memory.ts';
 import * as serving from './serve-requests.ts';
 import { addMemoryVolumes, writeDataFiles, writesVolumeData } from './sized-volumes.ts';
 import { type AppContainerSelf, timerToleranceMs } from './state.ts';
+import { terminationMessage } from './termination-message.ts';
 import { planFiles, reportFiles } from './written-files.ts';
 
 /** Returns whether a user's program runs in the container, at once or after its command. */
@@ -238,10 +239,10 @@ export function exitWhenDue(kernel: Kernel): void {
 
 /** Records the exit of the process. */
 export function recordExit(self: AppContainerSelf, exit: { exitCode: number; reason: string; message: string }): void {
-  // The content of this file is the container's termination message (the default terminationMessagePath).
-  const message = exit.message || (self.state.written?.get('/dev/termination-log') ?? '');
   log.closeOpenLines(self);
   logExit(self, exit);
+  const own = terminationMessage(self, exit.exitCode);
+  const message = exit.message && own ? `${exit.message}: ${own}` : exit.message || own;
   self.state.ended = { finishedAt: self.now(), ...exit, message };
 }
 

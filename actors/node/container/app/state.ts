@@ -7,6 +7,7 @@ import type {
   ContainerInput,
   FileGrowth,
   MemoryGrowth,
+  NodeMeasured,
   ProcessStart,
   ProcessStatus,
   UsageDescribe,
@@ -139,6 +140,14 @@ export interface VolumesNote {
   readonly sendCount: number | undefined;
 }
 
+/** The note of a request for the kernel's counters. */
+export interface CountersNote {
+  readonly counters: Purpose | undefined;
+}
+
+/** The kernel's counters, when they came, and the node's load averages. */
+export type KernelCounters = NodeMeasured['body'] & { readonly atMs: number; readonly loads: readonly number[] };
+
 /** The note of a request to the API. */
 export interface ApiNote {
   readonly api: Purpose;
@@ -149,6 +158,7 @@ export type ContainerNote =
   | WorkPurpose
   | LookupNote
   | VolumesNote
+  | CountersNote
   | ApiNote
   | MessageNote
   | number
@@ -204,6 +214,8 @@ export interface AppContainerState {
   usage: { atMs: number; usedMs: number } | undefined;
   /** What its requests have waited for when it was last asked, with the measured pressure; see `explain-wait.ts`. */
   delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string } | undefined;
+  counters?: KernelCounters;
+  countersAskedMs?: number;
   growth: MemoryGrowth;
   /** The files that the program writes, and whether the disk is too full for them. */
   files: WrittenFiles[] | undefined;

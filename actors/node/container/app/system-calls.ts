@@ -21,6 +21,7 @@ import { beginWork, setIdleLoad } from './cpu.ts';
 import * as writes from './file-writes.ts';
 import { filePaths, readContainerFile } from './files.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
+import { fetchCounters } from './kernel-counters.ts';
 import { listen } from './listeners.ts';
 import { logOutput, writeLogLine } from './log.ts';
 import { enforceMemoryLimit, memoryBytes, reportWorkMemory } from './memory.ts';
@@ -225,6 +226,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   fetchVolumes(note: unknown, deadlineMs = 10_000) {
     writes.requestVolumes(this.self, this.purposeOf(note), { deadlineMs });
+  }
+  fetchCounters(note: unknown) {
+    return fetchCounters(this.self, this.purposeOf(note));
   }
   mayFetchVolumes() {
     return writes.mayRefreshVolumes(this.self);

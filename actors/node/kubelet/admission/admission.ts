@@ -8,6 +8,7 @@ import type { TerminationStatus } from '../../../../protocol/messages/pod-worker
 import type { Node, Pod, Taint } from '../../../../protocol/objects.ts';
 import type { Pressure } from '../eviction/signals.ts';
 import { type PodResourceUse, podResourceUseOf } from './pod-resource-use.ts';
+import { findForbiddenSysctl } from './sysctls.ts';
 
 /** The facts that an admission decision is based on. */
 export interface AdmissionFacts {
@@ -19,6 +20,7 @@ export interface AdmissionFacts {
   usedPorts: ReadonlyMap<string, number>;
   /** The conditions that tell what the node is short of. */
   pressures: readonly Pressure[];
+  allowedSysctls?: readonly string[];
 }
 
 /** The decision. `lacking` is how much of each resource must be freed for the pod to fit. */
@@ -45,6 +47,8 @@ export function checkAdmission(pod: Pod, facts: AdmissionFacts, needs = podResou
   if (facts.pressures.length > 0 && !isAdmittedUnderPressure(pod, facts.pressures)) {
     return refuse('Evicted', `The node had condition: [${facts.pressures.join(' ')}]. `);
   }
+  const sysctl = findForbiddenSysctl(pod.spec, facts.allowedSysctls);
+  if (sysctl !== undefined) return refuse('SysctlForbidden', `forbidden sysctl: ${sysctl}`);
   const misfit = checkOperatingSystem(pod, facts.node);
   if (misfit !== undefined) return misfit;
   const predicate = failedPredicate(pod, facts, needs);

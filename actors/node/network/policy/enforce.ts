@@ -76,11 +76,26 @@ const dnsPod: Pod = {
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: 'coredns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
-  spec: { containers: [{ name: 'coredns', ports: [{ name: 'dns', containerPort: 53, protocol: 'UDP' }, { name: 'dns-tcp', containerPort: 53, protocol: 'TCP' }] }] },
+  spec: {
+    containers: [
+      {
+        name: 'coredns',
+        ports: [
+          { name: 'dns', containerPort: 53, protocol: 'UDP' },
+          { name: 'dns-tcp', containerPort: 53, protocol: 'TCP' },
+        ],
+      },
+    ],
+  },
 };
 
 /** Returns whether a pod's container may ask a DNS server, by default that of the cluster. */
-export function isLookupAllowed({ state }: NetworkSelf, container: string, server: string | undefined, protocol: Packet['protocol']): boolean {
+export function isLookupAllowed(
+  { state }: NetworkSelf,
+  container: string,
+  server: string | undefined,
+  protocol: Packet['protocol'],
+): boolean {
   if (state.policy.policies.objects.size === 0) return true;
   const serverPod = server === undefined ? dnsPod : undefined;
   const peer = { ip: server ?? clusterDnsIp, pod: identityOf(serverPod) };

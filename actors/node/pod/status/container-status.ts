@@ -1,5 +1,6 @@
 /** The status of a container as the API shows it, from the runtime's status and the kubelet's current step. */
 
+import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
 import { restartingAll, restartingAllMessage } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import { memoizeByObject, memoizeByPair } from '../../../../protocol/memoize.ts';
 import type { RuntimeContainerStatus } from '../../../../protocol/messages/cri.ts';
@@ -82,9 +83,11 @@ export function containerStatus(facts: ContainerFacts): ContainerStatus {
   const hasRun = latest !== undefined && latest.state !== 'created';
   const notYet = { reason: facts.hasInit ? 'PodInitializing' : 'ContainerCreating' };
   const state: ContainerState =
-    waiting !== undefined || latest === undefined || !hasRun ? { waiting: waiting ?? notYet } : runtimeState(latest);
+    waiting !== undefined || latest === undefined || !hasRun
+      ? { waiting: waiting ?? notYet }
+      : runtimeState(latest, facts.pod);
   const ended = state.waiting !== undefined && latest?.state === 'exited' ? latest : previous;
-  const lastState = ended === undefined ? (shown?.lastState ?? {}) : runtimeState(ended);
+  const lastState = ended === undefined ? (shown?.lastState ?? {}) : runtimeState(ended, facts.pod);
   const known = latest ?? previous;
   const status: ContainerStatus = {
     name: facts.container.name,
@@ -111,7 +114,7 @@ function isRemoved({ state, finishedAt }: RuntimeContainerStatus): boolean {
 }
 
 /** Returns a container's state. One that was created and never started is waiting, even after it was replaced. */
-function runtimeState(container: RuntimeContainerStatus): ContainerState {
+function runtimeState(container: RuntimeContainerStatus, pod: PodSpec): ContainerState {
   if (container.state === 'created') return { waiting: {} };
   if (isRemoved(container)) {
     const { exitCode, reason, message } = container;
@@ -122,12 +125,19 @@ function runtimeState(container: RuntimeContainerStatus): ContainerState {
     terminated: {
       exitCode: container.exitCode,
       reason: container.reason || (container.exitCode === 0 ? 'Completed' : 'Error'),
-      ...(container.message === '' ? {} : { message: container.message }),
+      ...(container.message === '' ? {} : { message: fitMessage(container.message, pod) }),
       startedAt: toRfc3339(container.startedAt || container.createdAt),
       finishedAt: toRfc3339(container.finishedAt),
       containerID: containerIdOf(container),
     },
   };
+}
+
+/** Cuts a termination message: the containers of a pod share 12 KiB evenly. */
+function fitMessage(message: string, { containers, initContainers = [], ephemeralContainers = [] }: PodSpec): string {
+  const bytes = Math.floor(12_288 / (containers.length + initContainers.length + ephemeralContainers.length));
+  // A character that is cut becomes U+FFFD, as in the kubelet's JSON.
+  return decodeBytes(encodeBytes(message).slice(0, bytes)).replace(/[\uef80-\uefff]/g, '\ufffd');
 }
 
 type MountStatuses = NonNullable<ContainerStatus['volumeMounts']>;

@@ -11,6 +11,7 @@ import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
+import { waitsForCounters } from './counter-reads.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -57,6 +58,7 @@ export function stepSession(
     process.fetchVolumes({ session: session.number });
     return undefined;
   }
+  if (waitsForCounters(process, session)) return undefined;
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
   reportNotRun(process, session, outcome.notRun);
   process.saveFiles(outcome.end !== undefined);

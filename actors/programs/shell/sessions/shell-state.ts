@@ -20,6 +20,8 @@ export interface CommandSession {
   wake: Timer | undefined;
   /** Whether it has looked into a volume since their contents came. */
   readsVolumes: boolean;
+  /** Whether its command may read the kernel's counters, and whether it has just waited for them. */
+  counters?: 'needed' | 'fetched';
   busyCores: number;
   memoryBytes: number;
 }

@@ -1,6 +1,7 @@
 /** The configuration of a container that the runtime gets when it creates the container. */
 
 import { byteCount, cpuMilli } from '../../../../../protocol/kubernetes/quantity.ts';
+import { sysctlPath } from '../../../../../protocol/kubernetes/sysctl-name.ts';
 import type { ContainerConfig, ContainerResources } from '../../../../../protocol/messages/cri.ts';
 import type { Container, ContainerPort, PodSpec } from '../../../../../protocol/objects.ts';
 import type { ContainerMounts } from '../../volumes/volumes.ts';
@@ -30,6 +31,11 @@ export function containerConfig(
   if (storage !== undefined) config.storage = storage;
   if (command !== undefined) config.command = command.map((word) => expandVariables(word, variables));
   if (args !== undefined) config.args = args.map((word) => expandVariables(word, variables));
+  const { terminationMessagePath = '/dev/termination-log' } = container;
+  if (terminationMessagePath !== '/dev/termination-log') config.terminationMessagePath = terminationMessagePath;
+  if (container.terminationMessagePolicy === 'FallbackToLogsOnError') config.fallsBackToLogs = true;
+  const sysctls = pod.securityContext?.sysctls;
+  if (sysctls?.length) config.sysctls = Object.fromEntries(sysctls.map(({ name, value }) => [sysctlPath(name), value]));
   if (container.stdin) config.stdin = true;
   if (container.stdinOnce) config.stdinOnce = true;
   if (container.tty) config.tty = true;

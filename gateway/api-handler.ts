@@ -1,6 +1,5 @@
 /** The handler of the Kubernetes REST API: it turns an HTTP request into a response and uses no sockets. */
 
-import { findBuiltInKind } from '../protocol/kubernetes/kinds/registry.ts';
 import { apiVersionOf, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
 import { isConnection } from '../protocol/kubernetes/served-verbs.ts';
 import { failure } from '../protocol/kubernetes/status.ts';
@@ -16,28 +15,36 @@ import type {
   RequestSucceeded,
   WatchOpened,
 } from '../protocol/messages/api.ts';
-import { type ApiCall, apiCallOf } from './api-calls.ts';
-import type { AuditedExchange, Auditor } from './audit/auditor.ts';
-import type { Authenticate } from './authentication/authentication.ts';
-import type { ClusterClient } from './cluster/cluster-client.ts';
-import type { ObjectClient } from './cluster/faulty-client.ts';
-import type { HttpRequest, HttpResponse } from './http/http.ts';
-import { isMediaType, isPretty, type MediaType, negotiate, negotiateStream, statusFormat } from './http/negotiation.ts';
-import { timeoutOption } from './http/options.ts';
+import { type ApiCall, apiCallOf } from '../protocol/rest/api-calls.ts';
+import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
+import { isPretty, type MediaType, statusFormat } from '../protocol/rest/negotiation.ts';
+import { timeoutOption } from '../protocol/rest/options.ts';
+import { type Representation, toRepresentation } from '../protocol/rest/representation.ts';
 import {
   isKnownMethod,
   type PathRequest,
   type RequestInfo,
   type ResourceRequest,
   requestInfo,
-} from './http/request-attributes.ts';
-import { errorStatusOf, StatusError } from './http/status-error.ts';
+} from '../protocol/rest/request-attributes.ts';
+import {
+  contentTypes,
+  deprecationsOf,
+  mediaTypeOf,
+  notFound,
+  representationOf,
+  withWarnings,
+} from '../protocol/rest/responses.ts';
+import { errorStatusOf, StatusError } from '../protocol/rest/status-error.ts';
+import type { AuditedExchange, Auditor } from './audit/auditor.ts';
+import type { Authenticate } from './authentication/authentication.ts';
+import type { ClusterClient } from './cluster/cluster-client.ts';
+import type { ObjectClient } from './cluster/faulty-client.ts';
+import { bodyReadersOf, hasMessage } from './http/body-readers.ts';
 import type { RestMapper, ServedKind } from './kinds/served-kinds.ts';
-import { layoutOfKind } from './protobuf/layout.ts';
 import { eventEncoder } from './responses/encode-events.ts';
-import { contentTypes, encodeResponse, encodeStatus, withWarnings } from './responses/encoding.ts';
+import { encodeResponse, encodeStatus } from './responses/encoding.ts';
 import { encodeLargeList } from './responses/large-list.ts';
-import { includeObjectOption, type Representation, toRepresentation } from './responses/representation.ts';
 import { watchResponse } from './watch-response.ts';
 
 /** Answers a request for a path that is no resource. Returns undefined if nothing is served there. */
@@ -151,8 +158,8 @@ export class ApiHandler {
     if (kind.forward !== undefined) return kind.forward(requester, request);
     if (isConnection(groupResource(kind), info.subresource))
       return this.#options.handleConnect(info, kind, requester, request, exchange);
-    const media = mediaTypeOf(info, kind, request);
-    const call = await apiCallOf(info, kind, requester, request);
+    const media = mediaTypeOf(info, kind, request, hasMessage(apiVersionOf(kind), kind.kind));
+    const call = apiCallOf(info, kind, requester, request, await bodyReadersOf(request));
     exchange?.recordRequestObject(requestObjectOf(call));
     const representation = representationOf(info, kind, media);
     return info.verb === 'watch'
@@ -216,12 +223,6 @@ export class ApiHandler {
   }
 }
 
-/** Returns the warnings that each response about a kind carries. */
-function deprecationsOf(kind: ResourceKind): readonly string[] {
-  const deprecation = findBuiltInKind(groupResource(kind))?.deprecation;
-  return deprecation === undefined ? [] : [deprecation];
-}
-
 /** An authenticated request, its user and its record in the audit log. */
 interface AuthenticatedRequest {
   readonly requester: Requester;
@@ -255,29 +256,3 @@ function sentDeleteOptions({ dryRun, ...options }: DeleteOptions): object {
     ...(dryRun === true && { dryRun: ['All'] }),
   };
 }
-
-/** Negotiates the media type of the response. @throws StatusError 406 */
-function mediaTypeOf({ verb }: ResourceRequest, kind: ServedKind, { headers }: HttpRequest): MediaType {
-  const choose = verb === 'watch' ? negotiateStream : negotiate;
-  const hasMessage = layoutOfKind(apiVersionOf(kind), kind.kind) !== undefined;
-  const media = choose(headers.accept, { hasMessage, hasTable: kind.verbs?.join() !== 'create' });
-  if (!isMediaType(media)) throw new StatusError(media);
-  return media;
-}
-
-/** Returns the representation that the client asks for. @throws StatusError 400 */
-function representationOf(
-  { query }: ResourceRequest,
-  kind: ServedKind,
-  { as, asVersion }: MediaType,
-): ServedRepresentation {
-  const includeObject = as === 'Table' ? includeObjectOption(query) : 'Metadata';
-  return { as, asVersion, includeObject, kind, ...(kind.columns && { columns: kind.columns }) };
-}
-
-/** The response for an unknown path, as Go's HTTP server writes it. */
-const notFound: HttpResponse = {
-  status: 404,
-  headers: { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' },
-  body: '404 page not found\n',
-};

@@ -7,8 +7,8 @@ import { connect as connectTcp } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import type { HttpRequest, HttpResponse } from './http/http.ts';
-import { maxBodyBytes } from './http/request-body.ts';
+import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
+import { maxBodyBytes } from '../protocol/rest/request-body.ts';
 import { makeCredentials, type ServerCredentials } from './live/credentials.ts';
 import { GatewayServer } from './server.ts';
 

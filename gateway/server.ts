@@ -14,12 +14,12 @@ import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { failure } from '../protocol/kubernetes/status.ts';
+import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
+import { maxBodyBytes } from '../protocol/rest/request-body.ts';
 import { isSocketWatch, serveSocketWatch } from './connect/watch-socket.ts';
-import type { HttpRequest, HttpResponse } from './http/http.ts';
 import { Http1Exchange, Http2Exchange, type HttpExchange, requestOfHttp1 } from './http/http-exchange.ts';
 import { OpenConnections } from './http/open-connections.ts';
 import { peerOf } from './http/peer.ts';
-import { maxBodyBytes } from './http/request-body.ts';
 import { nextTurn } from './json/next-turn.ts';
 import { encodeStatus } from './responses/encoding.ts';
 

@@ -5,12 +5,12 @@ import { failure } from '../protocol/kubernetes/status.ts';
 import type { Message } from '../protocol/message.ts';
 import type { ObjectChanged } from '../protocol/messages/api.ts';
 import type { Status } from '../protocol/objects.ts';
+import type { HttpResponse } from '../protocol/rest/http.ts';
+import { commonHeaders } from '../protocol/rest/responses.ts';
+import { StatusError } from '../protocol/rest/status-error.ts';
 import type { IncomingStream } from './cluster/cluster-client.ts';
-import type { HttpResponse } from './http/http.ts';
-import { StatusError } from './http/status-error.ts';
 import { nextTurn } from './json/next-turn.ts';
 import type { EncodeEvent } from './responses/encode-events.ts';
-import { commonHeaders } from './responses/encoding.ts';
 
 /**
  * Returns the response to a watch, once the API server has opened it.

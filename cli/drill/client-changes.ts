@@ -1,8 +1,8 @@
 /** Describes the requests by which a client changes the cluster, as kubectl would name them. */
 
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
-import { requestInfo } from '../../gateway/http/request-attributes.ts';
-import { protobufType, readEnvelope } from '../../gateway/protobuf/envelope.ts';
+import { readEnvelope } from '../../gateway/protobuf/envelope.ts';
+import { type HttpRequest, type HttpResponse, protobufType } from '../../protocol/rest/http.ts';
+import { requestInfo } from '../../protocol/rest/request-attributes.ts';
 
 /** Requests that only ask, and what a controller writes all the time. */
 const ignoredResources = /reviews$|^events$/;

@@ -7,11 +7,11 @@ import { FaultError } from '../../deploy/faults/fault-error.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from '../../deploy/faults/fault-requests.ts';
 import { HostFaults } from '../../deploy/faults/host-faults.ts';
 import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
-import { StatusError } from '../../gateway/http/status-error.ts';
 import type { EphemeralCluster } from '../../harness/cluster/ephemeral-cluster.ts';
 import { QuietWatch } from '../../harness/cluster/quiet-cluster.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { parseFaultLine } from '../fault/fault-line.ts';
 

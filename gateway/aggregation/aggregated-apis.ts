@@ -4,15 +4,15 @@
  */
 
 import type { ObjectPatch, Requester } from '../../protocol/messages/api.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Reflector } from '../cluster/reflector.ts';
 import type { PacketClient } from '../connect/packets.ts';
 import { responseBody } from '../connect/response-body.ts';
 import { contentOf } from '../http/content.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
 import type { RestMapper, ServedKind } from '../kinds/served-kinds.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
 import type { APIService } from './api-service.ts';
 import { type Availability, aggregator, checkAvailability, documentTimeoutMs } from './availability.ts';
 import { resourcesIn } from './discovered-resources.ts';

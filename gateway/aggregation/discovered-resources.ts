@@ -1,8 +1,8 @@
 /** The resources in the discovery document of a server behind an APIService. */
 
 import type { Subresource } from '../../protocol/kubernetes/served-verbs.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import { anyResource } from '../kinds/served-kinds.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
 import type { APIService } from './api-service.ts';
 
 /** A resource in an APIResourceList. */

@@ -2,7 +2,7 @@
 
 import { ownField } from '../../protocol/copy-object.ts';
 import { tryParseJson } from '../../protocol/json-object.ts';
-import type { JsonSchema } from '../kinds/json-schema.ts';
+import type { JsonSchema } from '../../protocol/rest/discovery/json-schema.ts';
 import type { APIService } from './api-service.ts';
 
 /** Requests a path of the server. Returns undefined if that fails. */

@@ -3,23 +3,23 @@
  * impersonation, token requests and token reviews.
  */
 
-import { userFields } from '../../protocol/kubernetes/authorization/subjects.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Requester, RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { ClientCertificate, HttpRequest } from '../http/http.ts';
-import { StatusError } from '../http/status-error.ts';
-import { bearerToken } from './bearer-token.ts';
-import { impersonatedBy } from './impersonation.ts';
+import { bearerToken } from '../../protocol/rest/authentication/bearer-token.ts';
+import { impersonatedBy } from '../../protocol/rest/authentication/impersonation.ts';
+import {
+  anonymousUser,
+  reviewStatusOf,
+  type TokenResult,
+  withAuthenticatedGroup,
+} from '../../protocol/rest/authentication/token-result.ts';
+import type { ClientCertificate, HttpRequest } from '../../protocol/rest/http.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import type { ServiceAccountTokens } from './service-account-tokens.ts';
 import type { StaticTokens } from './static-tokens.ts';
-import type { TokenResult } from './token-result.ts';
-
-const authenticated = 'system:authenticated';
-const unauthenticated = 'system:unauthenticated';
-const anonymousUser: UserInfo = { name: 'system:anonymous', groups: [unauthenticated] };
 
 /** Authenticates a request. @throws StatusError 401, 403 */
 export type Authenticate = (request: HttpRequest) => Requester | Promise<Requester>;
@@ -89,26 +89,12 @@ function certificateUserOf(certificate: ClientCertificate | undefined): UserInfo
   );
 }
 
-/** Adds the group `system:authenticated`, which every authenticated user belongs to. */
-function withAuthenticatedGroup(user: UserInfo): UserInfo {
-  const { groups = [] } = user;
-  const isSaid = groups.includes(authenticated) || groups.includes(unauthenticated);
-  return isSaid ? user : { ...user, groups: [...groups, authenticated] };
-}
-
 /** Adds the result of the verification to a review that the API server has accepted. */
 async function completeTokenReview(
   reply: RequestSucceeded['body'],
   verify: (token: string, audiences: readonly string[]) => Promise<TokenResult>,
 ): Promise<RequestSucceeded['body']> {
   const { spec = {} } = reply.object as { spec?: { token?: string; audiences?: readonly string[] } };
-  const status = statusOf(await verify(spec.token ?? '', spec.audiences ?? []));
+  const status = reviewStatusOf(await verify(spec.token ?? '', spec.audiences ?? []));
   return { ...reply, object: { ...reply.object, status } as KubernetesObject };
-}
-
-function statusOf(result: TokenResult): object {
-  if (result === undefined) return { user: {} };
-  if ('error' in result) return { user: {}, error: result.error };
-  const { user, audiences } = result;
-  return { authenticated: true, user: userFields(user), audiences };
 }

@@ -5,8 +5,7 @@
 import { decodeJwt, errors } from 'jose';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectGet, RequestSucceeded, UserInfo } from '../../protocol/messages/api.ts';
-import type { KubernetesObject, Secret } from '../../protocol/objects.ts';
-import type { ClusterClient } from '../cluster/cluster-client.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
 import {
   type AccountClaims,
   accountUser,
@@ -15,15 +14,18 @@ import {
   readSecretClaims,
   secretIssuer,
   type TokenReference,
-} from './token-claims.ts';
+} from '../../protocol/rest/authentication/account-claims.ts';
+import {
+  boundObjectProblem,
+  limitToAudiences,
+  type TokenResult,
+} from '../../protocol/rest/authentication/token-result.ts';
+import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { TokenKey } from './token-key.ts';
-import type { TokenResult } from './token-result.ts';
 
 /** How long a successful verification is cached, in ms (`tokenSuccessCacheTTL`). */
 const cacheTtlMs = 10_000;
 const maxCached = 4_096;
-/** How long a deleted object still keeps its tokens valid, in ms (`deletionTimestamp` and a minute's grace). */
-const graceMs = 60_000;
 
 /** Options of `ServiceAccountTokens`. */
 export interface TokenOptions {
@@ -67,7 +69,7 @@ export class ServiceAccountTokens {
     if (issuer !== this.#options.issuer && issuer !== secretIssuer) return undefined;
     const cached = this.#cache.get(token);
     if (cached !== undefined && cached.untilMs > this.#options.client.now())
-      return this.#limitToAudiences(cached, audiences);
+      return limitToAudiences(cached, audiences, this.#audiences);
     this.#cache.delete(token);
     const read = await this.#readToken(token, issuer);
     if ('error' in read) return read;
@@ -75,7 +77,7 @@ export class ServiceAccountTokens {
     if (problem !== undefined) return { error: problem };
     const verified = { user: accountUser(read), audiences: read.audiences };
     this.#cacheResult(token, verified);
-    return this.#limitToAudiences(verified, audiences);
+    return limitToAudiences(verified, audiences, this.#audiences);
   }
 
   async #readToken(token: string, issuer: string): Promise<AccountClaims | { error: string }> {
@@ -87,18 +89,6 @@ export class ServiceAccountTokens {
       if (error instanceof errors.JWTClaimValidationFailed) return { error: 'service account token is not valid yet' };
       return { error: 'invalid bearer token' };
     }
-  }
-
-  #limitToAudiences(
-    verified: { user: UserInfo; audiences: readonly string[] },
-    requested: readonly string[],
-  ): TokenResult {
-    const accepted = requested.length === 0 ? this.#audiences : requested;
-    const audiences = accepted.filter((one) => verified.audiences.includes(one));
-    if (audiences.length > 0) return { user: verified.user, audiences };
-    return {
-      error: `token audiences ${quotedList(verified.audiences)} is invalid for the target audiences ${quotedList(accepted)}`,
-    };
   }
 
   #cacheResult(token: string, verified: { user: UserInfo; audiences: readonly string[] }): void {
@@ -119,18 +109,7 @@ export class ServiceAccountTokens {
 
   async #problemOf(reference: TokenReference, storedToken: string | undefined): Promise<string | undefined> {
     const object = (await this.#getObject(reference, '0')) ?? (await this.#getObject(reference));
-    const { kindName } = reference;
-    if (object === undefined) return `${kindName} has been deleted`;
-    const { uid, deletionTimestamp } = object.metadata;
-    const isEnding =
-      deletionTimestamp !== undefined && Date.parse(String(deletionTimestamp)) + graceMs < this.#options.client.now();
-    if (isEnding) return `${kindName} has been deleted`;
-    if (storedToken !== undefined && object.kind === 'Secret' && tokenIn(object) !== storedToken) {
-      return "token does not match server's copy";
-    }
-    if (reference.uid !== '' && uid !== reference.uid)
-      return `${kindName} UID (${uid}) does not match claim (${reference.uid})`;
-    return undefined;
+    return boundObjectProblem(reference, object, storedToken, this.#options.client.now());
   }
 
   /**
@@ -144,19 +123,10 @@ export class ServiceAccountTokens {
   }
 }
 
-function tokenIn(secret: KubernetesObject): string {
-  return Buffer.from((secret as Secret).data?.token ?? '', 'base64').toString('utf8');
-}
-
 function issuerOf(token: string): string | undefined {
   try {
     return decodeJwt(token).iss;
   } catch {
     return undefined;
   }
-}
-
-/** Writes a list as Go's `%q` does. */
-function quotedList(texts: readonly string[]): string {
-  return `[${texts.map((text) => JSON.stringify(text)).join(' ')}]`;
 }

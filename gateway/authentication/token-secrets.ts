@@ -14,9 +14,9 @@ import type {
   RequestSucceeded,
 } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Secret } from '../../protocol/objects.ts';
+import { secretClaimsOf } from '../../protocol/rest/authentication/account-claims.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import { Reflector } from '../cluster/reflector.ts';
-import { secretClaimsOf } from './token-claims.ts';
 import type { TokenKey } from './token-key.ts';
 
 const fieldSelector = 'type=kubernetes.io/service-account-token';

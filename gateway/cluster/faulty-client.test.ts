@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { describeWrite, parseWriteSelector, type WriteSelector } from '../../deploy/faults/client-write.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { requestOf, VirtualGateway } from '../testing/virtual-gateway.ts';
 import { faultyClient } from './faulty-client.ts';
 

@@ -16,7 +16,7 @@ import type {
   RequestSucceeded,
 } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { HttpRequest } from '../http/http.ts';
+import type { HttpRequest } from '../../protocol/rest/http.ts';
 import type { ClusterClient, IncomingStream } from './cluster-client.ts';
 
 /** What requests about objects need of the cluster's client. */

@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
-import type { HttpRequest } from '../http/http.ts';
+import type { HttpRequest } from '../../protocol/rest/http.ts';
 
 /** The subprotocols, the preferred one first. The empty one is for clients that name none. */
 export const execProtocols = [

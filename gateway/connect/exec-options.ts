@@ -2,7 +2,7 @@
 
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Status } from '../../protocol/objects.ts';
-import { isTrue } from '../http/request-attributes.ts';
+import { isTrue } from '../../protocol/rest/request-attributes.ts';
 import type { SessionEnd, SessionOptions } from './sessions.ts';
 
 /** Reads PodExecOptions or PodAttachOptions. A terminal has no separate error stream. */

@@ -3,13 +3,13 @@
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { LogLine, LogRead, LogWritten } from '../../protocol/messages/streaming.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { integerOption } from '../../protocol/rest/options.ts';
+import { isTrue } from '../../protocol/rest/request-attributes.ts';
+import { commonHeaders } from '../../protocol/rest/responses.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { fromRfc3339, toRfc3339 } from '../../protocol/time.ts';
 import type { IncomingStream } from '../cluster/cluster-client.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { integerOption } from '../http/options.ts';
-import { isTrue } from '../http/request-attributes.ts';
-import { StatusError } from '../http/status-error.ts';
-import { commonHeaders } from '../responses/encoding.ts';
 import { findContainer, KubeletError, type PodRoute, type RouteOptions } from './route.ts';
 
 /** PodLogOptions. */

@@ -11,9 +11,9 @@ import { connect } from 'node:tls';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { ObjectGet } from '../../protocol/messages/api.ts';
 import type { Node } from '../../protocol/objects.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import type { ResourceRequest } from '../http/request-attributes.ts';
-import { StatusError } from '../http/status-error.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { KubeletError, type PodRoute, type RouteOptions } from './route.ts';
 
 /** The address and port of a kubelet, as its node's status names them. */

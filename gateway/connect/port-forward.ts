@@ -2,8 +2,8 @@
 
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import type { HttpRequest } from '../../protocol/rest/http.ts';
 import { bytesOfContent, contentOf } from '../http/content.ts';
-import type { HttpRequest } from '../http/http.ts';
 import { SpdyConnection, type SpdyStream } from '../spdy/connection.ts';
 import {
   acceptWebSocket,

@@ -2,13 +2,13 @@
 
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { NodeStats, NodeStatsGiven } from '../../protocol/messages/streaming.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
+import { commonHeaders } from '../../protocol/rest/responses.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { clusterOf, nodeAddress } from '../../protocol/subjects.ts';
 import { toRfc3339 } from '../../protocol/time.ts';
 import { contentOf } from '../http/content.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import type { ResourceRequest } from '../http/request-attributes.ts';
-import { StatusError } from '../http/status-error.ts';
-import { commonHeaders } from '../responses/encoding.ts';
 import { cadvisorMetrics, resourceMetrics } from './kubelet-metrics.ts';
 import type { PacketClient } from './packets.ts';
 import { responseBody } from './response-body.ts';

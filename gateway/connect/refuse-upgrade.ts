@@ -2,7 +2,7 @@
 
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
 
 /** Writes a response to a socket, and ends the connection. */
 export function refuseUpgrade(socket: Duplex, { status, headers, body }: HttpResponse): void {

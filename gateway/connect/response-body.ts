@@ -1,9 +1,9 @@
 /** The body of a response that came through the cluster's network: whole, or as a stream of a real server. */
 
 import type { ContentRead, ContentReceived } from '../../protocol/messages/egress.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
 import type { ClusterClient, IncomingStream } from '../cluster/cluster-client.ts';
 import { bytesOfContent } from '../http/content.ts';
-import type { HttpResponse } from '../http/http.ts';
 import type { PacketReply } from './packets.ts';
 
 /** How many parts may wait for a slow client. Each has up to 64 KiB. */

@@ -13,10 +13,10 @@ import type {
 } from '../../protocol/messages/streaming.ts';
 import type { RequestExpired } from '../../protocol/messages/system.ts';
 import type { Node } from '../../protocol/objects.ts';
+import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
+import { errorStatusOf, StatusError } from '../../protocol/rest/status-error.ts';
 import type { AuditedExchange } from '../audit/auditor.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import type { ResourceRequest } from '../http/request-attributes.ts';
-import { errorStatusOf, StatusError } from '../http/status-error.ts';
 
 /** What is needed to find a route. */
 export interface RouteOptions {

@@ -1,7 +1,7 @@
 /** The upgrade of a connection to SPDY/3.1. */
 
 import type { Duplex } from 'node:stream';
-import type { HttpRequest } from '../http/http.ts';
+import type { HttpRequest } from '../../protocol/rest/http.ts';
 import { KubeletError } from './route.ts';
 
 /** Returns whether a request asks for SPDY. */

@@ -2,9 +2,9 @@
 
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { isTokenProtocol } from '../authentication/bearer-token.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { requestInfo } from '../http/request-attributes.ts';
+import { isTokenProtocol } from '../../protocol/rest/authentication/bearer-token.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { requestInfo } from '../../protocol/rest/request-attributes.ts';
 import { acceptWebSocket, isWebSocket } from './channels.ts';
 import { refuseUpgrade } from './refuse-upgrade.ts';
 

@@ -1,11 +1,11 @@
 /** `/statusz` and `/flagz` of kube-apiserver: what runs since when, and with which flags. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { readRanges } from '../http/negotiation.ts';
-import { StatusError } from '../http/status-error.ts';
-import { writeYaml } from '../json/write-yaml.ts';
-import { serverVersion } from './server-version.ts';
+import { serverVersion } from '../../protocol/rest/discovery/server-version.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
+import { readRanges } from '../../protocol/rest/negotiation.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 
 const component = 'kube-apiserver';
 const group = 'config.k8s.io';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
-import { type RequestInfo, requestInfo } from '../http/request-attributes.ts';
+import { type RequestInfo, requestInfo } from '../../protocol/rest/request-attributes.ts';
 import { metricLabelsOf } from './counted-request.ts';
 
 const count = (method: string, url: string, resource?: string, contentType?: string) =>

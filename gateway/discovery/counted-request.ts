@@ -2,7 +2,7 @@
 
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { isConnection, subresourcesOf } from '../../protocol/kubernetes/served-verbs.ts';
-import type { RequestInfo, ResourceRequest } from '../http/request-attributes.ts';
+import type { RequestInfo, ResourceRequest } from '../../protocol/rest/request-attributes.ts';
 import type { CountedRequest } from './request-metrics.ts';
 
 const verbs: ReadonlyMap<string, string> = new Map([

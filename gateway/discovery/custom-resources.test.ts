@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import { customResources } from '../kinds/custom-kinds.ts';
+import { customResources } from '../../protocol/rest/discovery/custom-resources.ts';
 import { cronTabs } from './testing/cron-tabs.ts';
 
 const withConditions = (...types: string[]) =>

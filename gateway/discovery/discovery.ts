@@ -2,14 +2,14 @@
 
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import type { ServedGroup, ServedVersion } from '../../protocol/rest/discovery/group-priority.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
+import { documentsOf } from '../../protocol/rest/discovery/unaggregated.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
+import { isPretty, readRanges } from '../../protocol/rest/negotiation.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { DocumentBytes } from '../http/document-bytes.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { isPretty, readRanges } from '../http/negotiation.ts';
-import { StatusError } from '../http/status-error.ts';
-import { writeYaml } from '../json/write-yaml.ts';
-import type { ServedGroup, ServedVersion } from '../kinds/group-priority.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
-import { coreVersions, groupDocument, groupList, resourceList } from './unaggregated.ts';
 
 /** The format of a discovery document. */
 interface DocumentFormat {
@@ -66,21 +66,6 @@ export class Discovery {
       return new DocumentBytes(type, write(aggregatedDiscovery(groups, version), format));
     });
   }
-}
-
-function documentsOf(groups: readonly ServedGroup[], serverAddress: string): ReadonlyMap<string, () => object> {
-  const documents = new Map<string, () => object>([
-    ['/api', () => coreVersions(groups, serverAddress)],
-    ['/apis', () => groupList(groups)],
-  ]);
-  for (const group of groups) {
-    if (group.name !== '') documents.set(`/apis/${group.name}`, () => groupDocument(group));
-    for (const version of group.versions) {
-      const root = group.name === '' ? '/api' : '/apis';
-      documents.set(`${root}/${version.groupVersion}`, () => resourceList(version));
-    }
-  }
-  return documents;
 }
 
 /**

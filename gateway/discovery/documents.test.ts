@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { HttpResponse } from '../http/http.ts';
-import { StatusError } from '../http/status-error.ts';
-import { customResources } from '../kinds/custom-kinds.ts';
+import { customResources } from '../../protocol/rest/discovery/custom-resources.ts';
+import type { ServerHealth } from '../../protocol/rest/discovery/health.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import { Documents } from './documents.ts';
-import type { ServerHealth } from './health.ts';
 import { RequestMetrics } from './request-metrics.ts';
 import { cronTabs } from './testing/cron-tabs.ts';
 

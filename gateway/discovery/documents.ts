@@ -3,13 +3,7 @@
 import type { MetricFamily, MetricLabels } from '../../deploy/metrics/metric-family.ts';
 import { formatMetrics, prometheusContentType } from '../../deploy/metrics/prometheus-text.ts';
 import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { groupResources } from '../kinds/group-priority.ts';
-import { servedResource } from '../kinds/served-resource.ts';
-import { FieldDocs, type ReadDocs } from '../openapi/field-docs.ts';
-import { OpenApi } from '../openapi/open-api.ts';
-import { flagzResponse, statuszResponse } from './component-pages.ts';
-import { Discovery } from './discovery.ts';
+import { groupResources } from '../../protocol/rest/discovery/group-priority.ts';
 import {
   type HealthCheck,
   healthChecks,
@@ -17,10 +11,16 @@ import {
   healthResponse,
   includedChecks,
   type ServerHealth,
-} from './health.ts';
+} from '../../protocol/rest/discovery/health.ts';
+import { servedResource } from '../../protocol/rest/discovery/served-resource.ts';
+import { gitVersion, serverVersion } from '../../protocol/rest/discovery/server-version.ts';
+import { issuerPaths, issuerResponse, type TokenIssuer } from '../../protocol/rest/discovery/token-issuer.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { FieldDocs, type ReadDocs } from '../openapi/field-docs.ts';
+import { OpenApi } from '../openapi/open-api.ts';
+import { flagzResponse, statuszResponse } from './component-pages.ts';
+import { Discovery } from './discovery.ts';
 import type { RequestMetrics } from './request-metrics.ts';
-import { gitVersion, serverVersion } from './server-version.ts';
-import { issuerPaths, issuerResponse, type TokenIssuer } from './token-issuer.ts';
 
 /** Options of `Documents`. */
 export interface DocumentOptions {
@@ -108,7 +108,7 @@ export class Documents {
 
   async #find(path: string, query: URLSearchParams, request: HttpRequest): Promise<HttpResponse | undefined> {
     const { health, issuer, flags, processMetrics, startTimeSeconds, nowSeconds } = this.#options;
-    if (path === '/version') return json(serverVersion(this.#options.version?.()));
+    if (path === '/version') return json(serverVersion(this.#options.version?.(), globalThis.process));
     if (path === '/metrics') return metrics(formatMetrics([...this.#options.metrics.families(), ...processMetrics()]));
     if (path === '/metrics/slis') return this.#healthMetricsResponse();
     if (path === '/flagz') return flagzResponse(request, flags);

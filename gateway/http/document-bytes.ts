@@ -2,9 +2,9 @@
 
 import type zlib from 'node:zlib';
 import { joinBytes } from '../../protocol/byte-text.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { jsonPieces } from '../json/json-pieces.ts';
 import { nextTurn } from '../json/next-turn.ts';
-import type { HttpRequest, HttpResponse } from './http.ts';
 import { nodeCrypto, nodeZlib } from './node-modules.ts';
 
 /** Smallest size that is compressed, in bytes (apiserver's `defaultGzipThresholdBytes`). */

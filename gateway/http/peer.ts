@@ -1,7 +1,7 @@
 /** The peer of a TLS connection: its address, and its client certificate if the cluster's authority has signed it. */
 
 import type { TLSSocket } from 'node:tls';
-import type { ClientCertificate } from './http.ts';
+import type { ClientCertificate } from '../../protocol/rest/http.ts';
 
 /** The other end of a connection. */
 export interface Peer {

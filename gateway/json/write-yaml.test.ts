@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
 import { anyCharacter } from '../../protocol/testing/any-character.ts';
-import { writeYaml } from './write-yaml.ts';
 import { parseYaml } from './yaml-text.ts';
 
 test('it writes in the layout of kubectl', () => {

@@ -3,18 +3,8 @@
 import { Composer, type CST, type Document, isPair, isScalar, isSeq, Lexer, type Node, Parser, visit } from 'yaml';
 import { findDataErrors, isTooDeep } from '../../deploy/manifests/yaml-parser.ts';
 import { yamlOptions } from '../../deploy/manifests/yaml-text.ts';
+import type { ParsedText } from '../../protocol/rest/json/parse-json.ts';
 import { nextTurn } from './next-turn.ts';
-
-/** The result of reading a text in JSON or YAML. */
-export interface ParsedText {
-  readonly value: unknown;
-  /** The paths of duplicate fields: `spec.replicas`, `spec.containers[0].image`. */
-  readonly duplicates: readonly string[];
-  /** The lines of the duplicate fields, if the text was read as YAML. */
-  readonly duplicateLines?: readonly number[];
-  /** The syntax error; undefined for a valid text. */
-  readonly problem: string | undefined;
-}
 
 /** The parser's own check for duplicates compares each key with all others of its map, so it is off. */
 const options = { ...yamlOptions, uniqueKeys: false, logLevel: 'silent' } as const;

@@ -3,7 +3,7 @@
 import { apiVersionOf, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import type { CustomColumn } from '../../protocol/kubernetes/tables/custom.ts';
 import type { Requester } from '../../protocol/messages/api.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 
 /** A served kind. */
 export interface ServedKind extends ResourceKind {

@@ -7,8 +7,8 @@ import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
+import { errorStatusOf } from '../../protocol/rest/status-error.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import { errorStatusOf } from '../http/status-error.ts';
 
 /** As kubectl's `maxPatchRetry`. */
 const maxTries = 5;

@@ -1,9 +1,9 @@
 /** A path of Troupe's own beside those of kube-apiserver. It answers while no API server runs, and only administrators. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { StatusError } from '../../protocol/rest/status-error.ts';
 import type { Authenticate } from '../authentication/authentication.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { StatusError } from '../http/status-error.ts';
 import { encodeStatus } from '../responses/encoding.ts';
 
 /** A path, and what answers its requests. */

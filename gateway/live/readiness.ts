@@ -3,8 +3,8 @@
 import { isReady } from '../../protocol/kubernetes/conditions.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, RequestRefused } from '../../protocol/messages/api.ts';
+import type { ServerHealth } from '../../protocol/rest/discovery/health.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
-import type { ServerHealth } from '../discovery/health.ts';
 
 /** Called with the number of nodes that are Ready: each time the API server has opened a watch, and after each change. */
 export type OnProgress = (ready: number) => void;

@@ -1,6 +1,6 @@
 /** Schemas of types that the generated fields do not include: those of discovery, and types without fields. */
 
-import type { JsonSchema, OpenApiVersion } from '../kinds/json-schema.ts';
+import type { JsonSchema, OpenApiVersion } from '../../protocol/rest/discovery/json-schema.ts';
 import { metaPackage } from './definition-names.ts';
 import type { TypeDocs } from './field-docs.ts';
 

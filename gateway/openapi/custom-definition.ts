@@ -1,6 +1,6 @@
 /** The OpenAPI schema of a custom kind. */
 
-import type { JsonSchema, OpenApiVersion } from '../kinds/json-schema.ts';
+import type { JsonSchema, OpenApiVersion } from '../../protocol/rest/discovery/json-schema.ts';
 
 /** The fields that every object has, whatever its definition says. */
 export interface ObjectFields {

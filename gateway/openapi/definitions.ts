@@ -2,7 +2,7 @@
 
 import { enums } from '../../protocol/kubernetes/schema/enums.ts';
 import { type SchemaNode, schemaOf, schemaOfType } from '../../protocol/kubernetes/schema/schema.ts';
-import type { GroupVersionKind, JsonSchema, OpenApiVersion } from '../kinds/json-schema.ts';
+import type { GroupVersionKind, JsonSchema, OpenApiVersion } from '../../protocol/rest/discovery/json-schema.ts';
 import { apimachineryType } from './apimachinery.ts';
 import { customDefinition } from './custom-definition.ts';
 import { customDefinitionName, metaPackage, packageOf, packageOfType } from './definition-names.ts';

@@ -1,11 +1,11 @@
 /** Answers `/openapi/...`: the OpenAPI documents of the served kinds, in both versions, as JSON and protobuf. */
 
+import type { ServedGroup } from '../../protocol/rest/discovery/group-priority.ts';
+import type { OpenApiVersion } from '../../protocol/rest/discovery/json-schema.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { readRanges } from '../../protocol/rest/negotiation.ts';
 import { DocumentBytes, writeDocument } from '../http/document-bytes.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
-import { readRanges } from '../http/negotiation.ts';
-import type { ServedGroup } from '../kinds/group-priority.ts';
-import type { OpenApiVersion } from '../kinds/json-schema.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
 import type { FieldDocs } from './field-docs.ts';
 import { encodeV2 } from './protobuf/v2-message.ts';
 import { encodeV3 } from './protobuf/v3-message.ts';

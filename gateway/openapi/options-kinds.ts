@@ -1,8 +1,8 @@
 /** Kinds that every group has: DeleteOptions and WatchEvent. */
 
-import type { ServedGroup } from '../kinds/group-priority.ts';
-import type { GroupVersionKind } from '../kinds/json-schema.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
+import type { ServedGroup } from '../../protocol/rest/discovery/group-priority.ts';
+import type { GroupVersionKind } from '../../protocol/rest/discovery/json-schema.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 
 /** Returns whether the API server itself defines a resource. */
 export function isBuiltIn({ custom }: ServedResource): boolean {

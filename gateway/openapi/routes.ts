@@ -1,10 +1,10 @@
 /** The requests about resources that the API serves, as routes for both OpenAPI versions. */
 
 import type { Subresource } from '../../protocol/kubernetes/served-verbs.ts';
+import type { GroupVersionKind, JsonSchema } from '../../protocol/rest/discovery/json-schema.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import { capitalized } from '../../protocol/texts.ts';
 import { nextTurn } from '../json/next-turn.ts';
-import type { GroupVersionKind, JsonSchema } from '../kinds/json-schema.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
 import type { Definitions } from './definitions.ts';
 import { actionParameters, connectionParameters } from './parameters.ts';
 

@@ -1,7 +1,7 @@
 /** `/openapi/v2`: one document for the whole API, in Swagger 2.0. */
 
-import type { ServedGroup } from '../kinds/group-priority.ts';
-import type { JsonSchema } from '../kinds/json-schema.ts';
+import type { ServedGroup } from '../../protocol/rest/discovery/group-priority.ts';
+import type { JsonSchema } from '../../protocol/rest/discovery/json-schema.ts';
 import { Definitions } from './definitions.ts';
 import * as documents from './document-routes.ts';
 import type { FieldDocs } from './field-docs.ts';

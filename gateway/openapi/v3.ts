@@ -1,8 +1,8 @@
 /** `/openapi/v3`: one document for each version of each group. */
 
-import type { ServedGroup } from '../kinds/group-priority.ts';
-import type { GroupVersionKind, JsonSchema } from '../kinds/json-schema.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
+import type { ServedGroup } from '../../protocol/rest/discovery/group-priority.ts';
+import type { GroupVersionKind, JsonSchema } from '../../protocol/rest/discovery/json-schema.ts';
+import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import { Definitions } from './definitions.ts';
 import * as documents from './document-routes.ts';
 import type { FieldDocs } from './field-docs.ts';

@@ -4,30 +4,15 @@
  */
 
 import protobuf from 'protobufjs';
+import type { DecodeError, TypeMeta } from '../../protocol/rest/request-body.ts';
 import { layoutOf, layoutOfKind, layoutOfList, type MessageLayout } from './layout.ts';
 import { readMessage } from './message-reader.ts';
 import { writeMessage } from './message-writer.ts';
 import { readPlain, WireFormatError, wireType } from './wire-reader.ts';
 import { lengthDelimited } from './wire-tags.ts';
 
-/** The media type of such bodies. */
-export const protobufType = 'application/vnd.kubernetes.protobuf';
-
 /** The prefix of every object: `k8s` and the number of the encoding. */
 const prefix = [0x6b, 0x38, 0x73, 0x00] as const;
-
-/** The kind of an object. */
-export interface TypeMeta {
-  readonly apiVersion: string;
-  readonly kind: string;
-}
-
-/** The error for a body that cannot be decoded, in the words of Kubernetes's decoder. */
-export interface DecodeError {
-  readonly problem: string;
-  /** The kind that the body names; absent if decoding fails before it. */
-  readonly type?: TypeMeta;
-}
 
 /**
  * Decodes an object to its JSON form. `assumed` is its kind if the body names none.

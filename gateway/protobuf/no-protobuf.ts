@@ -3,10 +3,7 @@
  * tab, and speaks JSON.
  */
 
-import type { DecodeError } from './envelope.ts';
-
-/** The media type of such bodies, which are refused. */
-export const protobufType = 'application/vnd.kubernetes.protobuf';
+import type { DecodeError } from '../../protocol/rest/request-body.ts';
 
 export function readEnvelope(): DecodeError {
   return { problem: 'protobuf is not supported in a browser' };

@@ -4,10 +4,10 @@ import { describe, expect, it } from 'vitest';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectChanged } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { Representation } from '../../protocol/rest/representation.ts';
 import type { IncomingStream } from '../cluster/cluster-client.ts';
 import { watchResponse } from '../watch-response.ts';
 import { eventEncoder } from './encode-events.ts';
-import type { Representation } from './representation.ts';
 
 const plain: Representation = {
   as: '',

@@ -2,9 +2,9 @@
 
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ObjectChanged } from '../../protocol/messages/api.ts';
-import type { MediaType } from '../http/negotiation.ts';
+import type { MediaType } from '../../protocol/rest/negotiation.ts';
+import { type Representation, type RepresentedEvent, representEvents } from '../../protocol/rest/representation.ts';
 import { writeFrame } from '../protobuf/watch-frame.ts';
-import { type Representation, type RepresentedEvent, representEvents } from './representation.ts';
 
 /** Encodes a watch event. */
 export type EncodeEvent = (event: ObjectChanged['body']) => Uint8Array;

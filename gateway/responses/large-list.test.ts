@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import type { KubernetesList } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { type Representation, toRepresentation } from '../../protocol/rest/representation.ts';
 import { encodeResponse } from './encoding.ts';
 import { encodeLargeList } from './large-list.ts';
-import { type Representation, toRepresentation } from './representation.ts';
 
 const kind = { group: '', version: 'v1', kind: 'Pod' };
 const podsOf = (count: number) =>

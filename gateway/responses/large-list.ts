@@ -4,13 +4,13 @@ import { joinBytes } from '../../protocol/byte-text.ts';
 import { tableOfKind } from '../../protocol/kubernetes/tables/tables.ts';
 import type { KubernetesList } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
-import type { HttpResponse } from '../http/http.ts';
-import type { MediaType } from '../http/negotiation.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
+import { isList } from '../../protocol/rest/metadata.ts';
+import type { MediaType } from '../../protocol/rest/negotiation.ts';
+import { type Representation, toRepresentation } from '../../protocol/rest/representation.ts';
+import { commonHeaders, contentTypes, toText } from '../../protocol/rest/responses.ts';
 import { nextTurn } from '../json/next-turn.ts';
 import { wrapMessage, writeListPart } from '../protobuf/envelope.ts';
-import { commonHeaders, contentTypes, toText } from './encoding.ts';
-import { isList } from './metadata.ts';
-import { type Representation, toRepresentation } from './representation.ts';
 
 /** The number of items in the first part. The size of the later ones depends on how large these items are. */
 const firstItems = 4;

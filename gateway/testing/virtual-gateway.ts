@@ -8,10 +8,10 @@ import { actorDefinitions } from '../../deploy/cluster/components.ts';
 import { Engine } from '../../engine/engine.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
 import { ApiHandler, type ApiHandlerOptions } from '../api-handler.ts';
 import { ClusterClient } from '../cluster/cluster-client.ts';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
 import { RestMapper } from '../kinds/served-kinds.ts';
 import { encodeStatus } from '../responses/encoding.ts';
 

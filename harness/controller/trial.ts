@@ -4,7 +4,6 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorStatusOf } from '../../gateway/http/status-error.ts';
 import { failureCauses } from '../../lab/controller/failure-causes.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
 import type { PlannedFault } from '../../lab/controller/patterns.ts';
@@ -24,6 +23,7 @@ import { WorkloadConditions } from '../../lab/controller/workload-conditions.ts'
 import { describeCondition } from '../../lab/story/conditions/conditions.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused } from '../../protocol/messages/api.ts';
+import { errorStatusOf } from '../../protocol/rest/status-error.ts';
 import { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { AttachedController } from './attached-controller.ts';
 import { ControllerProcess, endsMax } from './controller-process.ts';

@@ -1,7 +1,7 @@
 /** What kubectl is given: the API of the cluster, the cluster's time, files, an editor and a terminal. */
 
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
 import type { Status } from '../../protocol/objects.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 
 /** The surroundings of kubectl, for as long as the cluster runs. */
 export interface KubectlContext {

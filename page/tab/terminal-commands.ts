@@ -1,7 +1,7 @@
 /** The commands of the terminal while they run: what they are given, and what the page is told of them. */
 
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
 import type { ApplyAnswer, ApplyRequest } from '../../gateway/live/answer-apply.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import type { CommandRunner, CommandTerminal, Completion, KubectlContext } from '../kubectl/kubectl-context.ts';
 import { ClusterApi } from './cluster-api.ts';
 import type { PlayedCluster } from './played-cluster.ts';

@@ -1,6 +1,6 @@
 /** The metrics server of a tab sleeps until somebody asks it, and then has no figures for a while. */
 
-import type { HttpRequest, HttpResponse } from '../../gateway/http/http.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 
 /** How long its first figures may take, in ms of the run. */
 export const wakingMs = 60_000;

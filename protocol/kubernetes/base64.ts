@@ -4,10 +4,11 @@ const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 
 /** Encodes the UTF-8 bytes of a string in base64. */
 export function encodeBase64(text: string): string {
-  return encodeBytes(new TextEncoder().encode(text));
+  return encodeBase64Bytes(new TextEncoder().encode(text));
 }
 
-function encodeBytes(bytes: Uint8Array): string {
+/** Encodes bytes in base64. */
+export function encodeBase64Bytes(bytes: Uint8Array): string {
   let encoded = '';
   for (let i = 0; i < bytes.length; i += 3) {
     const bits = ((bytes[i] ?? 0) << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
@@ -96,5 +97,5 @@ const unusual = /[\r\n]|[^AQgw]==$|[^=AEIMQUYcgkosw048]=$/;
 
 /** Returns valid base64 as the API server writes it: in one line, and without unused bits. */
 export function canonicalBase64(text: string): string {
-  return unusual.test(text) ? encodeBytes(decodeBase64(text) ?? new Uint8Array()) : text;
+  return unusual.test(text) ? encodeBase64Bytes(decodeBase64(text) ?? new Uint8Array()) : text;
 }

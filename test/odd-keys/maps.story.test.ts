@@ -11,14 +11,15 @@ import { stringify } from 'yaml';
 import { ValueReader } from '../../deploy/trace/format/value-reader.ts';
 import { ValueWriter } from '../../deploy/trace/format/value-writer.ts';
 import { decodePayload, encodeFrame, headerBytes } from '../../engine/disk/journal-frames.ts';
-import { customKindsOf } from '../../gateway/kinds/custom-kinds.ts';
-import { protobufType, writeEnvelope } from '../../gateway/protobuf/envelope.ts';
+import { writeEnvelope } from '../../gateway/protobuf/envelope.ts';
 import { exampleObject } from '../../gateway/testing/example-objects.ts';
 import { VirtualGateway } from '../../gateway/testing/virtual-gateway.ts';
 import { Codec } from '../../protocol/codec.ts';
 import { apiVersionOf, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import { type SchemaNode, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { WireMessage } from '../../protocol/message.ts';
+import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';
+import { protobufType } from '../../protocol/rest/http.ts';
 import { dataWords, labelWords, withTwins } from './odd-words.ts';
 
 /** With `TROUPE_FUZZ_OBJECTS` each map is written in all ways, and otherwise in one that the seed chooses. */

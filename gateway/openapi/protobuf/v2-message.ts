@@ -1,7 +1,7 @@
 /** `/openapi/v2` in protobuf, as gnostic's `openapi.v2.Document`: the format that kubectl requests. */
 
 import { layoutV2 } from '../../../protocol/kubernetes/schema/openapi-messages.ts';
-import type { JsonSchema } from '../../kinds/json-schema.ts';
+import type { JsonSchema } from '../../../protocol/rest/discovery/json-schema.ts';
 import type { DocumentV2, OperationV2, ParameterV2, PathV2 } from '../v2.ts';
 import {
   anyMessage,

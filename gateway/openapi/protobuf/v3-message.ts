@@ -3,7 +3,7 @@
  */
 
 import { layoutV3 } from '../../../protocol/kubernetes/schema/openapi-messages.ts';
-import type { JsonSchema } from '../../kinds/json-schema.ts';
+import type { JsonSchema } from '../../../protocol/rest/discovery/json-schema.ts';
 import type { ContentV3, DocumentV3, OperationV3, ParameterV3, PathV3 } from '../v3.ts';
 import {
   embed,

@@ -1,7 +1,7 @@
 /** Requests to the API server: what kubectl sends, and the answers as objects, refusals and watches. */
 
-import type { HttpRequest, HttpResponse } from '../../../gateway/http/http.ts';
 import type { Status } from '../../../protocol/objects.ts';
+import type { HttpRequest, HttpResponse } from '../../../protocol/rest/http.ts';
 import type { KubectlContext } from '../kubectl-context.ts';
 import { ConnectionError, ServerError } from '../kubectl-errors.ts';
 

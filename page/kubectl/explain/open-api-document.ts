@@ -1,6 +1,6 @@
 /** The parts of an OpenAPI document (version 3) that `explain` reads. */
 
-import type { GroupVersionKind } from '../../../gateway/kinds/json-schema.ts';
+import type { GroupVersionKind } from '../../../protocol/rest/discovery/json-schema.ts';
 
 /** The schema of an object or field. */
 export interface ApiSchema {

@@ -1,9 +1,9 @@
 /** `kubectl logs`: what containers have printed, and what they print from now on. */
 
-import type { HttpResponse } from '../../../gateway/http/http.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { Pod } from '../../../protocol/objects.ts';
+import type { HttpResponse } from '../../../protocol/rest/http.ts';
 import { textOf, textsOf } from '../api/rest-client.ts';
 import { booleanFlag, durationFlag, type FlagValues, numberFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';

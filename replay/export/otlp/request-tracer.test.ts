@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest';
 import { extractTraces, traceTransport } from '../../../deploy/metrics/traced-transport.ts';
 import { Engine } from '../../../engine/engine.ts';
-import type { HttpRequest, HttpResponse } from '../../../gateway/http/http.ts';
 import { requestOf, VirtualGateway } from '../../../gateway/testing/virtual-gateway.ts';
 import { Codec } from '../../../protocol/codec.ts';
 import type { WireMessage } from '../../../protocol/message.ts';
+import type { HttpRequest, HttpResponse } from '../../../protocol/rest/http.ts';
 import { RequestTracer } from './request-tracer.ts';
 import { parseTraceparent, TraceSampler } from './trace-sampler.ts';
 

@@ -12,11 +12,11 @@ import type { TracePropagation } from '../../../deploy/metrics/traced-transport.
 import { REPLY, REQUEST, SYSTEM } from '../../../engine/core/envelope.ts';
 import type { FiredTimer, Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import type { HttpRequest, HttpResponse } from '../../../gateway/http/http.ts';
-import { requestInfo } from '../../../gateway/http/request-attributes.ts';
 import { PodNames } from '../../../lab/tracks/pod-names.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { causeId, type Message, messageId, type WireMessage } from '../../../protocol/message.ts';
+import type { HttpRequest, HttpResponse } from '../../../protocol/rest/http.ts';
+import { requestInfo } from '../../../protocol/rest/request-attributes.ts';
 import { RecentMap } from '../recent-map.ts';
 import { type Resource, resourceOf } from './resources.ts';
 import { messagingAttributes, rpcAttributes, spanNameOf } from './span-attributes.ts';

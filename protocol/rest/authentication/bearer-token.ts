@@ -1,6 +1,7 @@
 /** The bearer token of a request. */
 
-import type { HttpRequest } from '../http/http.ts';
+import { decodeBase64Text } from '../../kubernetes/base64.ts';
+import type { HttpRequest } from '../http.ts';
 
 /** Browsers cannot set headers on a WebSocket, so they send the token as a protocol (`websocket.protocol.go`). */
 const protocolPrefix = 'base64url.bearer.authorization.k8s.io.';
@@ -16,7 +17,7 @@ function fromProtocols(headers: HttpRequest['headers']): string | undefined {
   if (headers.upgrade?.toLowerCase() !== 'websocket') return undefined;
   const protocols = (headers['sec-websocket-protocol'] ?? '').split(',').map((protocol) => protocol.trim());
   const encoded = protocols.find((protocol) => protocol.startsWith(protocolPrefix))?.slice(protocolPrefix.length);
-  const token = encoded === undefined ? '' : Buffer.from(encoded, 'base64url').toString('utf8');
+  const token = encoded === undefined ? '' : decodeBase64Text(encoded.replaceAll('-', '+').replaceAll('_', '/'));
   return token === '' ? undefined : token;
 }
 

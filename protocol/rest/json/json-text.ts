@@ -1,6 +1,6 @@
 /** A JSON checker that reports syntax errors in the words of Go's decoder, and duplicate fields. */
 
-import { quoted } from '../../protocol/kubernetes/field-errors.ts';
+import { quoted } from '../../kubernetes/field-errors.ts';
 
 /** The problems in a JSON text. */
 export interface JsonProblems {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { KubernetesList } from '../../protocol/messages/api.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { KubernetesList } from '../messages/api.ts';
+import type { KubernetesObject } from '../objects.ts';
 import { asTable, type TableOptions } from './table.ts';
 
 const nowMs = Date.UTC(2024, 4, 1, 12);

@@ -1,8 +1,18 @@
 /** The parser of JSON bodies. It looks for errors and duplicate fields only in texts that have some. */
 
-import { keysOf } from '../../protocol/large-maps.ts';
+import { keysOf } from '../../large-maps.ts';
 import { examineJson, maxDepth } from './json-text.ts';
-import type { ParsedText } from './yaml-text.ts';
+
+/** The result of reading a text in JSON or YAML. */
+export interface ParsedText {
+  readonly value: unknown;
+  /** The paths of duplicate fields: `spec.replicas`, `spec.containers[0].image`. */
+  readonly duplicates: readonly string[];
+  /** The lines of the duplicate fields, if the text was read as YAML. */
+  readonly duplicateLines?: readonly number[];
+  /** The syntax error; undefined for a valid text. */
+  readonly problem: string | undefined;
+}
 
 /** Parses a text, with the errors of Go's decoder. */
 export function parseJson(text: string): ParsedText {

@@ -1,9 +1,8 @@
 /** Content negotiation by the `Accept` header, as in apiserver's `NegotiateOutputMediaType`. */
 
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { Status } from '../../protocol/objects.ts';
-import { protobufType } from '../protobuf/envelope.ts';
-import type { HttpRequest } from './http.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { Status } from '../objects.ts';
+import { type HttpRequest, protobufType } from './http.ts';
 import { isTrue } from './request-attributes.ts';
 
 /** One media range of an `Accept` header. */

@@ -1,10 +1,10 @@
 /** The Status that refuses a request: as an error, and from a reply of the cluster. */
 
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { Message } from '../../protocol/message.ts';
-import type { RequestRefused } from '../../protocol/messages/api.ts';
-import type { RequestExpired } from '../../protocol/messages/system.ts';
-import type { Status } from '../../protocol/objects.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { Message } from '../message.ts';
+import type { RequestRefused } from '../messages/api.ts';
+import type { RequestExpired } from '../messages/system.ts';
+import type { Status } from '../objects.ts';
 
 /** Thrown to refuse a request. */
 export class StatusError extends Error {

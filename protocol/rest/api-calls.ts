@@ -1,18 +1,24 @@
 /** Translation of HTTP requests about objects into messages to the API server. */
 
-import { ownField } from '../protocol/copy-object.ts';
-import { isJsonObject } from '../protocol/json-object.ts';
-import { apiVersionOf, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
-import { verbsOf } from '../protocol/kubernetes/served-verbs.ts';
-import { failure } from '../protocol/kubernetes/status.ts';
-import type { PatchType, Requester, RequestTarget } from '../protocol/messages/api.ts';
-import type { Status } from '../protocol/objects.ts';
-import type { HttpRequest } from './http/http.ts';
-import { deleteOptions, listOptions, watchOptions, writeOptions } from './http/options.ts';
-import { isTrue, type ResourceRequest } from './http/request-attributes.ts';
-import { contentType, type ExpectedObject, readObject, readPatch, unsupportedFormat } from './http/request-body.ts';
-import { StatusError } from './http/status-error.ts';
-import { layoutOfKind } from './protobuf/layout.ts';
+import { ownField } from '../copy-object.ts';
+import { isJsonObject } from '../json-object.ts';
+import { apiVersionOf, groupResource, type ResourceKind } from '../kubernetes/resources.ts';
+import { verbsOf } from '../kubernetes/served-verbs.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { PatchType, Requester, RequestTarget } from '../messages/api.ts';
+import type { Status } from '../objects.ts';
+import type { HttpRequest } from './http.ts';
+import { deleteOptions, listOptions, watchOptions, writeOptions } from './options.ts';
+import { isTrue, type ResourceRequest } from './request-attributes.ts';
+import {
+  type BodyReaders,
+  contentType,
+  type ExpectedObject,
+  readObject,
+  readPatch,
+  unsupportedFormat,
+} from './request-body.ts';
+import { StatusError } from './status-error.ts';
 
 /** A message to the API server. */
 export interface ApiCall {
@@ -28,12 +34,13 @@ const patchTypes: Readonly<Record<string, PatchType>> = {
 };
 
 /** Makes the API call for a request. @throws StatusError where the request is not valid */
-export async function apiCallOf(
+export function apiCallOf(
   info: ResourceRequest,
   kind: ResourceKind,
   requester: Requester,
   request: HttpRequest,
-): Promise<ApiCall> {
+  readers: BodyReaders,
+): ApiCall {
   const { verb, name, subresource } = info;
   const target = requestTargetOf(info, kind, requester);
   if (isWrongMethod(info)) throw new StatusError(failure.noSuchMethod());
@@ -48,19 +55,19 @@ export async function apiCallOf(
         body: { ...target, ...watchOptions(info.query), announce: true },
       };
     case 'create':
-      return writeCall('object.create', 'CreateOptions', target, info, kind, request);
+      return writeCall('object.create', 'CreateOptions', target, info, kind, request, readers);
     case 'update':
-      return writeCall('object.replace', 'UpdateOptions', target, info, kind, request);
+      return writeCall('object.replace', 'UpdateOptions', target, info, kind, request, readers);
     case 'patch':
-      return patchCall(target, kind, info, request);
+      return patchCall(target, kind, info, request, readers);
     case 'delete':
-      return { type: 'object.delete', body: { ...target, options: await readDeleteOptions(request, info.query) } };
+      return { type: 'object.delete', body: { ...target, options: readDeleteOptions(request, info.query, readers) } };
     case 'deletecollection':
       if (name !== '' || subresource !== '' || !verbsOf(kind).includes(verb))
         throw new StatusError(failure.noSuchMethod());
       return {
         type: 'object.delete-collection',
-        body: { ...target, ...listOptions(info.query), options: await readDeleteOptions(request, info.query) },
+        body: { ...target, ...listOptions(info.query), options: readDeleteOptions(request, info.query, readers) },
       };
   }
 }
@@ -88,16 +95,17 @@ function withVersion(target: RequestTarget, { query }: ResourceRequest): object 
   return resourceVersion ? { ...target, resourceVersion } : target;
 }
 
-async function writeCall(
+function writeCall(
   type: string,
   optionsKind: string,
   target: RequestTarget,
   { query, subresource }: ResourceRequest,
   kind: ResourceKind,
   request: HttpRequest,
-): Promise<ApiCall> {
+  readers: BodyReaders,
+): ApiCall {
   const options = writeOptions(query, request.headers['user-agent'], optionsKind);
-  const { value, duplicates } = await readObject(request, expectedObjectOf(kind, subresource));
+  const { value, duplicates } = readObject(request, expectedObjectOf(kind, subresource, readers), readers);
   return {
     type,
     body: { ...target, ...options, object: value, ...(duplicates.length > 0 && { duplicateFields: duplicates }) },
@@ -113,26 +121,27 @@ const subresourceObjects: Readonly<Record<string, ExpectedObject>> = {
 };
 
 /** Returns the kind of object that the body of a write must hold. */
-function expectedObjectOf(kind: ResourceKind, subresource: string): ExpectedObject {
+function expectedObjectOf(kind: ResourceKind, subresource: string, readers: BodyReaders): ExpectedObject {
   const apiVersion = apiVersionOf(kind);
-  const own = { apiVersion, kind: kind.kind, takesProtobuf: layoutOfKind(apiVersion, kind.kind) !== undefined };
+  const own = { apiVersion, kind: kind.kind, takesProtobuf: readers.hasMessage(apiVersion, kind.kind) };
   return ownField(subresourceObjects, subresource) ?? own;
 }
 
-async function patchCall(
+function patchCall(
   target: RequestTarget,
   kind: ResourceKind,
   { query }: ResourceRequest,
   request: HttpRequest,
-): Promise<ApiCall> {
+  readers: BodyReaders,
+): ApiCall {
   const patchType = ownField(patchTypes, contentType(request));
-  if (patchType === undefined) throw new StatusError(unknownPatch(kind));
+  if (patchType === undefined) throw new StatusError(unknownPatch(kind, readers));
   const options = writeOptions(
     query,
     patchType === 'apply' ? undefined : request.headers['user-agent'],
     'PatchOptions',
   );
-  const { value, duplicates, duplicateLines } = await readPatch(request, patchType === 'apply');
+  const { value, duplicates, duplicateLines } = readPatch(request, patchType === 'apply', readers);
   // Server-side apply has no default field manager: the client must name one.
   const { fieldManager, ...rest } = options;
   const named = patchType === 'apply' && !query.get('fieldManager') ? rest : options;
@@ -151,16 +160,16 @@ async function patchCall(
 }
 
 /** Refuses a patch of an unknown type. Only the server of custom resources says which it takes. */
-function unknownPatch(kind: ResourceKind): Status {
-  const isBuiltIn = layoutOfKind(apiVersionOf(kind), kind.kind) !== undefined;
+function unknownPatch(kind: ResourceKind, readers: BodyReaders): Status {
+  const isBuiltIn = readers.hasMessage(apiVersionOf(kind), kind.kind);
   if (isBuiltIn) return { ...failure.unsupportedMediaType('415: Unsupported Media Type'), details: {} };
   const types = Object.keys(patchTypes).filter((type) => patchTypes[type] !== 'strategic');
   return unsupportedFormat(types.join(', '));
 }
 
 /** Reads the options of a deletion. They come in the body, which is optional, or in the query. */
-async function readDeleteOptions(request: HttpRequest, query: URLSearchParams) {
+function readDeleteOptions(request: HttpRequest, query: URLSearchParams, readers: BodyReaders) {
   if (request.body.length === 0) return deleteOptions(undefined, query);
-  const { value } = await readObject(request, { apiVersion: 'v1', kind: 'DeleteOptions', takesProtobuf: true });
+  const { value } = readObject(request, { apiVersion: 'v1', kind: 'DeleteOptions', takesProtobuf: true }, readers);
   return deleteOptions(isJsonObject(value) ? value : undefined, query);
 }

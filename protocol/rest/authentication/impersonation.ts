@@ -2,11 +2,11 @@
  * The impersonated user of a request, from its `Impersonate-` headers. The API server decides whether it is allowed.
  */
 
-import { setField } from '../../protocol/copy-object.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { UserInfo } from '../../protocol/messages/api.ts';
-import type { HttpRequest } from '../http/http.ts';
-import { StatusError } from '../http/status-error.ts';
+import { setField } from '../../copy-object.ts';
+import { failure } from '../../kubernetes/status.ts';
+import type { UserInfo } from '../../messages/api.ts';
+import type { HttpRequest } from '../http.ts';
+import { StatusError } from '../status-error.ts';
 
 const prefix = 'impersonate-';
 const extraPrefix = `${prefix}extra-`;

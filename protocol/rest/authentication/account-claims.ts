@@ -1,6 +1,6 @@
 /** The claims of a ServiceAccount's token, and the user they stand for (pkg/serviceaccount). */
 
-import type { UserInfo } from '../../protocol/messages/api.ts';
+import type { UserInfo } from '../../messages/api.ts';
 
 /** The name of an object, and its uid when the token was made. */
 export interface NamedReference {

@@ -1,18 +1,37 @@
 /** Request bodies in JSON, YAML or protobuf, as `Content-Type` says. */
 
-import { isJsonObject } from '../../protocol/json-object.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { Status } from '../../protocol/objects.ts';
-import { parseJson } from '../json/parse-json.ts';
-import { type ParsedText, parseYaml } from '../json/yaml-text.ts';
-import { protobufType, readEnvelope, type TypeMeta } from '../protobuf/envelope.ts';
-import type { HttpRequest } from './http.ts';
+import { isJsonObject } from '../json-object.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { Status } from '../objects.ts';
+import { type HttpRequest, protobufType } from './http.ts';
+import { type ParsedText, parseJson } from './json/parse-json.ts';
 import { StatusError } from './status-error.ts';
 
 /** Largest body that is accepted, in bytes (apiserver's `MaxRequestBodyBytes`). */
 export const maxBodyBytes = 3 * 1024 * 1024;
 
 type RequestWithBody = Pick<HttpRequest, 'headers' | 'body'>;
+
+/** The kind of an object. */
+export interface TypeMeta {
+  readonly apiVersion: string;
+  readonly kind: string;
+}
+
+/** The error for a body that cannot be decoded, in the words of Kubernetes's decoder. */
+export interface DecodeError {
+  readonly problem: string;
+  /** The kind that the body names; absent if decoding fails before it. */
+  readonly type?: TypeMeta;
+}
+
+/** The readers of the formats besides JSON. They differ between the servers of the API. */
+export interface BodyReaders {
+  readonly readYaml: (text: string) => ParsedText;
+  readonly readEnvelope: (body: Uint8Array, assumed: TypeMeta) => { object: Record<string, unknown> } | DecodeError;
+  /** Returns whether protobuf has a message for a kind, as for all built-in kinds. */
+  readonly hasMessage: (apiVersion: string, kind: string) => boolean;
+}
 
 /** The parsed body of a request. */
 export interface ParsedBody {
@@ -34,14 +53,14 @@ export interface ExpectedObject extends TypeMeta {
 }
 
 /** Reads a body that must be an object of the expected kind. @throws StatusError 400, 415 */
-export async function readObject(request: RequestWithBody, expected: ExpectedObject): Promise<ParsedBody> {
+export function readObject(request: RequestWithBody, expected: ExpectedObject, readers: BodyReaders): ParsedBody {
   const type = contentType(request);
-  if (type === protobufType && expected.takesProtobuf) return readProtobuf(request.body, expected);
+  if (type === protobufType && expected.takesProtobuf) return readProtobuf(request.body, expected, readers);
   if (type !== 'application/json' && type !== 'application/yaml') {
     throw new StatusError(unsupportedFormat(`application/json, application/yaml, ${protobufType}`));
   }
   const text = new TextDecoder().decode(request.body);
-  const { value, duplicates, problem } = type === 'application/json' ? readJson(text) : await readYaml(text);
+  const { value, duplicates, problem } = type === 'application/json' ? readJson(text) : readYaml(text, readers);
   const reason = problem ?? kindProblem(value);
   // Only the kinds of custom objects have no defaults.
   if (reason === undefined && !expected.takesProtobuf && !(value as Partial<TypeMeta>).kind)
@@ -51,8 +70,8 @@ export async function readObject(request: RequestWithBody, expected: ExpectedObj
 }
 
 /** Reads a protobuf body. It has no unknown or duplicate fields to report. */
-function readProtobuf(body: Uint8Array, expected: ExpectedObject): ParsedBody {
-  const decoded = readEnvelope(body, expected);
+function readProtobuf(body: Uint8Array, expected: ExpectedObject, readers: BodyReaders): ParsedBody {
+  const decoded = readers.readEnvelope(body, expected);
   if ('object' in decoded) return { value: decoded.object, duplicates: [] };
   const { type, problem } = decoded;
   if (type === undefined) throw new StatusError(unrecognized(expected, problem, body));
@@ -80,9 +99,9 @@ function kindProblem(value: unknown): string | undefined {
 const typeOfKinds = `struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }`;
 
 /** Reads the body of a patch. The API server checks its content. @throws StatusError 400 */
-export async function readPatch(request: RequestWithBody, isYaml: boolean): Promise<ParsedText> {
+export function readPatch(request: RequestWithBody, isYaml: boolean, readers: BodyReaders): ParsedText {
   const text = new TextDecoder().decode(request.body);
-  const parsed = isYaml ? await readYaml(text) : parseJson(text);
+  const parsed = isYaml ? readYaml(text, readers) : parseJson(text);
   if (parsed.problem === undefined) return parsed;
   throw new StatusError(failure.badRequest(`error decoding patch: ${parsed.problem}`));
 }
@@ -99,11 +118,14 @@ function readJson(text: string): ParsedText {
   return parsed.problem === undefined ? parsed : { ...parsed, problem: `json parse error: ${parsed.problem}` };
 }
 
-async function readYaml(text: string): Promise<ParsedText> {
-  // JSON is YAML too. kubectl and client-go send it, and it is read much faster.
+/** Reads a YAML text that is JSON; undefined for any other. kubectl and client-go send it, and it is read much faster. */
+export function readYamlAsJson(text: string): ParsedText | undefined {
   const asJson = text.startsWith('{') ? parseJson(text) : undefined;
-  if (asJson?.problem === undefined && asJson?.duplicates.length === 0) return asJson;
-  const parsed = await parseYaml(text);
+  return asJson?.problem === undefined && asJson?.duplicates.length === 0 ? asJson : undefined;
+}
+
+function readYaml(text: string, readers: BodyReaders): ParsedText {
+  const parsed = readers.readYaml(text);
   return parsed.problem === undefined ? parsed : { ...parsed, problem: `yaml: ${parsed.problem}` };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { byVersionPriority } from '../../protocol/kubernetes/custom-resources/version-priority.ts';
-import { groupResources } from '../kinds/group-priority.ts';
-import { servedResource } from '../kinds/served-resource.ts';
+import { byVersionPriority } from '../../kubernetes/custom-resources/version-priority.ts';
+import { groupResources } from './group-priority.ts';
+import { servedResource } from './served-resource.ts';
 
 const inGroup = (group: string, version = 'v1') =>
   servedResource({

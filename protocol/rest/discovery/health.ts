@@ -1,6 +1,6 @@
 /** `/healthz`, `/livez` and `/readyz`, as apiserver's `healthz` package answers them. */
 
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../http.ts';
 
 /** A health check and its result. */
 export interface HealthCheck {

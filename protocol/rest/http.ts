@@ -1,5 +1,8 @@
 /** HTTP requests and responses without sockets, as all parts of the gateway use them. */
 
+/** The media type of bodies in protobuf. */
+export const protobufType = 'application/vnd.kubernetes.protobuf';
+
 /** The subject of a verified client certificate. */
 export interface ClientCertificate {
   readonly commonName: string;

@@ -1,7 +1,7 @@
 /** The order of groups and versions in discovery. Clients prefer the first ones. */
 
-import { byVersionPriority } from '../../protocol/kubernetes/custom-resources/version-priority.ts';
-import { groupPriorityOf } from '../../protocol/kubernetes/kinds-priority.ts';
+import { byVersionPriority } from '../../kubernetes/custom-resources/version-priority.ts';
+import { groupPriorityOf } from '../../kubernetes/kinds-priority.ts';
 import type { ServedResource } from './served-resource.ts';
 
 /** The versions of a group, the preferred one first. */

@@ -1,8 +1,8 @@
 /** The options of a request, read from its query as Kubernetes converts them. */
 
-import { forbidden, invalid, notSupported, tooLong } from '../../protocol/kubernetes/field-errors.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { DeleteOptions, ObjectList, WriteOptions } from '../../protocol/messages/api.ts';
+import { forbidden, invalid, notSupported, tooLong } from '../kubernetes/field-errors.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { DeleteOptions, ObjectList, WriteOptions } from '../messages/api.ts';
 import { isTrue } from './request-attributes.ts';
 import { StatusError } from './status-error.ts';
 

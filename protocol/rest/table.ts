@@ -1,11 +1,11 @@
 /** Tables for human readers: `meta.k8s.io` `Table`. */
 
-import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import type { ColumnDefinition, KindTable, RowCondition, TableCell } from '../../protocol/kubernetes/tables/column.ts';
-import { type CustomColumn, customTable } from '../../protocol/kubernetes/tables/custom.ts';
-import { tableOfKind } from '../../protocol/kubernetes/tables/tables.ts';
-import type { KubernetesList } from '../../protocol/messages/api.ts';
-import type { KubernetesObject, ListMeta } from '../../protocol/objects.ts';
+import { apiVersionOf, type ResourceKind } from '../kubernetes/resources.ts';
+import type { ColumnDefinition, KindTable, RowCondition, TableCell } from '../kubernetes/tables/column.ts';
+import { type CustomColumn, customTable } from '../kubernetes/tables/custom.ts';
+import { tableOfKind } from '../kubernetes/tables/tables.ts';
+import type { KubernetesList } from '../messages/api.ts';
+import type { KubernetesObject, ListMeta } from '../objects.ts';
 import { isList, type PartialObjectMetadata, partialOf } from './metadata.ts';
 
 /** What a table's rows include of their objects, beside the cells. */

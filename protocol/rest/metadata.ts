@@ -1,10 +1,10 @@
 /** Responses with only the metadata of objects: `meta.k8s.io` `PartialObjectMetadata` and its list. */
 
-import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { KubernetesList } from '../../protocol/messages/api.ts';
-import type { KubernetesObject, ListMeta, ObjectMeta } from '../../protocol/objects.ts';
-import { StatusError } from '../http/status-error.ts';
+import type { ResourceKind } from '../kubernetes/resources.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { KubernetesList } from '../messages/api.ts';
+import type { KubernetesObject, ListMeta, ObjectMeta } from '../objects.ts';
+import { StatusError } from './status-error.ts';
 
 /** The metadata of an object. */
 export interface PartialObjectMetadata {

@@ -1,9 +1,10 @@
 /** A resource in one version, with the names and verbs that discovery and OpenAPI show. */
 
-import { apiVersionOf, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
-import { type Subresource, subresourcesOf, verbsOf } from '../../protocol/kubernetes/served-verbs.ts';
-import { memoizeByObject } from '../../protocol/memoize.ts';
-import { nodeCrypto } from '../http/node-modules.ts';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { encodeBase64Bytes } from '../../kubernetes/base64.ts';
+import { apiVersionOf, type ResourceKind } from '../../kubernetes/resources.ts';
+import { type Subresource, subresourcesOf, verbsOf } from '../../kubernetes/served-verbs.ts';
+import { memoizeByObject } from '../../memoize.ts';
 import type { JsonSchema } from './json-schema.ts';
 
 /** One resource in one version. */
@@ -50,8 +51,7 @@ function storedForm(kind: ResourceKind): string {
 
 /**
  * Hashes `group/version/Kind` as apiserver's `discovery.StorageVersionHash` does: the first 8 bytes of SHA-256 in base 64.
- * Undefined in a browser.
  */
-export function storageVersionHash(groupVersionKind: string): string | undefined {
-  return nodeCrypto?.createHash('sha256').update(groupVersionKind).digest().subarray(0, 8).toString('base64');
+export function storageVersionHash(groupVersionKind: string): string {
+  return encodeBase64Bytes(sha256(new TextEncoder().encode(groupVersionKind)).subarray(0, 8));
 }

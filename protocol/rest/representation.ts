@@ -1,12 +1,12 @@
 /** Conversion of responses and watch events to the representation that a client requests. */
 
-import { formatFieldErrors, invalid } from '../../protocol/kubernetes/field-errors.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { CustomColumn } from '../../protocol/kubernetes/tables/custom.ts';
-import type { KubernetesList, ObjectChanged } from '../../protocol/messages/api.ts';
-import type { KubernetesObject, Status } from '../../protocol/objects.ts';
-import { StatusError } from '../http/status-error.ts';
+import { formatFieldErrors, invalid } from '../kubernetes/field-errors.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { CustomColumn } from '../kubernetes/tables/custom.ts';
+import type { KubernetesList, ObjectChanged } from '../messages/api.ts';
+import type { KubernetesObject, Status } from '../objects.ts';
 import { asPartialObjectMetadata, asPartialObjectMetadataList, isList } from './metadata.ts';
+import { StatusError } from './status-error.ts';
 import { asTable, type IncludeObject, type TableKind } from './table.ts';
 
 /** The requested representation of a response, and what the conversion needs to know. */

@@ -1,7 +1,7 @@
 /** Unaggregated discovery: one document for each group, and one for each of its versions. */
 
-import type { ServedGroup, ServedVersion } from '../kinds/group-priority.ts';
-import type { ServedResource } from '../kinds/served-resource.ts';
+import type { ServedGroup, ServedVersion } from './group-priority.ts';
+import type { ServedResource } from './served-resource.ts';
 
 /** Makes `/api`: the versions of the core group. */
 export function coreVersions(groups: readonly ServedGroup[], serverAddress: string): object {
@@ -60,4 +60,20 @@ function subresourceEntries(resource: ServedResource): object[] {
     kind,
     verbs,
   }));
+}
+
+/** Returns the makers of all documents, by path. */
+export function documentsOf(groups: readonly ServedGroup[], serverAddress: string): ReadonlyMap<string, () => object> {
+  const documents = new Map<string, () => object>([
+    ['/api', () => coreVersions(groups, serverAddress)],
+    ['/apis', () => groupList(groups)],
+  ]);
+  for (const group of groups) {
+    if (group.name !== '') documents.set(`/apis/${group.name}`, () => groupDocument(group));
+    for (const version of group.versions) {
+      const root = group.name === '' ? '/api' : '/apis';
+      documents.set(`${root}/${version.groupVersion}`, () => resourceList(version));
+    }
+  }
+  return documents;
 }

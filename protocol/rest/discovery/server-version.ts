@@ -1,6 +1,6 @@
 /** `/version`: the Kubernetes version that the API server reports. */
 
-import { minorOf, newestVersion, releaseOf } from '../../protocol/versions.ts';
+import { minorOf, newestVersion, releaseOf } from '../../versions.ts';
 
 /** The version of the served API. kubectl warns if its own version is more than one minor version away. */
 export const gitVersion = releaseOf();
@@ -19,11 +19,10 @@ const platforms: Readonly<Record<string, string>> = { win32: 'windows' };
 const architectures: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
 /**
- * Returns what an API server of a version says. The platform is that of this process; in a browser, the usual one. Of
+ * Returns what an API server of a version says. The platform is that of its process, in Node's words. Of
  * other versions than the newest, the build is not known.
  */
-export function serverVersion(version = newestVersion) {
-  const { platform, arch } = (globalThis as { process?: Partial<typeof process> }).process ?? {};
+export function serverVersion(version = newestVersion, { platform, arch }: { platform?: string; arch?: string } = {}) {
   const build = version === newestVersion ? newestBuild : { buildDate: '', goVersion: '' };
   return {
     major: '1',

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { failure, success } from '../../protocol/kubernetes/status.ts';
-import type { KubernetesList, ObjectChanged } from '../../protocol/messages/api.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
-import { StatusError } from '../http/status-error.ts';
+import { failure, success } from '../kubernetes/status.ts';
+import type { KubernetesList, ObjectChanged } from '../messages/api.ts';
+import type { KubernetesObject } from '../objects.ts';
 import { includeObjectOption, type Representation, representEvents, toRepresentation } from './representation.ts';
+import { StatusError } from './status-error.ts';
 import type { Table } from './table.ts';
 
 const nowMs = Date.UTC(2024, 4, 1, 12);

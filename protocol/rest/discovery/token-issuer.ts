@@ -2,7 +2,7 @@
  * The OpenID discovery documents of the issuer of service account tokens, for clients that verify tokens themselves.
  */
 
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../http.ts';
 
 /** A public key as a JSON Web Key: `kid`, `kty`, `alg`, `use` and the numbers of the key. */
 export type PublicKey = Readonly<Record<string, unknown>>;

@@ -1,0 +1,94 @@
+/** Responses in JSON or YAML with their headers, and the choice of their form. */
+
+import { findBuiltInKind } from '../kubernetes/kinds/registry.ts';
+import { groupResource, type ResourceKind } from '../kubernetes/resources.ts';
+import type { Status } from '../objects.ts';
+import { type HttpRequest, type HttpResponse, protobufType } from './http.ts';
+import { writeYaml } from './json/write-yaml.ts';
+import { isMediaType, type MediaType, negotiate, negotiateStream } from './negotiation.ts';
+import { includeObjectOption, type Representation } from './representation.ts';
+import type { ResourceRequest } from './request-attributes.ts';
+import { StatusError } from './status-error.ts';
+
+/** A response whose body is a text. */
+export type TextResponse = HttpResponse & { readonly body: string };
+
+/** The media type of each format. */
+export const contentTypes: Readonly<Record<MediaType['format'], string>> = {
+  json: 'application/json',
+  yaml: 'application/yaml',
+  protobuf: protobufType,
+};
+
+/** The headers of every response. Clients must not cache the state of the cluster. */
+export const commonHeaders = { 'cache-control': 'no-cache, private' } as const;
+
+/** Writes a value in a text format. */
+export function toText(value: object, format: 'json' | 'yaml', isPretty: boolean): string {
+  return format === 'yaml' ? writeYaml(value) : `${JSON.stringify(value, undefined, isPretty ? 2 : undefined)}\n`;
+}
+
+/** Encodes a value as a response: in YAML if that is the format, or else in JSON. */
+export function textResponse(
+  status: number,
+  value: object,
+  format: MediaType['format'],
+  isPretty: boolean,
+): TextResponse {
+  const textFormat = format === 'yaml' ? 'yaml' : 'json';
+  const body = toText(value, textFormat, isPretty);
+  return { status, headers: { ...commonHeaders, 'content-type': contentTypes[textFormat] }, body };
+}
+
+/** Adds the header `Retry-After` to the response of an error that says when to retry. */
+export function withRetryAfter(response: HttpResponse, { details }: Status): HttpResponse {
+  const seconds = details?.retryAfterSeconds ?? 0;
+  return seconds <= 0 ? response : { ...response, headers: { ...response.headers, 'retry-after': String(seconds) } };
+}
+
+/** Adds a `Warning` header for each warning. */
+export function withWarnings(response: HttpResponse, warnings: readonly string[] | undefined): HttpResponse {
+  if (warnings === undefined || warnings.length === 0) return response;
+  return { ...response, headers: { ...response.headers, warning: warnings.map((text) => `299 - ${quote(text)}`) } };
+}
+
+/** Quotes a text as in RFC 7230, without characters that are not allowed in a header. */
+function quote(text: string): string {
+  return `"${text.replaceAll(/[\r\n\p{C}]/gu, ' ').replaceAll(/[\\"]/g, '\\$&')}"`;
+}
+
+/** Returns the warnings that each response about a kind carries. */
+export function deprecationsOf(kind: ResourceKind): readonly string[] {
+  const deprecation = findBuiltInKind(groupResource(kind))?.deprecation;
+  return deprecation === undefined ? [] : [deprecation];
+}
+
+/** Negotiates the media type of the response. `hasMessage`: whether it can be protobuf. @throws StatusError 406 */
+export function mediaTypeOf(
+  { verb }: ResourceRequest,
+  kind: ResourceKind,
+  { headers }: HttpRequest,
+  hasMessage: boolean,
+): MediaType {
+  const choose = verb === 'watch' ? negotiateStream : negotiate;
+  const media = choose(headers.accept, { hasMessage, hasTable: kind.verbs?.join() !== 'create' });
+  if (!isMediaType(media)) throw new StatusError(media);
+  return media;
+}
+
+/** Returns the representation that the client asks for. @throws StatusError 400 */
+export function representationOf<Kind extends ResourceKind & Pick<Representation, 'columns'>>(
+  { query }: ResourceRequest,
+  kind: Kind,
+  { as, asVersion }: MediaType,
+): Representation & { readonly kind: Kind } {
+  const includeObject = as === 'Table' ? includeObjectOption(query) : 'Metadata';
+  return { as, asVersion, includeObject, kind, ...(kind.columns && { columns: kind.columns }) };
+}
+
+/** The response for an unknown path, as Go's HTTP server writes it. */
+export const notFound: HttpResponse = {
+  status: 404,
+  headers: { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' },
+  body: '404 page not found\n',
+};

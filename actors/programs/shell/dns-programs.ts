@@ -48,7 +48,7 @@ function ask(run: CommandRun, host: string, dnsServer?: string, question?: DnsQu
   const query = { method: 'NAME', host, port: 0, path: '' } as const;
   const result = queryCluster(run, { ...query, ...(dnsServer && { dnsServer }), ...(question && { question }) });
   if (result.failure === 'timeout') return undefined;
-  const { name = withoutDot(host), addresses = [], text = 'NOERROR' } = result;
+  const { name = withoutDot(host), addresses = [], text = result.isGood ? 'NOERROR' : 'NXDOMAIN' } = result;
   const type = question?.type ?? 'A';
   const answer = type === 'A' ? addresses.map((data) => ({ name, ttl: 30, type, data })) : [];
   const response = result.dns ?? { name, code: text, isAuthoritative: false, answer, authority: [], additional: [] };

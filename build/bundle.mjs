@@ -15,6 +15,7 @@ import { bundleStandIns } from './stand-ins.mjs';
 const root = dirname(import.meta.dirname);
 /** The modules of a build that are started or imported by their path. */
 const innerEntries = [
+  'actors/addons/e2e-images/addon',
   'bench/nats/peer',
   'bench/soak/clock',
   'cli/troupe',

@@ -129,6 +129,11 @@ export interface ContainerProgram {
    * gets the requests that the other fields do not answer.
    */
   program?: string;
+  /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
+  executables?: Readonly<Record<string, string>>;
+  /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */
+  entrypoint?: readonly string[];
+  cmd?: readonly string[];
   /** The time from the start of the process until it listens. The default is 500 ms. */
   startupMs?: number;
   /**

@@ -261,6 +261,13 @@ export const programSchema = object('What the program in an image does; everythi
     description: 'It is a device driver if this word is in its command line.',
   },
   program: text('A program in TypeScript: its module, and `#NAME` for a named export.', 'counter.ts'),
+  executables: {
+    type: 'object',
+    additionalProperties: { type: 'string' },
+    description: 'Programs in TypeScript that commands can run, by absolute path.',
+  },
+  entrypoint: list({ type: 'string' }, "The default of a container's command."),
+  cmd: list({ type: 'string' }, "The default of a container's args."),
   forward: text('The address of a real process that answers, in a live cluster.', '127.0.0.1:9443'),
   says: list(logLine, 'Lines of its log.'),
   replies: list(pathReply, 'What it answers on some paths. The first match counts.'),

@@ -67,6 +67,26 @@ export type MessageNote =
   | { readonly lookup: Lookup }
   | { readonly forwarded: ServedRequest };
 
+/** A command that runs an executable of the image. */
+export interface Invocation {
+  readonly program: string;
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** An executable that runs. Its parent takes what it has printed, and resets `isNoticed` to be woken again. */
+export interface RunningExecutable extends Invocation {
+  /** The kernel knows it as a program of this name. */
+  readonly name: string;
+  /** Undefined for the container's first process, whose output is the log. */
+  readonly parent: { readonly program: string; readonly note: unknown } | undefined;
+  readonly printed: { readonly stream: LogLine['stream']; readonly text: string }[];
+  exitCode: number | undefined;
+  isNoticed: boolean;
+  /** The numbers of the requests that it has not answered yet. */
+  held?: Set<number>;
+}
+
 /** The process as a built-in program sees it. */
 export interface BuiltInProcess<State = unknown, Note = unknown> extends Process<State, Note> {
   /** It is made by `initialState` when it is first read. Without a state the program gets no more events. */
@@ -125,11 +145,14 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   fetchVolumes(note: Note, deadlineMs?: number): void;
   /** Returns whether a program that polls a volume may fetch its contents again. */
   mayFetchVolumes(): boolean;
-  /** Logs output that may end in the middle of a line. */
-  print(stream: LogLine['stream'], text: string): void;
 
-  /** Ends the container's command: the process becomes the image's program, as with `exec`. */
-  becomeProgram(): void;
+  /** Returns whether a program of this name can run. */
+  isLoaded(program: string): boolean;
+  /** Starts an executable beside this program. `onTimer` gets the note when it has printed or ended. */
+  spawn(invocation: Invocation, note: Note): RunningExecutable;
+  kill(running: RunningExecutable): void;
+  /** Ends the container's command: the process becomes an executable or the image's program, as with `exec`. */
+  becomeProgram(invocation?: Invocation): void;
   /** Ends the container's command, and with it the process. */
   endCommand(exitCode: number): void;
   exit(code: number, reason?: 'OOMKilled'): void;

@@ -10,6 +10,7 @@ import type {
   RegistryImage,
 } from '../../protocol/container-program.ts';
 import { deviceImages } from './device-images.ts';
+import { e2eImages } from './e2e-images.ts';
 
 const mega = 1_000_000;
 /** The time that a server takes as the task of a Job, which runs another command of its image. */
@@ -158,7 +159,6 @@ const web: readonly RegistryImage[] = [
   }),
   server('hashicorp/http-echo', 'answers a fixed text', [5678]),
   server('registry.k8s.io/e2e-test-images/nginx', 'a web server', [80]),
-  server('registry.k8s.io/e2e-test-images/agnhost', 'the test program of Kubernetes', [8080]),
   { image: 'registry.k8s.io/pause', about: 'holds the namespaces of a pod', sizeBytes: 320_000 },
   {
     image: 'gcr.io/google-containers/pause',
@@ -338,4 +338,5 @@ export const wellKnownImages: readonly RegistryImage[] = [
   ...observability,
   ...cluster,
   ...deviceImages,
+  ...e2eImages,
 ];

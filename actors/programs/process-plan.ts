@@ -26,6 +26,8 @@ export interface ProcessPlan {
   readonly isWhole: boolean;
   /** The ms from the start until its command became the image's program, if it has. */
   readonly servesFromMs?: number;
+  /** The name of the executable that its command has become. The log then has only what that prints. */
+  readonly executable?: string;
 }
 
 /** The ms that a task takes if nothing is known about its program. */

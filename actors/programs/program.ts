@@ -80,6 +80,8 @@ export interface Process<State = unknown, Note = unknown> {
   readonly env: Readonly<Record<string, string>>;
   /** The container's `command` without its first word, and its `args`. */
   readonly args: readonly string[];
+  /** That first word. An executable has the words of the command that has run it. */
+  readonly argv0: string;
   readonly hostname: string;
   readonly namespace: string;
   readonly ip: string;
@@ -92,6 +94,10 @@ export interface Process<State = unknown, Note = unknown> {
   random(): number;
   /** Writes a line to the container's log. */
   log(line: string, stream?: 'stdout' | 'stderr'): void;
+  /** Writes text as it is, without ending the line. */
+  print(text: string, stream?: 'stdout' | 'stderr'): void;
+  /** Names something that the real program does and this one does not, among the assumptions of the run. */
+  notSimulated(what: string): void;
 
   /** Opens a port for HTTP, in addition to those of the image. If another container has it, the process exits with 1. */
   listen(port: number): void;

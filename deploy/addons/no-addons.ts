@@ -11,6 +11,9 @@ export function addonsOfModules([module]: readonly AddonModule[]): never {
   return readAddonModule(module?.file ?? '');
 }
 
+/** Images run a plain server in place of their programs. */
+export function loadImageProgram(): undefined {}
+
 // Only a cluster with add-ons calls these.
 export {
   addonsOfModules as schedulerOf,

@@ -41,6 +41,7 @@ import { closestWord } from '../../protocol/spelling.ts';
 import { defaultsOfVersion } from '../../protocol/versions.ts';
 import type { AddonModule } from '../addons/addon-module.ts';
 import { schedulerOf } from '../addons/addon-parts.ts';
+import { loadImageProgram } from '../addons/image-programs.ts';
 import { addonsOfModules } from '../addons/load-addons.ts';
 
 /** The actors that no add-on brings or changes. */
@@ -122,7 +123,10 @@ function componentsWith(own: readonly Addon[], ownScheduler: ActorDefinition): C
   const allReconcilers = [...reconcilers, ...added];
   const controllers = allReconcilers.map((reconciler) => defineController(reconciler));
   const actors = all.flatMap(({ actor, children = [] }) => (actor === undefined ? children : [actor, ...children]));
-  const container = containerWith(all.flatMap(({ programs = [] }) => programs));
+  const container = containerWith(
+    all.flatMap(({ programs = [] }) => programs),
+    loadImageProgram,
+  );
   return {
     addons: all.filter(({ name }) => !own.some(({ replaces }) => replaces === name)),
     definitions: [

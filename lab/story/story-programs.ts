@@ -23,11 +23,26 @@ export class ImagePrograms {
 
   /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
   load(image: RegistryImage, folder: string): RegistryImage {
-    if (image.workload?.program === undefined) return image;
-    const [path = '', exported] = image.workload.program.split('#', 2);
+    const { program, executables } = image.workload ?? {};
+    if ((program ?? executables) === undefined) return image;
+    const workload = { ...image.workload };
+    if (program !== undefined) workload.program = this.#loadProgram(image, program, folder);
+    if (executables !== undefined)
+      workload.executables = Object.fromEntries(
+        // A name without a file extension is one of Troupe's own programs.
+        Object.entries(executables).map(([path, name]) => [
+          path,
+          name.includes('.') ? this.#loadProgram(image, name, folder) : name,
+        ]),
+      );
+    return { ...image, workload };
+  }
+
+  #loadProgram(image: RegistryImage, named: string, folder: string): string {
+    const [path = '', exported] = named.split('#', 2);
     const file = isAbsolute(path) ? path : join(folder, path);
     const rival = otherServers.find((field) => image.workload?.[field] !== undefined);
-    if (rival !== undefined) {
+    if (rival !== undefined && named === image.workload?.program) {
       const what = `the image ${image.image} has both "program" and "${rival}", and only one can answer its requests`;
       throw new InputError([{ file, what, fix: 'remove one of them' }]);
     }
@@ -42,7 +57,7 @@ export class ImagePrograms {
       throw new InputError([{ file, what, fix: `in the image ${image.image}, name one of its programs: ${names}` }]);
     }
     this.#modules.push(module);
-    return { ...image, workload: { ...image.workload, program } };
+    return program;
   }
 
   /** Returns a cluster that has the collected modules among its add-ons. */

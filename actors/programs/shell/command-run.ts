@@ -2,6 +2,7 @@
 
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
+import type { Invocation, RunningExecutable } from '../built-in-program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
 
@@ -22,6 +23,16 @@ export interface ClusterQuery {
 
 /** The result of a query, and how long it took. */
 export type QueryResult = CommandAnswer;
+
+/** What a script can do with the executables of its image. */
+export interface ImageExecutables {
+  /** The programs by path. */
+  readonly programs: Readonly<Record<string, string>>;
+  isLoaded(program: string): boolean;
+  /** Whether the script is the container's own command, so that an executable can become the first process. */
+  readonly isFirstProcess: boolean;
+  start(invocation: Invocation, pid: number): RunningExecutable;
+}
 
 /** The container around a script, at one moment. */
 export interface ShellEnvironment {
@@ -53,6 +64,7 @@ export interface ShellEnvironment {
   readonly lacksProgram?: (name: string) => boolean;
   /** Whether a program runs in the container that is not simulated, and may have written any file. */
   readonly hasUnknownFiles?: boolean;
+  readonly executables?: ImageExecutables | undefined;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;
 }
@@ -69,6 +81,8 @@ export interface CommandOutcome {
   /** Set in the step in which its first process exits, it becomes the image's program, or it exceeds its memory. */
   end: 'exits' | 'serves' | 'out-of-memory' | undefined;
   exitCode: number;
+  /** The executable that it has become, if it is not the image's program. */
+  invocation?: Invocation;
   readonly printed: { readonly stream: 'stdout' | 'stderr'; text: string }[];
   /** New queries. Each of these processes waits for its result. */
   readonly queries: { readonly pid: number; readonly query: ClusterQuery }[];

@@ -3,6 +3,7 @@
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
 import { findIgnoredOption } from './ignored-options.ts';
+import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
 import { processPrograms, runShell } from './process-programs.ts';
 import { shellPrograms } from './programs.ts';
@@ -101,6 +102,7 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
+  else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
   else if (program !== undefined) program(run, argv.slice(1));
   else {
     const script = pilotAgentScript(argv);

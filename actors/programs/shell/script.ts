@@ -1,6 +1,7 @@
 /** A running script as plain data: its processes, what each of them does next, and the pipes between them. */
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
+import type { RunningExecutable } from '../built-in-program.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 
@@ -127,6 +128,8 @@ export interface CallFrame {
   file: Pipe | undefined;
   readonly buffer: InputBuffer;
   answer: CommandAnswer | undefined;
+  /** The executable of the image that it waits for. */
+  executable?: RunningExecutable;
 }
 
 /** Something that a process does. `join` waits for children, and `restore` ends redirections. */

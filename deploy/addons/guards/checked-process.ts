@@ -63,6 +63,7 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     get args() {
       return process.args;
     },
+    argv0: process.argv0,
     hostname: process.hostname,
     namespace: process.namespace,
     ip: process.ip,
@@ -70,12 +71,7 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     monotonic: () => runOwnCode(() => process.monotonic()),
     random: () => process.random(),
     log(line, stream) {
-      check(
-        stream === undefined || stream === 'stdout' || stream === 'stderr',
-        'the stream of a line',
-        stream,
-        "'stdout' or 'stderr'",
-      );
+      checkStream(stream);
       const text = typeof line === 'object' ? JSON.stringify(line) : String(line);
       perform(() => logLines(process, text, stream));
     },
@@ -83,6 +79,11 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       checkPort(port);
       perform(() => process.listen(port));
     },
+    print(text, stream) {
+      checkStream(stream);
+      perform(() => process.print(String(text), stream));
+    },
+    notSimulated: (what) => perform(() => process.notSimulated(String(what).slice(0, 200))),
     respond(request, response = {}) {
       check(
         typeof request?.id === 'number',
@@ -183,6 +184,10 @@ function check(isRight: boolean, what: string, value: unknown, wanted: string): 
 
 function checkPort(port: number): void {
   check(Number.isInteger(port) && port >= 1 && port <= 65_535, 'a port', port, 'from 1 to 65535');
+}
+
+function checkStream(stream: unknown = 'stdout'): void {
+  check(stream === 'stdout' || stream === 'stderr', 'the stream of a line', stream, "'stdout' or 'stderr'");
 }
 
 function checkMs(ms: number, what: string): void {

@@ -3,6 +3,7 @@
 import { defineActor } from '../../../../protocol/actor.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type {
+  ContainerInput,
   MemoryLeak,
   ProbeFail,
   ProcessExit,
@@ -35,10 +36,19 @@ import { forgetAccepted } from './accepted-connections.ts';
 import { handleDiskSize } from './claimed-disks.ts';
 import * as cpu from './cpu.ts';
 import * as work from './due-work.ts';
+import { withEntrypoint } from './executables.ts';
 import { explainWait, explainWork } from './explain-wait.ts';
 import { confirmWrite } from './file-writes.ts';
 import { changeGrowthRate } from './growth.ts';
-import { type Kernel, makeProgramTable, passMessage, runningWith, tellAll, tellRunning } from './kernel.ts';
+import {
+  type Kernel,
+  makeProgramTable,
+  type ProgramTable,
+  passMessage,
+  runningWith,
+  tellAll,
+  tellRunning,
+} from './kernel.ts';
 import * as log from './log.ts';
 import { machine } from './machine.ts';
 import { reportMemoryGrowth, setMemoryGrowth } from './memory.ts';
@@ -56,8 +66,8 @@ const unfinishedExit = { exitCode: 143, reason: 'Error', message: '' };
 const stoppedExit = { exitCode: 0, reason: 'Completed', message: '' };
 
 /** Returns the definition of app containers that can run these programs too. Each is a detached child of the runtime. */
-export function containerWith(added: readonly BuiltInProgram[]) {
-  const programs = makeProgramTable(programsWith(added));
+export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTable['load']) {
+  const programs = makeProgramTable(programsWith(added), load);
   /** Returns an implementation that works with the kernel. */
   const inKernel =
     <Event, Result>(work: (kernel: Kernel, event: Event) => Result) =>
@@ -66,7 +76,7 @@ export function containerWith(added: readonly BuiltInProgram[]) {
   return defineActor({
     kind: 'container',
     machine,
-    initialState,
+    initialState: (input: ContainerInput) => initialState(withEntrypoint(input)),
     implementations: {
       actions: {
         storeStartRequest: ({ state }, event: ProcessStart) => {
@@ -98,8 +108,10 @@ export function containerWith(added: readonly BuiltInProgram[]) {
           log.removeFollower(kernel.self, event);
           if (kernel.self.state.programs !== undefined) passMessage(kernel, event);
         }),
-        logTermination: (self, { type }: { type: string }) =>
-          log.writeLogLine(self, `${type === 'signal.send' ? 'received SIGTERM, ' : ''}shutting down`),
+        logTermination: (self, { type }: { type: string }) => {
+          if (self.state.plan?.executable === undefined)
+            log.writeLogLine(self, `${type === 'signal.send' ? 'received SIGTERM, ' : ''}shutting down`);
+        },
         openPorts: life.openPorts,
         startPrograms: inKernel(life.startPrograms),
         handleApiReply: inKernel(handleApiReply),

@@ -10,6 +10,8 @@ export interface ProgramTable {
   readonly byName: ReadonlyMap<string, BuiltInProgram>;
   /** The one that gets each request first. */
   readonly front: BuiltInProgram;
+  /** Returns the program of an executable: a user's, or one that is loaded when it is first needed. */
+  readonly load: (name: string) => BuiltInProgram | undefined;
 }
 
 /** A container during one step. */
@@ -21,18 +23,22 @@ export interface Kernel {
 }
 
 /** Returns the table of some programs. */
-export function makeProgramTable(all: readonly BuiltInProgram[]): ProgramTable {
+export function makeProgramTable(all: readonly BuiltInProgram[], loadOther?: ProgramTable['load']): ProgramTable {
   const front = all.find(({ onRequest }) => onRequest !== undefined) as BuiltInProgram;
-  return { all, byName: new Map(all.map((program) => [program.name, program])), front };
+  const byName = new Map(all.map((program) => [program.name, program]));
+  return { all, byName, front, load: (name) => (byName.get(name)?.isLoaded ? byName.get(name) : loadOther?.(name)) };
 }
 
 const none: readonly BuiltInProgram[] = [];
 
 /** Returns the programs that have a state in this process, and a certain handler. In most processes none has a state. */
-export function runningWith({ self, programs }: Kernel, handler: keyof BuiltInProgram): readonly BuiltInProgram[] {
-  const states = self.state.programs;
+export function runningWith(kernel: Kernel, handler: keyof BuiltInProgram): readonly BuiltInProgram[] {
+  const { programs: states, executables } = kernel.self.state;
   if (states === undefined) return none;
-  return programs.all.filter((program) => states[program.name] !== undefined && program[handler] !== undefined);
+  let { all } = kernel.programs;
+  if (executables !== undefined)
+    all = [...all, ...[...executables.keys()].map((program) => ownerOf(kernel, { program }))];
+  return all.filter((program) => states[program.name] !== undefined && program[handler] !== undefined);
 }
 
 type HandlerName = {
@@ -73,9 +79,14 @@ export function passMessage(kernel: Kernel, event: { readonly type: string }): v
   for (const program of kernel.programs.all) program.on?.[event.type]?.(kernel.processOf(program), event as never);
 }
 
-/** Returns the program that waits for something. */
-export function ownerOf({ programs }: Kernel, { program }: Purpose): BuiltInProgram {
-  return programs.byName.get(program) as BuiltInProgram;
+/** Returns the program that waits for something. An executable that has ended has no handlers. */
+export function ownerOf({ self, programs }: Kernel, { program: name }: Pick<Purpose, 'program'>): BuiltInProgram {
+  const running = self.state.executables?.get(name);
+  if (running === undefined) return programs.byName.get(name) ?? { name };
+  const program = programs.load(running.program);
+  // Only the first process gets the container's signals.
+  const { onSignal, ...others } = program ?? {};
+  return { ...(running.parent === undefined ? program : others), name };
 }
 
 /** Continues the program that has waited for a timer, for CPU time or for its files. */

@@ -14,6 +14,7 @@ import type {
 import type { PortClose, PortListen } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
+import type { Invocation } from '../../../programs/built-in-program.ts';
 import {
   baseMemoryBytes,
   commandOf,
@@ -28,6 +29,7 @@ import { systemCall } from '../system-call.ts';
 import { trackConnections } from './accepted-connections.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
+import { addExecutable, startExecutable } from './executables.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -40,7 +42,8 @@ import { planFiles, reportFiles } from './written-files.ts';
 
 /** Returns whether a user's program runs in the container, at once or after its command. */
 function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolean {
-  return programOf(input.config, input.workload).program !== undefined;
+  const { program, executables } = programOf(input.config, input.workload);
+  return (program ?? executables) !== undefined;
 }
 
 /** Returns whether the process may read its volumes from its start on. */
@@ -75,7 +78,8 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
 /** Starts the programs of a process that has started up. One that names a program which is not loaded fails. */
 export function startPrograms(kernel: Kernel): void {
   const { self, programs } = kernel;
-  const named = self.state.plan?.workload.program;
+  const { executable, workload } = self.state.plan ?? {};
+  const named = executable === undefined ? workload?.program : undefined;
   if (named !== undefined && programs.byName.get(named)?.isLoaded !== true) {
     const message = `the program ${named} is not loaded: only the workload of an image loads a module`;
     reportOmission(self, { name: 'programs', subject: named, text: `${message}, so its container fails` });
@@ -85,15 +89,20 @@ export function startPrograms(kernel: Kernel): void {
   }
   for (const program of programs.all) {
     const process = kernel.processOf(program);
-    if (program.runsIn?.(process)) program.onStart?.(process);
+    if (program.runsIn?.(process) && !(executable && program.isLoaded)) program.onStart?.(process);
   }
+  if (executable !== undefined) startExecutable(kernel, executable);
 }
 
-/** Lets the process become the image's program, after its command. */
-export function becomeProgram(kernel: Kernel): void {
+/** Lets the process become an executable or the image's program, after its command. */
+export function becomeProgram(kernel: Kernel, invocation?: Invocation): void {
   const { self } = kernel;
   const { state } = self;
-  setPlan(kernel, planProcess(state.input.config, state.input.workload, self.monotonic() - state.startedMs));
+  const { config, workload } = state.input;
+  // An executable listens only where it says.
+  const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
+  const plan = planProcess(config, own, self.monotonic() - state.startedMs);
+  setPlan(kernel, invocation === undefined ? plan : { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
   if (state.question !== undefined) return;
   log.replanOutput(self);
@@ -251,7 +260,7 @@ function logExit(
   { exitCode, reason, message }: { exitCode: number; reason: string; message: string },
 ): void {
   const { plan, input } = self.state;
-  if (plan === undefined || reason === 'OOMKilled' || exitCode === 137) return;
+  if (plan === undefined || plan.executable !== undefined || reason === 'OOMKilled' || exitCode === 137) return;
   if (commandOf(input.config) !== undefined && plan.startupMs === 0) return;
   if (exitCode === 0) log.writeLogLine(self, 'exiting');
   else log.writeLogLine(self, `fatal: ${message === '' ? `exit status ${exitCode}` : message}`, 'stderr');
@@ -268,6 +277,7 @@ export function reportExit(kernel: Kernel): void {
   writeDataFiles(self);
   saveFiles(self, true);
   state.programs = undefined;
+  state.executables?.clear();
   state.due = [];
   leaveProcessor(self);
   closePorts(kernel);

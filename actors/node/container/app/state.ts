@@ -19,7 +19,7 @@ import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import type { HttpClient } from '../../../network/http/http-client.ts';
 import type { ConnectionPool, PooledRequest } from '../../../network/http/pool-state.ts';
 import type { Resolver } from '../../../network/resolver/resolv-conf.ts';
-import type { CallAddress, MessageNote, ServedRequest } from '../../../programs/built-in-program.ts';
+import type { CallAddress, MessageNote, RunningExecutable, ServedRequest } from '../../../programs/built-in-program.ts';
 import type { ProcessPlan } from '../../../programs/process-plan.ts';
 import type { RequestLine } from './request-line.ts';
 
@@ -184,6 +184,9 @@ export interface AppContainerState {
   reportedWorkBytes: number;
   queue: ServedRequest[];
   requestCount: number;
+  /** The executables of the image that run, by name, and how many have been started. */
+  executables?: Map<string, RunningExecutable>;
+  executableCount?: number;
   /** The ports that programs have opened by themselves. */
   listeners?: Map<number, { program: string }>;
   /** The requests that a program holds, by their numbers. */

@@ -1,6 +1,7 @@
 /** The process that programs see: each of its methods is a system call of the container. */
 
 import type { RequestOptions } from '../../../../protocol/actor.ts';
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { InformerInput } from '../../../../protocol/messages/informer.ts';
 import type { Payload } from '../../../../protocol/messages/network.ts';
@@ -11,6 +12,8 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
+  Invocation,
+  RunningExecutable,
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
@@ -18,6 +21,7 @@ import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
 import type { HttpCall, HttpRequest, HttpResponse, Timer } from '../../../programs/program.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
+import * as executables from './executables.ts';
 import * as writes from './file-writes.ts';
 import { filePaths, readContainerFile } from './files.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
@@ -73,11 +77,21 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   /** The runtime sets `HOSTNAME`, unless the pod does. */
   get env() {
-    return { HOSTNAME: this.hostname, ...this.input.config.env };
+    return this.#running?.env ?? { HOSTNAME: this.hostname, ...this.input.config.env };
   }
   get args() {
     const { command = [], args = [] } = this.input.config;
-    return [...command.slice(1), ...args];
+    return this.#running?.argv.slice(1) ?? [...command.slice(1), ...args];
+  }
+  get argv0() {
+    return (this.#running?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
+  }
+  get #running() {
+    return this.self.state.executables?.get(this.program.name);
+  }
+  /** The executable that this program is, if another has started it. */
+  get #child() {
+    return this.#running?.parent && this.#running;
   }
   get hostname() {
     return this.input.hostname;
@@ -105,10 +119,16 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return this.self.random();
   }
   log(line: string, stream?: LogLine['stream']) {
-    writeLogLine(this.self, line, stream);
+    if (this.#running === undefined) writeLogLine(this.self, line, stream);
+    else this.print(`${line}\n`, stream);
   }
-  print(stream: LogLine['stream'], text: string) {
-    logOutput(this.self, stream, text);
+  print(text: string, stream: LogLine['stream'] = 'stdout') {
+    if (this.#child === undefined) logOutput(this.self, stream, text);
+    else executables.printForParent(this.self, this.#child, stream, text);
+  }
+  notSimulated(what: string) {
+    const text = `${what} is not simulated in the container ${this.input.config.name}`;
+    reportOmission(this.self, { name: 'commands', subject: what, text });
   }
 
   respond(request: HttpRequest, { status = 200, headers = {}, body = '' }: HttpResponse = {}) {
@@ -120,6 +140,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
       headers,
       content: body,
     };
+    this.#child?.held?.delete(request.id);
     sendResponse(this, request as ServedRequest, status, payload);
   }
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
@@ -134,6 +155,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   hold(request: ServedRequest) {
     this.self.state.held ??= new Map();
     this.self.state.held.set(request.id, request);
+    if (this.#child !== undefined) this.#child.held = (this.#child.held ?? new Set<number>()).add(request.id);
   }
   heldRequest(id: number) {
     return this.self.state.held?.get(id);
@@ -230,17 +252,30 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return writes.mayRefreshVolumes(this.self);
   }
 
-  becomeProgram() {
-    becomeProgram(this);
+  isLoaded(program: string) {
+    return this.programs.load(program) !== undefined;
+  }
+  spawn(invocation: Invocation, note: unknown) {
+    const running = executables.addExecutable(this.self, invocation, this.purposeOf(note));
+    executables.startExecutable(this, running.name);
+    return running;
+  }
+  kill(running: RunningExecutable) {
+    executables.removeExecutable(this, running);
+  }
+  becomeProgram(invocation?: Invocation) {
+    becomeProgram(this, invocation);
   }
   endCommand(exitCode: number) {
     endCommand(this.self, exitCode);
   }
   shutDown() {
-    this.self.raise({ type: 'shutdown.begun' });
+    if (this.#child === undefined) this.self.raise({ type: 'shutdown.begun' });
+    else this.exit(0);
   }
   exit(exitCode: number, reason?: 'OOMKilled') {
-    this.self.raise({ type: 'process.exit', body: { exitCode, reason } });
+    if (this.#child !== undefined && reason === undefined) executables.exitForParent(this.self, this.#child, exitCode);
+    else this.self.raise({ type: 'process.exit', body: { exitCode, reason } });
   }
 
   purposeOf(note: unknown): Purpose {

@@ -11,6 +11,7 @@ import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
+import { executablesOf, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -58,6 +59,7 @@ export function stepSession(
     return undefined;
   }
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
+  killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
@@ -97,6 +99,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     memoryBytes: scriptRoomBytes(process, session),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),
+    executables: executablesOf(process, session),
     lacksProgram: (name) => lacksProgram(input, name),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
@@ -145,6 +148,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);
   process.state.sessions.delete(session.number);

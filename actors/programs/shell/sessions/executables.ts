@@ -3,8 +3,11 @@
 import { textBefore } from '../../../../protocol/cut-text.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { findReply, programOf } from '../../process-plan.ts';
+import type { ImageExecutables } from '../command-run.ts';
+import { findExecutable } from '../image-executables.ts';
 import { isFile } from '../known-programs.ts';
-import type { ShellHost } from './shell-state.ts';
+import { findProcess } from '../script.ts';
+import type { CommandSession, ShellHost } from './shell-state.ts';
 
 /** Returns the name of an image's program: the last part of its repository. */
 export function imageProgram(image: string): string {
@@ -32,6 +35,7 @@ export function findExecError(
   const [name = ''] = command;
   const { config, workload } = process.input;
   if (isFile(name) || hasOwnProgram(config, name) || findReply(programOf(config, workload), command)) return undefined;
+  if (findExecutable(workload.executables ?? {}, name, config.env.PATH) !== undefined) return undefined;
   const isPath = name.includes('/');
   const reason = isPath ? `stat ${name}: no such file or directory` : 'executable file not found in $PATH';
   const id = execId(process);
@@ -51,4 +55,38 @@ function execId(process: ShellHost): string {
       .toString(16)
       .padStart(8, '0');
   return id;
+}
+
+/** Returns the executables of the image for a session's script, if it has any. */
+export function executablesOf(process: ShellHost, session: CommandSession): ImageExecutables | undefined {
+  const programs = process.input.workload.executables;
+  return (
+    programs && {
+      programs,
+      isLoaded: (program) => process.isLoaded(program),
+      isFirstProcess: session.place === 'command',
+      start(invocation, pid) {
+        const running = process.spawn(invocation, { session: session.number, pid });
+        session.executables = [...(session.executables ?? []), { pid, running }];
+        return running;
+      },
+    }
+  );
+}
+
+/** Lets the process go on whose executable has printed or ended. */
+export function wakeParent(session: CommandSession | undefined, pid: number | undefined): void {
+  const proc = session && pid !== undefined ? findProcess(session.script, pid) : undefined;
+  if (proc?.wait?.for === 'child') proc.wait = undefined;
+}
+
+/** Removes the executables that no process of a session waits for any more, or all. */
+export function killOrphans(process: ShellHost, session: CommandSession, isAll = false): void {
+  if (session.executables === undefined) return;
+  session.executables = session.executables.filter(({ pid, running }) => {
+    const frames = isAll ? [] : (findProcess(session.script, pid)?.frames ?? []);
+    const isAwaited = frames.some((frame) => frame.kind === 'call' && frame.executable === running);
+    if (!isAwaited) process.kill(running);
+    return isAwaited;
+  });
 }

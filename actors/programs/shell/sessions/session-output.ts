@@ -14,7 +14,7 @@ export function sendOutput(
   // A terminal has only one output stream.
   const body: OutputWritten['body'] = { stream: session.terminal === undefined ? stream : 'stdout', text };
   for (const key of session.viewers) process.actor.sendToStream<OutputWritten>(key, 'output.written', body);
-  if (session.number === mainSessionNumber) process.print(body.stream, text.replaceAll('\r\n', '\n'));
+  if (session.number === mainSessionNumber) process.print(text.replaceAll('\r\n', '\n'), body.stream);
 }
 
 /** Shows the prompt of a shell in a terminal. */

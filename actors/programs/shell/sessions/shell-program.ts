@@ -5,6 +5,7 @@ import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
 import { addSession, removeIfDone, stepSession } from './command-sessions.ts';
 import * as execs from './exec.ts';
+import { wakeParent } from './executables.ts';
 import * as lives from './interactive-sessions.ts';
 import { scriptBytes } from './script-memory.ts';
 import {
@@ -27,6 +28,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
     continueSession(process, session);
   },
   onTimer(process, note) {
+    wakeParent(sessionOf(process, note), note.pid);
     if (note.timedOut === undefined) continueSession(process, sessionOf(process, note));
     else execs.timeOutExec(process, note.timedOut, sessionOf(process, note));
   },
@@ -60,11 +62,11 @@ function launch(process: ShellHost, argv: readonly string[]): void {
 
 /** Runs the next step of the container's own command. The process ends with it, or becomes the image's program. */
 function continueCommand(process: ShellHost, session: CommandSession): void {
-  const { end, exitCode = 0, printed = [] } = stepSession(process, session) ?? {};
-  for (const { stream, text } of printed) process.print(stream, text);
+  const { end, exitCode = 0, printed = [], invocation } = stepSession(process, session) ?? {};
+  for (const { stream, text } of printed) process.print(text, stream);
   removeIfDone(process, session);
   if (end === 'exits') process.endCommand(exitCode);
-  else if (end === 'serves') process.becomeProgram();
+  else if (end === 'serves') process.becomeProgram(invocation);
 }
 
 function sessionOf({ state }: ShellHost, { session = -1 }: ShellNote): CommandSession | undefined {

@@ -2,7 +2,7 @@
 
 import type { StreamKey } from '../../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../../protocol/messages/cri.ts';
-import type { BuiltInProcess } from '../../built-in-program.ts';
+import type { BuiltInProcess, RunningExecutable } from '../../built-in-program.ts';
 import type { Timer } from '../../program.ts';
 import type { RunningScript } from '../script.ts';
 import type { TerminalLine } from './terminal.ts';
@@ -22,6 +22,8 @@ export interface CommandSession {
   readsVolumes: boolean;
   busyCores: number;
   memoryBytes: number;
+  /** The executables of the image that its processes have started. */
+  executables?: { readonly pid: number; readonly running: RunningExecutable }[];
 }
 
 /** The clients and the terminal of a session that somebody outside watches. It has that session's number. */

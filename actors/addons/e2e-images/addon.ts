@@ -1,0 +1,7 @@
+/** The programs in the images of Kubernetes's e2e tests. This module is loaded when a container first runs one. */
+
+import type { Program } from '../../programs/program.ts';
+import { agnhost } from './agnhost/agnhost.ts';
+
+/** The programs, by the names that `actors/programs/e2e-images.ts` gives to executables. */
+export const programs: Readonly<Record<string, Program>> = { agnhost };

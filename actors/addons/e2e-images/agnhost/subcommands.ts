@@ -1,0 +1,25 @@
+/** The subcommands of `agnhost`. */
+
+import type { Program } from '../../../programs/program.ts';
+import { entrypointTester } from './entrypoint-tester.ts';
+import { pause } from './pause.ts';
+import { porter } from './porter.ts';
+import { testWebserver } from './test-webserver.ts';
+
+/** The simulated subcommands, by name. */
+export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program>([
+  ['entrypoint-tester', entrypointTester],
+
+  ['pause', pause],
+  ['porter', porter],
+
+  ['test-webserver', testWebserver],
+]);
+
+/** The subcommands of agnhost 2.63. One that is not simulated fails, and the run says so. */
+export const realSubcommands: readonly string[] =
+  `audit-proxy connect crd-conversion-webhook dns-server-list dns-suffix entrypoint-tester etc-hosts external-metrics
+  fake-gitserver fake-registry-server grpc-health-checking guestbook inclusterclient liveness logs-generator mounttest
+  mtlsclient mtlsserver net netexec nettest no-snat-test no-snat-test-proxy nonewprivs pause podcertificatesigner
+  port-forward-tester porter resource-consumer-controller serve-hostname stress tcp-reset
+  test-service-account-issuer-discovery test-webserver webhook`.split(/\s+/);

@@ -21,6 +21,7 @@ import { findKind, findResource, groupResource } from '../protocol/kubernetes/re
 import type { Message } from '../protocol/message.ts';
 import type { DeleteOptions, KubernetesList, RequestRefused, RequestSucceeded } from '../protocol/messages/api.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../protocol/messages/cri.ts';
+import type { LogRead, LogWritten } from '../protocol/messages/streaming.ts';
 import type {
   FailureKind,
   TrafficAnswered,
@@ -32,7 +33,7 @@ import type {
 } from '../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../protocol/node-config.ts';
 import type { KubernetesEvent, KubernetesObject, Node, Pod, Status } from '../protocol/objects.ts';
-import { clientAddress, cloudSubject, nodeAddress } from '../protocol/subjects.ts';
+import { clientAddress, cloudSubject, containerAddress, nodeAddress } from '../protocol/subjects.ts';
 
 /** The options of a test cluster; all but the seed have a default. */
 export interface TestClusterOptions {
@@ -164,6 +165,22 @@ export class TestCluster {
     const reply = this.#ask<ContainerExeced | CriRefused>(runtime, 'container.exec', body);
     if (reply.type === 'container.execed') return reply.body;
     throw new Error(`${command.join(' ')} in ${pod}: ${reply.body.message}`);
+  }
+
+  /** Returns the log of a pod's first container. */
+  logs(pod: string): string[] {
+    const { metadata, spec, status } = this.get<Pod>('pods', pod);
+    const { name = '', containerID = '', state } = status?.containerStatuses?.[0] ?? {};
+    const node = spec.nodeName ?? '';
+    const keeper = state?.running
+      ? containerAddress(clusterName, node, metadata.uid ?? '', name)
+      : nodeAddress(clusterName, node, 'runtime');
+    const body = { containerId: containerID.replace(/^.*:\/\//, ''), follow: false };
+    this.#user.open<LogRead>(keeper, 'log.read', body);
+    this.advance(50);
+    return this.#user
+      .takeReceived('log.written')
+      .flatMap((one) => (one as LogWritten).body.lines.map(({ text }) => text));
   }
 
   // Traffic.

@@ -2,7 +2,7 @@
 
 import { type CommandRun, noteNotRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
-import { endProcess } from './script.ts';
+import { endProcess, type Frame, findProcess, type ShellProcess } from './script.ts';
 import { writeOutput } from './standard-streams.ts';
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -39,7 +39,7 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
       outcome.invocation = { program, argv, env };
       script.isServing = true;
       script.isOver = true;
-      endProcess(script, proc, 0);
+      for (const one of [script.shell, ...script.processes.values()]) if (one.job === 0) endProcess(script, one, 0);
       return true;
     }
     call.executable = executables.start({ program, argv, env }, proc.pid);
@@ -57,9 +57,15 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
 
 /** Returns whether a command takes the place of the first process, as the last one of `sh -c` does. */
 function replacesShell({ proc, script }: CommandRun): boolean {
-  const { frames, stdio } = proc;
-  const isLast = frames
-    .slice(0, -1)
-    .every((frame) => frame.kind === 'script' && frame.script.kind === 'list' && frame.at >= frame.script.items.length);
-  return isLast && proc === script.shell && stdio.output === 'stdout' && stdio.errors === 'stderr';
+  if (proc.job !== 0 || proc.stdio.output !== 'stdout' || proc.stdio.errors !== 'stderr') return false;
+  for (let one: ShellProcess | undefined = proc; one !== undefined; one = findProcess(script, one.parent)) {
+    const last = one.frames.at(-1);
+    const waitsForIt = one === proc || (last?.kind === 'join' && last.pids.length === 1);
+    if (!waitsForIt || !one.frames.slice(0, -1).every(isDone)) return false;
+  }
+  return true;
+}
+
+function isDone(frame: Frame): boolean {
+  return frame.kind === 'script' && frame.script.kind === 'list' && frame.at >= frame.script.items.length;
 }

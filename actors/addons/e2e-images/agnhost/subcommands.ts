@@ -1,19 +1,31 @@
 /** The subcommands of `agnhost`. */
 
 import type { Program } from '../../../programs/program.ts';
+import { crdConversionWebhook } from './crd-conversion-webhook.ts';
+import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
+import { grpcHealthChecking } from './grpc-health-checking.ts';
+import { liveness } from './liveness.ts';
+import { logsGenerator } from './logs-generator.ts';
 import { pause } from './pause.ts';
 import { porter } from './porter.ts';
 import { testWebserver } from './test-webserver.ts';
+import { webhook } from './webhook.ts';
 
 /** The simulated subcommands, by name. */
 export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program>([
+  ['crd-conversion-webhook', crdConversionWebhook],
+  ['dns-server-list', dnsServerList],
+  ['dns-suffix', dnsSuffix],
   ['entrypoint-tester', entrypointTester],
-
+  ['etc-hosts', etcHosts],
+  ['grpc-health-checking', grpcHealthChecking],
+  ['liveness', liveness],
+  ['logs-generator', logsGenerator],
   ['pause', pause],
   ['porter', porter],
-
   ['test-webserver', testWebserver],
+  ['webhook', webhook],
 ]);
 
 /** The subcommands of agnhost 2.63. One that is not simulated fails, and the run says so. */

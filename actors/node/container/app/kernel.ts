@@ -33,8 +33,9 @@ const none: readonly BuiltInProgram[] = [];
 
 /** Returns the programs that have a state in this process, and a certain handler. In most processes none has a state. */
 export function runningWith(kernel: Kernel, handler: keyof BuiltInProgram): readonly BuiltInProgram[] {
-  const { programs: states, executables } = kernel.self.state;
+  const states = kernel.self.state.programs;
   if (states === undefined) return none;
+  const { executables } = kernel.self.state;
   let { all } = kernel.programs;
   if (executables !== undefined)
     all = [...all, ...[...executables.keys()].map((program) => ownerOf(kernel, { program }))];
@@ -80,7 +81,8 @@ export function passMessage(kernel: Kernel, event: { readonly type: string }): v
 }
 
 /** Returns the program that waits for something. An executable that has ended has no handlers. */
-export function ownerOf({ self, programs }: Kernel, { program: name }: Pick<Purpose, 'program'>): BuiltInProgram {
+export function ownerOf({ self, programs }: Kernel, purpose: Pick<Purpose, 'program'>): BuiltInProgram {
+  const name = purpose.program;
   const running = self.state.executables?.get(name);
   if (running === undefined) return programs.byName.get(name) ?? { name };
   const program = programs.load(running.program);

@@ -1,0 +1,67 @@
+/** `agnhost` runs its subcommands: as a container's first process, and as a command beside it. */
+
+import { describe, expect, test } from 'vitest';
+import { startTestCluster } from '../../../../test/test-cluster.ts';
+import { exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
+
+const cluster = startTestCluster({ nodes: 1 });
+startPod(cluster, 'client', { ports: [{ containerPort: 8080 }] });
+const sh = (script: string, pod = 'client') => cluster.exec(pod, ['sh', '-c', script]);
+let count = 0;
+
+/** Runs a container to its end, and returns its log and its exit code. */
+function run(container: object): unknown[] {
+  const name = `run-${++count}`;
+  startPod(cluster, name, container);
+  const exitCode = exitCodeOf(cluster, name);
+  return [...cluster.logs(name), exitCode];
+}
+
+describe('the command line', () => {
+  test('is `pause` by default, which listens nowhere', () => {
+    expect(cluster.logs('client')).toEqual(['Paused', 'Signals registered']);
+    expect(sh('wget -qO- http://localhost:8080').exitCode).toBe(1);
+  });
+
+  test.each([
+    [{ args: ['entrypoint-tester', 'a', 'b'] }, ['[/agnhost entrypoint-tester a b]', 0]],
+    [{ command: ['/agnhost-2'], args: ['entrypoint-tester', 'a'] }, ['[/agnhost-2 entrypoint-tester a]', 0]],
+    [{ command: ['sh', '-c', './agnhost dns-server-list; echo $?'] }, ['10.96.0.10', '0', 0]],
+    [{ args: ['porter', '--nope'] }, ['Error: unknown flag: --nope', 1]],
+    [{ args: ['test-webserver', '--port', 'x'] }, ['Error: invalid argument "x" for "--port" flag', 1]],
+    [{ args: ['audit-proxy'] }, ['Error: Troupe does not simulate agnhost audit-proxy', 1]],
+    [{ args: ['nope'] }, ['Error: unknown command "nope" for "app"', "Run 'app --help' for usage.", 1]],
+  ])('%j', (container, expected) => expect(run(container)).toEqual(expected));
+});
+
+describe('as a command', () => {
+  test('it has its own output and exit code', () => {
+    expect(sh('/agnhost dns-suffix | cut -d, -f1; /agnhost nope 2>/dev/null; echo $?').output).toBe(
+      'default.svc.cluster.local\n1\n',
+    );
+    expect(sh('/agnhost logs-generator -t 3 -d 3s 2>&1 | cut -d] -f2 | cut -c2').output).toBe('0\n1\n2\n');
+    expect(cluster.logs('client')).toHaveLength(2);
+  });
+
+  test('it gets SIGTERM as the last command of a script', () => {
+    startPod(cluster, 'last', { command: ['sh', '-c', 'sleep 1; /agnhost pause'] }, { activeDeadlineSeconds: 5 });
+    expect(exitCodeOf(cluster, 'last')).toBe(2);
+    expect(statusOf(cluster, 'last')?.state?.terminated?.message).toContain('exiting because of signal');
+  });
+});
+
+describe('the servers', () => {
+  const ipOf = (name: string, container: object) => startPod(cluster, name, container).status?.podIP;
+
+  test('test-webserver serves the files of its image', () => {
+    const ip = ipOf('nautilus', { image: 'registry.k8s.io/e2e-test-images/nautilus:1.8' });
+    expect(JSON.parse(sh(`wget -qO- http://${ip}/data.json`).output)).toEqual({ image: 'nautilus.jpg' });
+    expect(sh(`wget -qO- http://${ip}/missing`).output).toContain('404');
+  });
+
+  test('porter serves the text of each port', () => {
+    const env = [80, 81].map((port) => ({ name: `SERVE_PORT_${port}`, value: `at ${port};` }));
+    const ip = ipOf('porter', { args: ['porter'], env });
+    expect(sh(`wget -qO- http://${ip}:81; wget -qO- http://${ip}`).output).toBe('at 81;at 80;');
+  });
+});

@@ -90,7 +90,7 @@ export interface RunningExecutable extends Invocation {
 }
 
 /** The process as a built-in program sees it. */
-export interface BuiltInProcess<State = unknown, Note = unknown> extends Process<State, Note> {
+export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Process<State, Note>, 'useCertificate'> {
   /** It is made by `initialState` when it is first read. Without a state the program gets no more events. */
   get state(): State;
   set state(state: State | undefined);

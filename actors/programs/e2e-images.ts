@@ -32,4 +32,11 @@ export const e2eImages: readonly RegistryImage[] = [
   goImage('agnhost', 'the test program of Kubernetes', { ...agnhost, cmd: ['pause'], defaultPorts: [8080] }),
   updateDemo('nautilus'),
   updateDemo('kitten'),
+  goImage('sample-apiserver', 'an aggregated API server', {
+    entrypoint: ['/sample-apiserver'],
+    executables: { '/sample-apiserver': 'sample-apiserver' },
+  }),
+  ...['glibc-dns-testing', 'jessie-dnsutils'].map((name) =>
+    goImage(name, 'a Debian with `dig`', { startupMs: 0, exitAfterMs: 10 }),
+  ),
 ];

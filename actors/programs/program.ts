@@ -103,6 +103,8 @@ export interface Process<State = unknown, Note = unknown> {
   listen(port: number): void;
   /** Answers a request, in `onRequest` or in any later handler. */
   respond(request: HttpRequest, response?: HttpResponse): void;
+  /** Gives a port a certificate in PEM, which the API server verifies when it calls a webhook or an aggregated API. */
+  useCertificate(port: number, pem: string): void;
   /** Calls another server through the pod's network. `onResponse` gets the result. */
   call(call: HttpCall, note: Note): void;
   /** Calls the Kubernetes API as the pod's service account. `onApiReply` gets the result. */

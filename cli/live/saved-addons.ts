@@ -53,10 +53,8 @@ function withAddons(
     return known === undefined ? [] : [[component, Object.fromEntries(kept)] as const];
   });
   const isLoaded = (program?: string) => program === undefined || addons.some((one) => one.programs?.includes(program));
-  const images = cluster.images?.filter(
-    ({ workload }) =>
-      isLoaded(workload?.program) &&
-      Object.values(workload?.executables ?? {}).every((name) => !name.includes('.') || isLoaded(name)),
+  const images = cluster.images?.filter(({ workload }) =>
+    [workload?.program, ...Object.values(workload?.executables ?? {})].every(isLoaded),
   );
   return { ...cluster, addons, ...(images && { images }), settings: Object.fromEntries(settings) };
 }

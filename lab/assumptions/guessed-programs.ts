@@ -4,9 +4,11 @@ import { isPlainServer } from '../../actors/node/pod/container-worker/config/kno
 import { listeningPorts, probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { findEntry } from '../../actors/outside/registry/catalogue.ts';
 import { defaultMemoryBytes } from '../../actors/programs/process-plan.ts';
+import { findExecutable } from '../../actors/programs/shell/image-executables.ts';
 import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { ClientChoice } from '../../protocol/client-settings.ts';
+import { programAnnotation } from '../../protocol/container-program.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import { byteCount } from '../../protocol/kubernetes/quantity.ts';
 import type { InventoryContainer } from '../../protocol/model-scope.ts';
@@ -17,12 +19,23 @@ import type { ServiceIndex } from './service-index.ts';
 /** Returns what is assumed about the programs of all containers. */
 export function findGuesses({ containers }: Inventory, services: ServiceIndex): Omission[] {
   const checks = [guessImage, guessTask, guessProbes, guessMemory, findGrpcCalls];
-  return [...containers.flatMap((one) => checks.flatMap((check) => check(one))), ...findClosedPorts(services)];
+  return [
+    ...containers.filter((one) => !runsExecutables(one)).flatMap((one) => checks.flatMap((check) => check(one))),
+    ...findClosedPorts(services),
+  ];
 }
 
 /** Returns whether a container runs only a shell or its tools, which are simulated command by command. */
 export function runsShell({ program, describedBy }: InventoryContainer): boolean {
   return describedBy === 'catalogue' && program.startupMs === 0;
+}
+
+/** Returns whether a container runs the executables of its image, which say themselves what they leave out. */
+export function runsExecutables({ pod, container, program }: InventoryContainer): boolean {
+  const { executables, entrypoint } = program;
+  if (executables === undefined || pod.metadata.annotations?.[programAnnotation] !== undefined) return false;
+  const command = container.command ?? entrypoint ?? [];
+  return findExecutable(executables, command[0] ?? '') !== undefined || isKnownCommand(command);
 }
 
 function guessImage(candidate: InventoryContainer): Omission[] {
@@ -101,7 +114,8 @@ export function findDeadline(client: ClientChoice | undefined, subject: string):
 function findClosedPorts(services: ServiceIndex): Omission[] {
   return services.all.flatMap((service) => {
     const behind = services.containersBehind(service).filter(({ isTask }) => !isTask);
-    if (behind.length === 0 || behind.every(({ program }) => program.ports !== undefined)) return [];
+    if (behind.length === 0 || behind.every((one) => one.program.ports !== undefined || runsExecutables(one)))
+      return [];
     const open = new Set(
       behind.flatMap(({ pod, container, program, describedBy }) => [
         ...(program.ports ?? listeningPorts(pod, container).map(({ containerPort }) => containerPort)),

@@ -4,7 +4,7 @@ import { targetOf } from '../../actors/programs/workload/dependency.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import { matchesLabels, selectorFromLabels } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Service } from '../../protocol/objects.ts';
-import { runsShell } from './guessed-programs.ts';
+import { runsExecutables, runsShell } from './guessed-programs.ts';
 import type { Inventory } from './inventory.ts';
 import { Configuration } from './named-hosts.ts';
 import type { ServiceIndex } from './service-index.ts';
@@ -29,7 +29,9 @@ export function findUndescribedCalls(
     for (const service of called) reached.add(service);
     // A shell or a user's program makes the calls that its code has, and a proxy those of its routes.
     const isSimulated =
-      runsShell(candidate) || (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program);
+      runsShell(candidate) ||
+      runsExecutables(candidate) ||
+      (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program);
     if (!isSimulated && !candidate.isTask && program.dependencies === undefined) callers.add(owner);
     for (const { host, source } of configuration.hostsOf(candidate)) {
       const service = services.resolve(host, namespace);

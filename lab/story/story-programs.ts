@@ -29,11 +29,7 @@ export class ImagePrograms {
     if (program !== undefined) workload.program = this.#loadProgram(image, program, folder);
     if (executables !== undefined)
       workload.executables = Object.fromEntries(
-        // A name without a file extension is one of Troupe's own programs.
-        Object.entries(executables).map(([path, name]) => [
-          path,
-          name.includes('.') ? this.#loadProgram(image, name, folder) : name,
-        ]),
+        Object.entries(executables).map(([path, name]) => [path, this.#loadProgram(image, name, folder)]),
       );
     return { ...image, workload };
   }

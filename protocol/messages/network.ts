@@ -51,7 +51,7 @@ export type Payload =
       isBase64?: boolean;
       /** Whether the client can read the content of the response as a stream. Only real servers send one. */
       isStreamed?: boolean;
-      /** Set for a request over TLS. Only real servers have certificates; simulated programs accept any client. */
+      /** Set for a request over TLS. Only real servers and programs in TypeScript can have a certificate. */
       tls?: TlsExpectation;
       /** The ms that are left of the client's deadline (`grpc-timeout`). */
       timeoutMs?: number;

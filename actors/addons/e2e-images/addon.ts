@@ -2,6 +2,7 @@
 
 import type { Program } from '../../programs/program.ts';
 import { agnhost } from './agnhost/agnhost.ts';
+import { sampleApiserver } from './sample-apiserver.ts';
 
 /** The programs, by the names that `actors/programs/e2e-images.ts` gives to executables. */
-export const programs: Readonly<Record<string, Program>> = { agnhost };
+export const programs: Readonly<Record<string, Program>> = { 'sample-apiserver': sampleApiserver, agnhost };

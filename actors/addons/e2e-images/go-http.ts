@@ -32,6 +32,9 @@ export const tlsFlags = { 'tls-cert-file': '', 'tls-private-key-file': '', port:
 export function listenWithTls(process: Process, flags: typeof tlsFlags): void {
   const paths = [flags['tls-cert-file'], flags['tls-private-key-file']];
   const missing = paths.find((path) => process.readFile(`/${path}`) === undefined);
-  if (missing === undefined) process.listen(flags.port);
-  else fatal(process, `open ${missing}: no such file or directory`);
+  if (missing !== undefined) fatal(process, `open ${missing}: no such file or directory`);
+  else {
+    process.useCertificate(flags.port, process.readFile(`/${paths[0]}`) ?? '');
+    process.listen(flags.port);
+  }
 }

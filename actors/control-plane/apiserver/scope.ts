@@ -96,9 +96,11 @@ function findSimulatedServers(cluster: ClusterInventory): Omission[] {
   );
 }
 
-/** Returns the Services, as `namespace/name`, that have a selector and lead to no real process. */
+/** Returns the Services, as `namespace/name`, that have a selector and lead to neither a real process nor a program in TypeScript. */
 function simulatedServices(cluster: ClusterInventory): Set<string> {
-  const real = cluster.containers.filter(({ program }) => program.forward !== undefined).map(({ pod }) => pod.metadata);
+  const real = cluster.containers
+    .filter(({ program }) => (program.forward ?? program.program ?? program.executables) !== undefined)
+    .map(({ pod }) => pod.metadata);
   const services = cluster.objectsOf<Service>('services').filter(({ metadata, spec }) => {
     if (spec.selector === undefined) return false;
     const selector = selectorFromLabels(spec.selector);

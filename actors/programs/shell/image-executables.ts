@@ -1,6 +1,6 @@
 /** Runs an executable that the image describes as a program: beside the script, or in its place as the first process. */
 
-import { type CommandRun, noteNotRun } from './command-run.ts';
+import type { CommandRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
 import { endProcess, type Frame, findProcess, type ShellProcess } from './script.ts';
 import { writeOutput } from './standard-streams.ts';
@@ -28,11 +28,7 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
       proc.variables.get('PATH'),
     );
     const program = executables.programs[path ?? ''];
-    if (program === undefined) return false;
-    if (!executables.isLoaded(program)) {
-      noteNotRun(run, `the program ${program}`, 'serves');
-      return false;
-    }
+    if (program === undefined || !executables.isLoaded(program)) return false;
     const env = Object.fromEntries([...proc.variables].filter(([key]) => !/^(\d+|\W)$/.test(key)));
     if (executables.isFirstProcess && replacesShell(run)) {
       outcome.end = 'serves';

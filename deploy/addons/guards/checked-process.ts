@@ -8,6 +8,7 @@ import { AddonError } from '../../../protocol/addon-error.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
 import { assertPlain } from './plain-values.ts';
+import { parseCertificates } from './server-certificate.ts';
 import { runOwnCode } from './user-code.ts';
 
 /** What the methods keep between two handlers. */
@@ -18,6 +19,8 @@ export interface ProcessAccount {
   /** The timers that are set. One that is cleared while its handler waits to be called must not fire. */
   readonly timers: Set<number>;
   hasExited: boolean;
+  /** The certificates of its ports. */
+  certificates?: Map<number, string>;
 }
 
 /** A user's note, which the kernel must not take for one of its own. A timer's has the number of that timer. */
@@ -98,6 +101,14 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       const served = process.heldRequest(request.id);
       if (served !== undefined) perform(() => process.respond(served, { status, ...content }));
       else throw new AddonError(`${request.method} ${request.path} is answered twice`, 'respond once to each request');
+    },
+    useCertificate(port, pem) {
+      checkPort(port);
+      check(typeof pem === 'string', 'a certificate', pem, 'a string in PEM');
+      account.certificates = (account.certificates ?? new Map<number, string>()).set(port, pem);
+      // The certificates that simulated programs make are placeholders.
+      if (parseCertificates(pem).length === 0)
+        perform(() => process.notSimulated('the check of an invalid certificate'));
     },
     call(call, note) {
       checkFields(call, 'a call', callFields);

@@ -6,6 +6,7 @@ import type { Handlers, Process, Program } from '../../../actors/programs/progra
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { assertPlain, ownCopy } from './plain-values.ts';
+import { findCertificateError } from './server-certificate.ts';
 import { type AddonFiles, blame, runUserCode } from './user-code.ts';
 
 type HandlerName = Exclude<keyof Handlers<unknown, unknown>, 'memoryBytes'>;
@@ -53,6 +54,9 @@ export function guardProgram(name: string, program: Program, files: AddonFiles):
   if (program.onRequest !== undefined)
     guarded.onRequest = (process, served) => {
       const { packet, exchange, since, ...request } = served;
+      const { tls } = packet.payload.kind === 'request' ? packet.payload : {};
+      const message = tls && findCertificateError(process.state.certificates?.get(request.port) ?? '', tls);
+      if (message !== undefined) return process.sendResponse(served, 0, { kind: 'reset', reason: 'refused', message });
       process.hold(served);
       guard.call(process, 'onRequest', { ...request, headers: { ...request.headers } });
     };

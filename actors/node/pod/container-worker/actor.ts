@@ -78,6 +78,7 @@ export const containerWorker = defineActor({
       finishHook: run.finishHook,
       startTicks: ticks.startTicks,
       tryProbe: run.tryProbe,
+      followRedirect: run.followRedirect,
       handleProbeResult: run.handleProbeResult,
       handleProbeTimeout: run.handleProbeTimeout,
       evaluateProbe: run.evaluateProbe,
@@ -108,6 +109,7 @@ export const containerWorker = defineActor({
       hasProbe: run.hasProbe,
       isReadinessProbed: run.isReadinessProbed,
       answersProbe: ({ state }, event, { kind }: { kind: ProbeKind }) => run.isReplyTo(event, state.probes[kind]?.flow),
+      redirectsProbe: run.redirectsProbe,
       isDecided: run.isDecided,
     },
     delays: {

@@ -15,6 +15,8 @@ export interface ProbeCall {
   payload: Payload;
   /** The URL in error messages, such as `http://10.244.1.5:80/healthz`. It is empty for a plain connection. */
   url: string;
+  /** The number of redirects that have led to it. */
+  redirects?: number;
 }
 
 /** Returns the call of a handler. Undefined for a command, or if the container has no port of that name. */
@@ -26,14 +28,37 @@ export function callOf(handler: ProbeHandler, container: Container, podIP: strin
   if (port === undefined) return undefined;
   const ip = (httpGet ?? tcpSocket)?.host || podIP;
   if (tcpSocket) return { ip, port, url: '', payload: makeRequest('CONNECT', '', `${ip}:${port}`) };
-  if (grpc) return { ip, port, url: '', payload: makeRequest('POST', '/grpc.health.v1.Health/Check', `${ip}:${port}`) };
+  if (grpc) {
+    const payload = makeRequest('POST', healthCheckPath, `${ip}:${port}`);
+    const { service } = grpc;
+    return { ip, port, url: '', payload: service ? { ...payload, content: JSON.stringify({ service }) } : payload };
+  }
   const path = httpGet?.path || '/';
   const url = `${(httpGet?.scheme ?? 'HTTP').toLowerCase()}://${ip}:${port}${path.startsWith('/') ? '' : '/'}${path}`;
   const host = httpGet?.httpHeaders?.find(({ name }) => name.toLowerCase() === 'host')?.value ?? `${ip}:${port}`;
   return { ip, port, url, payload: makeRequest('GET', path, host) };
 }
 
-function makeRequest(method: string, path: string, host: string): Payload {
+/** The messages of a gRPC health check are JSON here: `{"service": NAME}` and `{"status": "SERVING"}`. */
+const healthCheckPath = '/grpc.health.v1.Health/Check';
+
+/** Returns the call that a response redirects to. The kubelet follows a redirect only to the same host. */
+export function redirectOf(call: ProbeCall, response: Payload): ProbeCall | undefined {
+  if (response.kind !== 'response' || !redirectStatuses.includes(response.status) || call.url === '') return undefined;
+  const location = response.headers?.location;
+  if (!location || !URL.canParse(location, call.url)) return undefined;
+  const { href, hostname, host, port, protocol, pathname, search } = new URL(location, call.url);
+  if (hostname !== call.ip) return undefined;
+  const payload = makeRequest('GET', pathname + search, host);
+  const redirects = (call.redirects ?? 0) + 1;
+  return { ip: call.ip, port: Number(port || (protocol === 'https:' ? 443 : 80)), url: href, payload, redirects };
+}
+
+const redirectStatuses = [301, 302, 303, 307, 308];
+/** The redirect at which the kubelet gives up. */
+export const redirectsMax = 10;
+
+function makeRequest(method: string, path: string, host: string): Extract<Payload, { kind: 'request' }> {
   return { kind: 'request', method, path, host, bytes: 100 };
 }
 
@@ -59,9 +84,26 @@ export function packetOf(call: ProbeCall, flow: string, origin: string, nodeIP: 
 /** Returns the result of a call, with the messages of kubelet's prober. */
 export function readAnswer(call: ProbeCall, payload: Payload): ProbeOutcome {
   if (payload.kind === 'reset') return { ok: false, message: describeFailure(call, describeReset(payload.reason)) };
-  if (payload.kind !== 'response' || call.url === '') return { ok: true };
-  if (payload.status >= 200 && payload.status < 400) return { ok: true };
-  return { ok: false, message: `HTTP probe failed with statuscode: ${payload.status}` };
+  if (payload.kind !== 'response') return { ok: true };
+  const { status, content = '' } = payload;
+  if (call.url === '')
+    return call.payload.kind === 'request' && call.payload.path !== '' ? readHealth(payload) : { ok: true };
+  if (status < 200 || status >= 400) return { ok: false, message: `HTTP probe failed with statuscode: ${status}` };
+  if (status < 300) return { ok: true };
+  if (redirectOf(call, payload) !== undefined)
+    return { ok: false, message: `Get "${payload.headers?.location}": stopped after ${redirectsMax} redirects` };
+  return { ok: true, warning: `Probe terminated redirects, Response body: ${content.slice(0, 10_240)}` };
+}
+
+/** Returns the result of a gRPC health check. A described program fails it with an HTTP error. */
+function readHealth({ status, headers, content = '' }: Extract<Payload, { kind: 'response' }>): ProbeOutcome {
+  const code = headers?.['grpc-status'] ?? '0';
+  if (code !== '0') {
+    const error = `rpc error: code = ${code === '5' ? 'NotFound' : code} desc = ${headers?.['grpc-message'] ?? ''}`;
+    return { ok: false, message: `error: health rpc probe failed: ${error}` };
+  }
+  const health = status >= 400 ? 'NOT_SERVING' : (/"status": *"(\w+)"/.exec(content)?.[1] ?? 'SERVING');
+  return health === 'SERVING' ? { ok: true } : { ok: false, message: `service unhealthy (responded with "${health}")` };
 }
 
 /** Returns the result of a call that timed out. */

@@ -48,7 +48,10 @@ function attemptStates<const Kind extends ProbeKind>(kind: Kind) {
         'container.execed': handleResult,
         'cri.refused': handleResult,
         'request.expired': handleResult,
-        'packet.forward': handleResult,
+        'packet.forward': [
+          { guard: { type: 'redirectsProbe', params }, actions: { type: 'followRedirect', params } },
+          handleResult,
+        ],
       },
       after: { [`${kind}Timeout`]: { actions: { type: 'handleProbeTimeout', params }, target: 'judging' } },
     },

@@ -14,6 +14,8 @@ import {
   packetOf,
   readAnswer,
   readExec,
+  redirectOf,
+  redirectsMax,
   timedOut,
 } from './probe-handlers.ts';
 import { staysReady } from './probe-ticks.ts';
@@ -88,7 +90,12 @@ function runHandler(
     return { flow, request: self.request<ContainerExec>(place.runtime, 'container.exec', body, options) };
   }
   const call = callOf(handler, specOf(state), state.podIP);
-  if (call === undefined) return { flow };
+  return call === undefined ? { flow } : sendCall(self, call, flow);
+}
+
+function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string): { flow: string; call: ProbeCall } {
+  const { state } = self;
+  const { place } = state.input;
   // Ports above 32768 are for connections that a node opens itself.
   const srcPort = 32_768 + (state.flows % 28_000);
   self.send<PacketForward>(place.network, 'packet.forward', packetOf(call, flow, self.address, place.nodeIP, srcPort));
@@ -133,6 +140,24 @@ export function tryProbe(self: ContainerWorkerSelf, _event: unknown, { kind }: P
   };
 }
 
+function nextCall({ state }: ContainerWorkerSelf, { body }: PacketForward, kind: ProbeKind): ProbeCall | undefined {
+  const { call, flow } = state.probes[kind] ?? {};
+  const next = call !== undefined && body.flow === flow ? redirectOf(call, body.payload) : undefined;
+  return next?.redirects === redirectsMax ? undefined : next;
+}
+
+/** Returns whether a packet answers a probe with a redirect that the kubelet follows. */
+export function redirectsProbe(self: ContainerWorkerSelf, event: PacketForward, { kind }: ProbeParams): boolean {
+  return nextCall(self, event, kind) !== undefined;
+}
+
+/** Follows a redirect, within the probe's timeout. */
+export function followRedirect(self: ContainerWorkerSelf, event: PacketForward, { kind }: ProbeParams): void {
+  const { state } = self;
+  const flow = `${self.address}#${self.incarnation}.${++state.flows}`;
+  Object.assign(state.probes[kind] ?? {}, sendCall(self, nextCall(self, event, kind) as ProbeCall, flow));
+}
+
 /** Records the result of a probe. */
 export function handleProbeResult(self: ContainerWorkerSelf, event: HandlerReply, { kind }: ProbeParams): void {
   const workerState = self.state;
@@ -163,7 +188,8 @@ export function evaluateProbe(self: ContainerWorkerSelf, _event: unknown, { kind
     const verb = outcome.isError ? 'errored and resulted in unknown state' : 'failed';
     recordContainerEvent(self, 'Warning', 'Unhealthy', `${probeTitle(kind)} ${verb}: ${outcome.message}`);
     if (outcome.isError) return;
-  }
+  } else if (outcome.warning !== undefined)
+    recordContainerEvent(self, 'Warning', 'ProbeWarning', `${probeTitle(kind)} warning: ${outcome.warning}`);
   state.run = addOutcome(state.run, outcome.ok);
   state.verdict = probeResultOf(probe, state.run);
   if (state.verdict === 'undecided') return;
@@ -244,6 +270,8 @@ function runHook(
 }
 
 function hookOutcome(self: ContainerWorkerSelf, event: HandlerReply, handler: ProbeHandler): ProbeOutcome {
+  // The kubelet does not look at the status of a response.
+  if (event.type === 'packet.forward' && event.body.payload.kind === 'response') return { ok: true };
   return outcomeOf(event, self.state.hook?.call, handler);
 }
 

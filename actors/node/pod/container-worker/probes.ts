@@ -12,7 +12,7 @@ export interface ProbeRun {
 }
 
 /** The outcome of one attempt. If the probe itself could not be run, that says nothing about the container. */
-export type ProbeOutcome = { ok: true } | { ok: false; message: string; isError?: true };
+export type ProbeOutcome = { ok: true; warning?: string } | { ok: false; message: string; isError?: true };
 
 /** The result of a series of outcomes. It is `undecided` until a threshold is reached. */
 export type ProbeResult = 'passed' | 'failed' | 'undecided';

@@ -1,5 +1,6 @@
 /** The programs of an image: those that every image is assumed to have, and its own. */
 
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { textBefore } from '../../../../protocol/cut-text.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { findReply, programOf } from '../../process-plan.ts';
@@ -63,7 +64,12 @@ export function executablesOf(process: ShellHost, session: CommandSession): Imag
   return (
     programs && {
       programs,
-      isLoaded: (program) => process.isLoaded(program),
+      isLoaded(program) {
+        if (process.isLoaded(program)) return true;
+        const text = `${program} is not simulated in a browser: a plain server stands in for it`;
+        reportOmission(process.actor, { name: 'commands', subject: program, text });
+        return false;
+      },
       isFirstProcess: session.place === 'command',
       start(invocation, pid) {
         const running = process.spawn(invocation, { session: session.number, pid });

@@ -119,6 +119,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
 
   /** Returns false if there is no room for the text, so that only its size is kept. @throws ScriptLimitError */
   writeFile(path: string, text: string | undefined): boolean;
+  /** Returns whether a file is a token that is still on its way. The first call requests it. */
+  awaitsFile(path: string): boolean;
   /** Sends written files to their volumes. A large one that was just sent waits, unless `isFinal`. */
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */

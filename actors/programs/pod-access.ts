@@ -7,14 +7,17 @@ import type { BuiltInProcess } from './built-in-program.ts';
 
 type PodProcess = Pick<BuiltInProcess, 'actor' | 'input' | 'workload' | 'startedAt'>;
 
+/** The folder with a pod's `token`, `ca.crt` and `namespace`. */
+export const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
+
 /** Returns the address of the API servers. */
-export function apiserverOf({ actor }: PodProcess): string {
+export function apiserverOf({ actor }: Pick<PodProcess, 'actor'>): string {
   return controlPlaneGroup(clusterOf(actor.address), 'apiserver');
 }
 
 /** Returns the service account that the pod's token names. */
 export function userOf({ input, workload, startedAt }: PodProcess): { user?: UserInfo } {
-  const name = input.config.files?.['/var/run/secrets/kubernetes.io/serviceaccount/token'];
+  const name = input.config.files?.[`${accountFolder}/token`]?.split('\0', 1)[0];
   if (name === undefined) return {};
   const group = 'system:serviceaccounts';
   const user = { name, groups: [group, `${group}:${input.namespace}`, 'system:authenticated'] };

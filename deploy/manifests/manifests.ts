@@ -11,13 +11,14 @@ import { formatPosition, ManifestError, type ManifestProblem } from './problem.t
 import { projectFolderAt, readManifestFile } from './project.ts';
 import { type LocatedValue, readYaml, type TextPosition } from './yaml-text.ts';
 
+export { yamlOptions } from '../../protocol/yaml.ts';
 export type { Manifest } from './object.ts';
 export type { FilePosition, ManifestProblem } from './problem.ts';
 export { describeProblem, formatPosition, formatProblem, ManifestError } from './problem.ts';
 export { readManifestFile } from './project.ts';
 export { readTextFile } from './text-file.ts';
 export type { LocatedValue, TextPosition } from './yaml-text.ts';
-export { locateIn, readYaml, yamlOptions } from './yaml-text.ts';
+export { locateIn, readYaml } from './yaml-text.ts';
 
 /** The options of reading manifests. */
 export interface ReadingOptions {

@@ -7,6 +7,8 @@ import type { Cluster } from '../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ContentRead, ServerCall } from '../../protocol/messages/egress.ts';
+import type { TokenSign } from '../../protocol/messages/tokens.ts';
+import type { TokenKey } from '../authentication/token-key.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 import { callServer } from './call-server.ts';
 import { OpenResponses } from './open-responses.ts';
@@ -17,10 +19,13 @@ export interface EgressOptions {
   readonly allowedHosts?: readonly string[];
   /** Returns the certificate that the aggregation layer shows to servers. */
   readonly proxyCertificate?: () => Promise<KeyedCertificate>;
+  /** Signs the tokens of pods. */
+  readonly tokenKey?: TokenKey;
 }
 
 /** Serves the requests of a cluster to real servers. */
-export function openEgress(cluster: Cluster, { allowedHosts = [], proxyCertificate }: EgressOptions = {}): void {
+export function openEgress(cluster: Cluster, options: EgressOptions = {}): void {
+  const { allowedHosts = [], proxyCertificate, tokenKey } = options;
   const { engine } = cluster;
   const responses = new OpenResponses();
   const answer = async (message: Message) => {
@@ -29,10 +34,16 @@ export function openEgress(cluster: Cluster, { allowedHosts = [], proxyCertifica
     const { type, body } = await callServer(call, allowedHosts, responses, own);
     egress.reply(message, type, body);
   };
+  const sign = async (message: TokenSign) => {
+    const { claims } = message.body;
+    const token = claims && (await tokenKey?.sign(claims));
+    egress.reply(message, 'token.signed', { ...(tokenKey && { key: tokenKey.publicKey() }), ...(token && { token }) });
+  };
   const egress = engine.addExternalActor(
     cluster.hostActorAddress('egress'),
     (message) => {
       if (message.type === 'server.call') void answer(message);
+      else if (message.type === 'token.sign') void sign(message as TokenSign);
       else if (message.type === 'content.read') responses.read(egress, message as ContentRead);
       else if (message.type === 'stream.closed') responses.close(message);
     },

@@ -2,8 +2,8 @@
 
 import { Composer, type CST, type Document, isPair, isScalar, isSeq, Lexer, type Node, Parser, visit } from 'yaml';
 import { findDataErrors, isTooDeep } from '../../deploy/manifests/yaml-parser.ts';
-import { yamlOptions } from '../../deploy/manifests/yaml-text.ts';
 import type { ParsedText } from '../../protocol/rest/json/parse-json.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 import { nextTurn } from './next-turn.ts';
 
 /** The parser's own check for duplicates compares each key with all others of its map, so it is off. */

@@ -98,7 +98,9 @@ export class LiveGateway {
     const link = new ClusterClient(engine, cluster.hostActorAddress('gateway'), externalMachine);
     const { server, authority, serviceAccountKey } = credentials;
     let proxyCertificate: Promise<KeyedCertificate> | undefined;
+    const key = new TokenKey(serviceAccountKey);
     openEgress(cluster, {
+      tokenKey: key,
       ...(options.reachableHosts && { allowedHosts: options.reachableHosts }),
       proxyCertificate: () => {
         proxyCertificate ??= issueProxyCertificate(authority);
@@ -109,7 +111,6 @@ export class LiveGateway {
     this.#authority = clientAuthority;
     this.#hasControllers = hasControllers;
     this.#ownPath = options.ownPath;
-    const key = new TokenKey(serviceAccountKey);
     const accountTokens = new ServiceAccountTokens({ client: link, apiserver, key, issuer });
     const { authenticate, completeReply } = new Authenticator({
       staticTokens: new StaticTokens(tokens),

@@ -22,6 +22,7 @@ import { collectionPrefix } from '../../protocol/kubernetes/storage/storage-keys
 import type { ObjectList, Requester, UserInfo } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
 import { impersonatedBy } from '../../protocol/rest/authentication/impersonation.ts';
+import { signSimulated, simulatedKey } from '../../protocol/rest/authentication/jwt.ts';
 import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { type ResourceRequest, requestInfo } from '../../protocol/rest/request-attributes.ts';
@@ -57,16 +58,21 @@ export class ClusterApi {
     this.#cluster = cluster;
     this.#onMessage = onMessage;
     this.#kinds = new RestMapper(metricsKinds(metricsServer));
+    const flags = flagTexts(apiserverFlags, spec.settings['kube-apiserver']);
     this.#documents = new Documents({
       kinds: this.#kinds,
       serverAddress: () => 'kubernetes.default.svc:443',
       version: () => cluster.version,
       health: () => ({ isSynced: true, isDraining: false }),
-      issuer: () => ({ issuer: '', keysUrl: '', keys: [] }),
+      issuer: () => ({
+        issuer: flags['service-account-issuer'] ?? '',
+        keysUrl: 'https://kubernetes.default.svc/openid/v1/jwks',
+        keys: [simulatedKey],
+      }),
       metrics: new RequestMetrics(),
       processMetrics: () => [],
       startTimeSeconds: engine.epochMs / 1000,
-      flags: flagTexts(apiserverFlags, spec.settings['kube-apiserver']),
+      flags,
       nowSeconds: () => engine.now() / 1000,
       readDocs: () => undefined,
     });
@@ -176,7 +182,8 @@ export class ClusterApi {
       authenticate: authenticateViewer,
       completeReply: async (_, reply) => {
         if (reply.claims === undefined) return reply;
-        throw new StatusError(failure.badRequest('a cluster in a browser tab cannot sign tokens'));
+        const status = { ...(reply.object as { status?: object }).status, token: signSimulated(reply.claims) };
+        return { ...reply, object: { ...reply.object, status } as KubernetesObject };
       },
       handleDocument: ({ path, query }, request) => this.#documents.respond(path, query, request),
       handleConnect: (info, kind, requester, request) => this.#handleConnect(info, kind, requester, request),

@@ -4,6 +4,8 @@ import { type Activity, defineActor } from '../../../protocol/actor.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { ObjectCreate } from '../../../protocol/messages/api.ts';
 import { popExpired } from '../../client-go/deadline-heap.ts';
+import { answerDirectly } from '../../network/direct-server.ts';
+import { isToServer } from '../../node/network/packet.ts';
 import { bootstrap, bootstrapNote, handleBootstrapReply } from './bootstrap/bootstrap.ts';
 import {
   grantServerLease,
@@ -21,6 +23,7 @@ import {
 import { armClock, untilNextDue } from './deadlines.ts';
 import { setLimits } from './load/answering.ts';
 import { machine } from './machine.ts';
+import { resumePodRequest, servePod, serveToken } from './pod-requests/serve-pods.ts';
 import { refusalReply, sendReply } from './request/answer.ts';
 import { beginRequest, checkAccess } from './request/begin-request.ts';
 import { bodyOf, type InFlightRequest } from './request/in-flight-request.ts';
@@ -127,6 +130,10 @@ export const apiserver = defineActor({
       recordComponentHealth,
       resumeWebhook,
       convertEvents,
+      servePod,
+      refusePod: (self, event) => answerDirectly(self, event, { kind: 'reset', reason: 'refused' }),
+      serveToken,
+      resumePodRequest,
       openWatch,
       refuseWatch: (self, event) => refuseWatch(self, event, notServing),
       dropWatch: (self, event) => void removeWatch(self, `${event.from}#${event.stream}`),
@@ -169,6 +176,8 @@ export const apiserver = defineActor({
       isOfRequest: (_self, event) => typeof event.note === 'number',
       isOfHealth: (_self, event) => isHealthNote(event.note),
       isOfWebhook: (_self, event) => callOfNote(event.note) !== undefined,
+      isOfPod: (_self, { note }) => typeof note === 'object' && 'question' in note,
+      isFromClient: (_self, event) => isToServer(event.body),
       isOfLease: (_self, event) => event.note === leaseNote,
       compacts: (self) => self.state.config['etcd-compaction-interval'] > 0,
       hasNoRequests: (self) => self.state.pending.size === 0,

@@ -7,6 +7,7 @@ import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type { HealthReported } from '../../../protocol/messages/health.ts';
 import type { PacketForward } from '../../../protocol/messages/network.ts';
 import type { RequestExpired, StreamBroken, StreamClosed, WorkDone } from '../../../protocol/messages/system.ts';
+import type { TokenProject, TokenProjected, TokenSigned } from '../../../protocol/messages/tokens.ts';
 
 /** The note of a health check: the component, and the ID of the request that waits for it. */
 export interface HealthNote {
@@ -30,7 +31,15 @@ export type ServerCallNote =
   | 'event-lease'
   | number
   | HealthNote
+  | PodRequestNote
   | { readonly webhook: CallNumber };
+
+/** A request of a pod, and what it waits for. */
+export type PodRequestNote =
+  | { readonly stage: 'key'; readonly question: PacketForward }
+  | { readonly stage: 'reply'; readonly question: PacketForward }
+  | { readonly stage: 'signature'; readonly question: PacketForward; readonly reply: api.RequestSucceeded['body'] }
+  | { readonly stage: 'projection'; readonly question: TokenProject; readonly projected: TokenProjected['body'] };
 
 /** The note of the processor time for a reply, with the ID of its request. */
 export interface AnswerNote {
@@ -78,8 +87,9 @@ export type ApiServerEvent =
   | ClientRequest
   | api.ServerDrain
   | api.CacheLag
+  | TokenProject
   | CallReply<etcd.KvRanged | etcd.KvCommitted | etcd.LeaseGranted | etcd.LeaseDescribed | etcd.EtcdRefused>
-  | CallReply<api.RequestSucceeded | api.RequestRefused | HealthReported>
+  | CallReply<api.RequestSucceeded | api.RequestRefused | HealthReported | TokenSigned>
   | WebhookReply
   | etcd.WatchCreated
   | etcd.WatchCompacted

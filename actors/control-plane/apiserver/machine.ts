@@ -44,14 +44,18 @@ const ofRequest = { guard: 'isOfRequest', actions: 'resumeRequest' } as const;
 const ofLease = { guard: 'isOfLease', actions: 'resumeLeased' } as const;
 const ofHealth = { guard: 'isOfHealth', actions: 'recordComponentHealth' } as const;
 const ofWebhook = { guard: 'isOfWebhook', actions: 'resumeWebhook' } as const;
+const ofPod = { guard: 'isOfPod', actions: 'resumePodRequest' } as const;
 const answers = {
+  'request.succeeded': ofPod,
+  'request.refused': ofPod,
+  'token.signed': ofPod,
   'health.reported': ofHealth,
   'kv.ranged': [ofRequest, ofHealth],
   'kv.committed': ofRequest,
   'lease.granted': ofLease,
   'etcd.refused': [ofRequest, ofLease, ofHealth],
-  'request.expired': [ofRequest, ofLease, ofHealth, ofWebhook],
-  'packet.forward': { actions: 'resumeWebhook' },
+  'request.expired': [ofRequest, ofLease, ofHealth, ofWebhook, ofPod],
+  'packet.forward': [{ guard: 'isFromClient', actions: 'servePod' }, { actions: 'resumeWebhook' }],
   'server.responded': { actions: 'resumeWebhook' },
   'server.failed': { actions: 'resumeWebhook' },
   'webhooks.answered': { actions: 'resumeWebhook' },
@@ -78,6 +82,7 @@ const unavailable = {
   'path.check': { actions: 'refuseUnavailable' },
   'access.check': { actions: 'refuseUnavailable' },
   'object.watch': { actions: 'refuseWatch' },
+  'packet.forward': { guard: 'isFromClient', actions: 'refusePod' },
 } as const;
 
 /** The statechart of an API server. */
@@ -97,6 +102,7 @@ export const machine = setup({
       'resumeWebhook',
       'convertEvents',
     ),
+    ...actions('servePod', 'refusePod', 'serveToken', 'resumePodRequest'),
     ...actions('openWatch', 'refuseWatch', 'dropWatch', 'endWatches'),
     ...actions('openKeyWatch', 'noteKeyWatch', 'forgetKeyWatch', 'handleRevision', 'setCacheLag'),
     ...actions('setLimits', 'finishAnswer', 'armClock', 'runDue', 'claimCompaction', 'compact', 'abandonRequests'),
@@ -107,7 +113,7 @@ export const machine = setup({
     ...guards('isBootstrapped', 'isListed', 'isOfBootstrap', 'isOfFollowing', 'isOfCompaction'),
     ...guards('isOfDefinitions', 'hasDueDefinitions'),
     ...guards('isOfRequest', 'isOfHealth', 'isOfLease', 'isOfPresence', 'isPresent', 'compacts', 'hasNoRequests'),
-    ...guards('isOfWebhook'),
+    ...guards('isOfWebhook', 'isOfPod', 'isFromClient'),
   },
   delays: { ...delays('untilNextDue', 'compactionInterval', 'requestTimeout', 'presenceInterval', 'retry') },
 }).createMachine({
@@ -155,6 +161,7 @@ export const machine = setup({
         'access.check': { actions: 'checkAccess' },
         'object.watch': { actions: 'openWatch' },
         'stream.closed': { actions: 'dropWatch' },
+        'token.project': { actions: 'serveToken' },
         'server.drain': 'draining',
         'cache.lag': { actions: 'setCacheLag' },
         'events.unconverted': { actions: 'convertEvents' },

@@ -8,6 +8,7 @@ import type { CustomKinds } from '../../../protocol/kubernetes/custom-resources/
 import { groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
 import type { KeyChanged, KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import type { PublicKey } from '../../../protocol/rest/discovery/token-issuer.ts';
 import { type DeadlineHeap, makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
 import { type DefinitionQueue, makeDefinitionQueue } from './custom-resources/definitions/definition-queue.ts';
 import type { ApiServerNote } from './events.ts';
@@ -26,6 +27,8 @@ export interface ApiServerInput {
   readonly config: ApiServerConfig;
   /** The egress of this server's host. By default the cluster has only one. */
   readonly egress?: string;
+  /** By default the newest. */
+  readonly version?: string;
 }
 
 /** The settings with their defaults. */
@@ -128,6 +131,9 @@ export interface ApiServerState {
   /** The etcd lease that shows that this server is alive; 0 for none yet. */
   presence: number;
   readonly compaction: Compaction;
+  readonly version?: string;
+  /** The public key of the cluster's tokens, from the first request of a pod on. */
+  tokenKey?: PublicKey;
 }
 
 /** The watches that wait for a bookmark, from `head` on. All wait equally long, so they are due in this order. */
@@ -183,6 +189,7 @@ export function initialState(input: ApiServerInput): ApiServerState {
     masters: new Set(),
     presence: 0,
     compaction: { version: 0, revision: 0 },
+    ...(input.version !== undefined && { version: input.version }),
   };
 }
 

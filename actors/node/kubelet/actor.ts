@@ -8,6 +8,7 @@ import type { Service } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { recordEvent } from '../../client-go/event-recorder.ts';
 import { applyChanges, byIndex, byNamespace } from '../../client-go/store.ts';
+import { acceptDirectly } from '../../network/direct-server.ts';
 import { setNodeGroups } from './control-groups.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';
@@ -38,6 +39,10 @@ export const kubelet = defineActor({
   readings: { shutdown: shutdown.readShutdown },
   implementations: {
     actions: {
+      // The API server authenticates the client, and answers it.
+      servePort: (self, event) => {
+        if (!acceptDirectly(self, event)) self.send(self.state.input.apiserver, event.type, event.body);
+      },
       begin,
       connectRuntime: link.connectRuntime,
       handleRuntimeList: link.handleRuntimeList,

@@ -39,6 +39,7 @@ import type {
 } from '../../../protocol/messages/device-plugin.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
 import type { ManifestPlace, ManifestRemove } from '../../../protocol/messages/manifest.ts';
+import type { PacketForward } from '../../../protocol/messages/network.ts';
 import type { NodeShutdown } from '../../../protocol/messages/node-shutdown.ts';
 import type {
   EventOccurred,
@@ -83,6 +84,7 @@ type InternalEvent =
   | { type: 'driver.gone' };
 
 type Event =
+  | PacketForward
   | InformerChanged
   | InformerSynced
   | RuntimeListed
@@ -130,6 +132,7 @@ export const machine = setup({
     'handleRuntimeList',
     'handleRuntimeConditions',
     'handleRuntimeLost',
+    'servePort',
     'forwardContainer',
     'forwardSandbox',
     'createNode',
@@ -232,6 +235,7 @@ export const machine = setup({
   type: 'parallel',
   entry: 'begin',
   on: {
+    'packet.forward': { actions: 'servePort' },
     'container.changed': { actions: 'forwardContainer' },
     'sandbox.changed': { actions: ['forwardSandbox', 'killOrphans'] },
     'runtime.changed': { actions: 'handleRuntimeConditions' },

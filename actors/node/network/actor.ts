@@ -19,7 +19,7 @@ import type { Node } from '../../../protocol/objects.ts';
 import { childAddress, clusterOf, nodeAddress } from '../../../protocol/subjects.ts';
 import { listObjects } from '../../client-go/api-calls.ts';
 import * as attachments from './attachments.ts';
-import { forwardPacket, releaseConnection, transmitPacket } from './forwarding.ts';
+import { forwardPacket, handleLostPacket, releaseConnection, transmitPacket } from './forwarding.ts';
 import { parseSubnet } from './ipv4.ts';
 import { findChainInUse, noteChains } from './leftover-chains.ts';
 import { forwardLookup } from './lookups.ts';
@@ -79,6 +79,7 @@ export const network = defineActor({
       applyRules: writeRules,
       forwardPacket,
       releaseConnection,
+      handleLostPacket,
       forwardLookup,
       listNodes: (self) => {
         const body = { resource: 'nodes', resourceVersion: '0' };

@@ -8,7 +8,9 @@ import type {
   SocketAddress,
   TcpConnection,
 } from '../../../protocol/messages/network.ts';
+import type { SendFailed } from '../../../protocol/messages/system.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
+import { directServerOf } from './api-route.ts';
 import { closeConnection, findConnection, trackConnection, translateConnection } from './conntrack.ts';
 import { addressNumber, subnetContains } from './ipv4.ts';
 import {
@@ -107,9 +109,23 @@ function sendToNode(self: NetworkSelf, packet: Packet): void {
   }
   const hostPort = hostPorts.get(port);
   const pod = hostPort && attachments.get(hostPort.sandboxId);
-  if (hostPort === undefined || pod === undefined) refuse(self, packet);
+  if (hostPort === undefined || pod === undefined) sendToServer(self, packet, refuse);
   else if (pod.hostNetwork) sendToPod(self, pod, packet);
   else routeRequest(self, packetWith(packet, { dst: { ip: pod.ip, port: hostPort.port }, originalDst: packet.dst }));
+}
+
+/** Hands a packet to the API server or kubelet that it is for, if there is one. */
+function sendToServer(self: NetworkSelf, packet: Packet, otherwise: typeof refuse): void {
+  const server = directServerOf(self, packet);
+  if (server === undefined) otherwise(self, packet);
+  else passPacket(self, server, packet);
+}
+
+/** Refuses the connection to an API server or kubelet that does not run. */
+export function handleLostPacket(self: NetworkSelf, { body }: SendFailed): void {
+  const packet = body.body as Packet;
+  if (body.type === 'packet.forward' && body.reason === 'refused' && body.to === directServerOf(self, packet))
+    refuse(self, packet);
 }
 
 /** Reports that nobody listens at the address of a packet. */
@@ -196,12 +212,12 @@ export function routeRequest(self: NetworkSelf, translated: Packet): void {
   const pod = pods.get(ip);
   if (pod !== undefined) sendToPod(self, pod, packet);
   else if (isOutside(ip)) replyFromOutside(self, packet);
-  else if (ip !== input.nodeIP) routeToOtherNode(self, packet);
+  else if (ip !== input.nodeIP) sendToServer(self, packet, routeToOtherNode);
   else {
     const host = self.state.hostPorts.get(port);
     const attachment = host && self.state.attachments.get(host.sandboxId);
     if (attachment?.hostNetwork) sendToPod(self, attachment, packet);
-    else refuse(self, packet);
+    else sendToServer(self, packet, refuse);
   }
 }
 

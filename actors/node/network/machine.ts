@@ -30,7 +30,7 @@ import type {
   RulesApply,
   SubnetDescribe,
 } from '../../../protocol/messages/network.ts';
-import type { DiskFailed, DiskSynced, RequestExpired } from '../../../protocol/messages/system.ts';
+import type { DiskFailed, DiskSynced, RequestExpired, SendFailed } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import type { AddressNote } from './state.ts';
 
@@ -53,6 +53,7 @@ export const machine = setup({
       | AddressesBind
       | PacketForward
       | ConnectionRelease
+      | SendFailed
       | EndpointsLocated
       | NameResolve
       | RulesApply
@@ -86,6 +87,7 @@ export const machine = setup({
     'applyRules',
     'forwardPacket',
     'releaseConnection',
+    'handleLostPacket',
     'forwardLookup',
     'listNodes',
     'storeRoutes',
@@ -103,6 +105,7 @@ export const machine = setup({
   on: {
     'packet.forward': { actions: 'forwardPacket' },
     'connection.release': { actions: 'releaseConnection' },
+    'send.failed': { actions: 'handleLostPacket' },
     'name.resolve': { actions: 'forwardLookup' },
     'address.release': { actions: 'detachPod' },
     'link.lost': { actions: 'handleLinkDown' },

@@ -40,6 +40,8 @@ export interface ShellEnvironment {
   readonly pathInVolume?: (path: string) => string | undefined;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
   readonly memoryBytes?: number;
+  /** Returns whether a file cannot be read yet. */
+  readonly awaitsFile?: (path: string) => boolean;
   readonly hasTty?: boolean;
   /** The pod's address, and the command lines of the running processes. */
   readonly ip?: string;

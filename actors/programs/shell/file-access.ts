@@ -1,6 +1,6 @@
 /** Files as simulated programs see them. Of a large file only the size is kept, and it reads as zeros. */
 
-import { type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
+import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
@@ -48,11 +48,18 @@ export function resolvePath({ cwd, proc }: PathContext, path: string): string {
   return `/${names.join('/')}`;
 }
 
-/** Returns a file's content. */
+/** Lets the process wait for a token that is read for the first time. @throws blocked */
+function awaitFile(run: PathContext, absolutePath: string): string {
+  if (!run.environment.awaitsFile?.(absolutePath)) return absolutePath;
+  run.proc.wait = { for: 'time', untilMs: run.environment.nowMs + 5 };
+  throw blocked;
+}
+
+/** Returns a file's content. @throws blocked */
 export function readFile(run: PathContext, path: string): string | undefined {
   spend(run, 2 + path.length / 50);
   run.proc.changes++;
-  return run.environment.readFile(resolvePath(run, path));
+  return run.environment.readFile(awaitFile(run, resolvePath(run, path)));
 }
 
 /** Opens a file for reading. */

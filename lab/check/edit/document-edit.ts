@@ -2,9 +2,9 @@
 
 import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type YAMLMap, type YAMLSeq } from 'yaml';
 import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
-import { yamlOptions } from '../../../deploy/manifests/yaml-text.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
+import { yamlOptions } from '../../../protocol/yaml.ts';
 import {
   columnOf,
   formatBlock,

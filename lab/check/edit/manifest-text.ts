@@ -2,8 +2,8 @@
 
 import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
 import { parseDocuments } from '../../../deploy/manifests/yaml-parser.ts';
-import { yamlOptions } from '../../../deploy/manifests/yaml-text.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { yamlOptions } from '../../../protocol/yaml.ts';
 import type { Change } from '../check-report.ts';
 import { applySplices, editDocument, type Splice } from './document-edit.ts';
 import { type FieldPath, fieldAt, withField } from './field-values.ts';

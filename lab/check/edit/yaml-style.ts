@@ -1,8 +1,8 @@
 /** How a YAML text is laid out, and new values written in the same way. */
 
 import { isMap, isScalar, isSeq, type Node, stringify, visit } from 'yaml';
-import { yamlOptions } from '../../../deploy/manifests/yaml-text.ts';
 import { isJsonObject } from '../../../protocol/json-object.ts';
+import { yamlOptions } from '../../../protocol/yaml.ts';
 
 /** The layout of a document. */
 export interface YamlStyle {

@@ -3,7 +3,7 @@
 import type { Document, YAMLParseError } from 'yaml';
 import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
 import { parseDocuments } from '../../../deploy/manifests/yaml-parser.ts';
-import { yamlOptions } from '../../../deploy/manifests/yaml-text.ts';
+import { yamlOptions } from '../../../protocol/yaml.ts';
 
 /** An error of the scanner names the line it stands on, one of the parser the line before. */
 type Problem = readonly [message: string, by: 'scanner' | 'parser'];

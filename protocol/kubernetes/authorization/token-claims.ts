@@ -1,6 +1,7 @@
 /** The JWT claims of a ServiceAccount token (pkg/serviceaccount/claims.go). */
 
 import type * as authentication from 'kubernetes-types/authentication/v1.js';
+import { projectedSeconds } from '../../messages/tokens.ts';
 import type { KubernetesObject, ServiceAccount, StoredObject } from '../../objects.ts';
 import { type FieldError, invalid } from '../field-errors.ts';
 import { serviceAccountUser } from './users.ts';
@@ -29,10 +30,7 @@ interface TokenIssueOptions {
 
 const minSeconds = 600;
 const maxSeconds = 2 ** 32;
-/**
- * The lifetime that kubelets request for pods' tokens. It is extended for old clients that do not reload their token.
- */
-const projectedSeconds = 3607;
+/** The usual token of a pod is extended for old clients that do not reload it. */
 const extendedSeconds = 365 * 24 * 3600;
 
 /** The key in a user's `extra` with the time at which a simulated program has read the token that it keeps, in ms. */
@@ -60,7 +58,7 @@ export function requestErrors({ spec }: TokenRequest): FieldError[] {
 
 /** Makes the claims of a token. */
 export function claimsOf(
-  { spec }: TokenRequest,
+  { spec }: Pick<TokenRequest, 'spec'>,
   account: ServiceAccount,
   bound: BoundObject | undefined,
   options: TokenIssueOptions,

@@ -94,7 +94,7 @@ function addressesOf({ subsets = [] }: Endpoints): string[] {
 }
 
 /** Returns `--advertise-address`, or by default an address made from this server's number. */
-function ownAddress({ address, state }: Pick<ApiServerSelf, 'address' | 'state'>): string {
+export function ownAddress({ address, state }: Pick<ApiServerSelf, 'address' | 'state'>): string {
   const number = Number(address.slice(address.lastIndexOf('.') + 1));
   return state.config['advertise-address'] || `172.31.0.${10 + (Number.isInteger(number) ? number : 0)}`;
 }

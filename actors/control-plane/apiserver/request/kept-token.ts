@@ -6,7 +6,7 @@ import type { Requester } from '../../../../protocol/messages/api.ts';
 import type { ApiServerState } from '../state.ts';
 
 /** How long a token is still accepted after its end (`jwt.DefaultLeeway`). */
-const leewaySeconds = 60;
+export const leewaySeconds = 60;
 
 /** Returns whether a request comes with such a token, and it has ended. */
 export function hasExpiredToken({ config }: ApiServerState, { body }: Message, nowMs: number): boolean {

@@ -23,7 +23,7 @@ import { tokenRestriction } from '../admission/node-restriction.ts';
 import { bodyOf, type InFlightRequest, type RequestEnd, refuseWith, replyWith } from '../request/in-flight-request.ts';
 import { isRefusal } from '../request/refusal.ts';
 import { type StageTable, stagesOf } from '../request/stages.ts';
-import type { DecisionContext } from '../state.ts';
+import type { ApiServerConfig, DecisionContext } from '../state.ts';
 import { cacheOf, findEntry, objectOfKey } from '../watch/watch-cache.ts';
 
 /** A request for a token of an account. */
@@ -88,6 +88,11 @@ export const requestTokenStages: StageTable<RequestTokenStages> = {
   }),
 };
 
+/** Returns the audiences of the API server itself. */
+export function apiAudiencesOf(config: ApiServerConfig): readonly string[] {
+  return config['api-audiences'].length > 0 ? config['api-audiences'] : [config['service-account-issuer']];
+}
+
 function boundResource({ boundObjectRef = {} }: TokenRequest['spec']): string {
   return boundResources[`${boundObjectRef.apiVersion} ${boundObjectRef.kind}`] ?? '';
 }
@@ -123,8 +128,7 @@ function placeRefusal({ name, namespace }: InFlightRequest, { metadata }: TokenR
 function completeRequest(context: DecisionContext, request: InFlightRequest, received: AccountToken) {
   const { config } = context.state;
   const { spec = {} } = received.request as { spec?: Partial<TokenRequest['spec']> };
-  const issuer = config['service-account-issuer'];
-  const audiences = config['api-audiences'].length > 0 ? config['api-audiences'] : [issuer];
+  const audiences = apiAudiencesOf(config);
   const { expirationSeconds = 3600, boundObjectRef } = spec;
   const filled = {
     ...spec,
@@ -185,7 +189,7 @@ function issueToken(
   const nowMs = context.now();
   const claims = claimsOf(tokenRequest, account, bound, {
     issuer: config['service-account-issuer'],
-    apiAudiences: config['api-audiences'].length > 0 ? config['api-audiences'] : [config['service-account-issuer']],
+    apiAudiences: apiAudiencesOf(config),
     extends: config['service-account-extend-token-expiration'],
     id: makeUid(() => context.random()),
     nowMs,

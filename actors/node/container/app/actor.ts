@@ -49,6 +49,7 @@ import { updateResources } from './resources.ts';
 import * as serving from './serve-requests.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { ContainerProcess } from './system-calls.ts';
+import { awaitsToken, hasTokens, storeToken, tokenPaths } from './tokens.ts';
 import { handleFullDisk, reportFiles } from './written-files.ts';
 
 /** The exit of a program that was stopped before it had finished its work. */
@@ -73,6 +74,10 @@ export function containerWith(added: readonly BuiltInProgram[]) {
           state.question = event;
         },
         requestVolumes: life.requestVolumes,
+        requestTokens: (self) => {
+          for (const path of tokenPaths(self)) awaitsToken(self, path);
+        },
+        storeToken,
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
@@ -186,6 +191,10 @@ export function containerWith(added: readonly BuiltInProgram[]) {
       guards: {
         isMine,
         needsVolumes: (self, event: ProcessStart) => isMine(self, event) && life.needsVolumes(self),
+        needsTokens: (self, event: ProcessStart) =>
+          isMine(self, event) && life.hasLoadedProgram(self) && !hasTokens(self),
+        hasTokens,
+        hasTokensOnly: (self) => hasTokens(self) && !life.needsVolumes(self),
         isKill: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGKILL',
         isHandledTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && !catchesTerm(kernel)),
         isCaughtTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && catchesTerm(kernel)),

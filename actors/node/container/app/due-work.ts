@@ -18,17 +18,20 @@ import {
   addTask,
   type LookupNote,
   type ScheduledWork,
+  type TokenNote,
   timerToleranceMs,
   type VolumesNote,
   type WorkPurpose,
 } from './state.ts';
+import { requestToken, storeToken } from './tokens.ts';
 import { stopVolume } from './written-files.ts';
 
 /** Handles a request without a reply. */
 export function handleTimeout(kernel: Kernel, event: RequestExpired): void {
-  const { call, volumes } = (event.note ?? {}) as Partial<LookupNote & VolumesNote>;
+  const { call, volumes, token } = (event.note ?? {}) as Partial<LookupNote & VolumesNote & TokenNote>;
   if (call !== undefined) continueAfterCall(kernel, handleDnsSilence(kernel.self, event));
   else if (volumes !== undefined) continueProgram(kernel, 'onSynced', volumes);
+  else if (token !== undefined) storeToken(kernel.self, event);
   else {
     handleApiReply(kernel, event);
     passMessage(kernel, event);
@@ -79,6 +82,7 @@ function runTask(kernel: Kernel, task: ScheduledWork): void {
   else if (task.kind === 'pool') continueAfterCalls(kernel, runConnections(self));
   else if (task.kind === 'accepted') startAll(kernel, expireAccepted(self, task.flow));
   else if (task.kind === 'save-files') saveFiles(self);
+  else if (task.kind === 'token') requestToken(self, task.path);
   else if (task.kind === 'tell') sendDueLines(self);
   else if (task.kind === 'volume-full') stopVolume(self, task.volume);
   else if (task.kind === 'disk-full') stopDisk(self, task.volume);

@@ -1,7 +1,7 @@
 /**
  * An app container or init container: a process that starts, works and ends. Its exit status is kept until it is reaped
  * by the runtime. It plays the kernel: what runs in it are the programs of `actors/programs`.
- *   ──► created ── process.start ──► (mounting) ──► alive ── exits, is killed, runs out of memory ──► exited
+ *   ──► created ── process.start ──► (projecting) ──► (mounting) ──► alive ── exits, is killed, runs out of memory ──► exited
  *
  *   While it is alive, in parallel:
  *     program:  (scripted) ──► starting ──► running (serving ◄──► hung) ── SIGTERM ──► stopping ──► exited
@@ -38,11 +38,12 @@ import type {
   StreamClosed,
   WorkDone,
 } from '../../../../protocol/messages/system.ts';
+import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
 import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import { setup } from '../../../../protocol/setup.ts';
 import type { PoolHastened } from '../../../network/http/pool-state.ts';
 import type { MessageNote } from '../../../programs/built-in-program.ts';
-import type { ApiNote, LookupNote, VolumesNote, WorkPurpose } from './state.ts';
+import type { ApiNote, LookupNote, TokenNote, VolumesNote, WorkPurpose } from './state.ts';
 
 /** Events that a container raises to itself. */
 type InternalEvent =
@@ -79,12 +80,13 @@ export const machine = setup({
       | SendFailed
       | PortRefused
       | WithNote<NameResolved | NameRefused, LookupNote>
-      | WithNote<RequestExpired, LookupNote | VolumesNote | ApiNote | MessageNote | undefined>
+      | WithNote<RequestExpired, LookupNote | VolumesNote | TokenNote | ApiNote | MessageNote | undefined>
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
       | WithNote<RequestSucceeded | RequestRefused, ApiNote>
       | WithNote<ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken, MessageNote>
+      | WithNote<TokenProjected, TokenNote>
       | LogRead
       | ExecRun
       | AttachRun
@@ -97,6 +99,8 @@ export const machine = setup({
   actions: actions(
     'storeStartRequest',
     'requestVolumes',
+    'requestTokens',
+    'storeToken',
     'startProcess',
     'replyStarted',
     'replyInspected',
@@ -157,6 +161,9 @@ export const machine = setup({
     'isStartup',
     'isPlanned',
     'needsVolumes',
+    'needsTokens',
+    'hasTokens',
+    'hasTokensOnly',
     'isKill',
     'isHandledTerm',
     'isCaughtTerm',
@@ -182,9 +189,24 @@ export const machine = setup({
     created: {
       on: {
         'process.start': [
+          { guard: 'needsTokens', target: 'projecting', actions: 'storeStartRequest' },
           { guard: 'needsVolumes', target: 'mounting', actions: 'storeStartRequest' },
           { guard: 'isMine', target: 'alive', actions: 'storeStartRequest' },
         ],
+        'signal.send': { guard: 'isMine', target: 'exited', actions: ['acknowledge', 'recordKilled'] },
+      },
+    },
+    // A user's program reads files without waiting, so its tokens are fetched first.
+    projecting: {
+      entry: 'requestTokens',
+      always: [
+        { guard: 'hasTokensOnly', target: 'alive' },
+        { guard: 'hasTokens', target: 'mounting' },
+      ],
+      on: {
+        'token.projected': { target: 'projecting', reenter: true, actions: 'storeToken' },
+        'request.expired': { target: 'projecting', reenter: true, actions: 'storeToken' },
+        'process.start': { guard: 'isMine', actions: 'storeStartRequest' },
         'signal.send': { guard: 'isMine', target: 'exited', actions: ['acknowledge', 'recordKilled'] },
       },
     },
@@ -209,6 +231,7 @@ export const machine = setup({
         'process.exit': { target: 'exited', actions: 'recordExit' },
         'container.exec': { actions: 'exec' },
         'container.update': { actions: 'updateResources' },
+        'token.projected': { actions: 'storeToken' },
         'volumes.listed': { actions: 'handleVolumes' },
         'volume.written': { guard: 'isAwaitedWrite', actions: 'confirmWrite' },
         'volume.write': { actions: 'changeMountedFile' },

@@ -39,7 +39,7 @@ import { type AppContainerSelf, timerToleranceMs } from './state.ts';
 import { planFiles, reportFiles } from './written-files.ts';
 
 /** Returns whether a user's program runs in the container, at once or after its command. */
-function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolean {
+export function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolean {
   return programOf(input.config, input.workload).program !== undefined;
 }
 

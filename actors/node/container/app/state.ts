@@ -15,6 +15,7 @@ import type {
 } from '../../../../protocol/messages/container.ts';
 import type { NameResolve, Packet, Payload } from '../../../../protocol/messages/network.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
+import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
 import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import type { HttpClient } from '../../../network/http/http-client.ts';
 import type { ConnectionPool, PooledRequest } from '../../../network/http/pool-state.ts';
@@ -120,6 +121,7 @@ export type ScheduledWork = { at: number } & (
   | { kind: 'save-data' }
   | { kind: 'disk-full'; volume: string }
   | { kind: 'tell' }
+  | { kind: 'token'; path: string }
 );
 
 /** The note of the processor's work: the start of the process, its planned task, or the work of a program. */
@@ -150,11 +152,17 @@ export type ContainerNote =
   | LookupNote
   | VolumesNote
   | ApiNote
+  | TokenNote
   | MessageNote
   | number
   | UsageDescribe
   | RequestAbandon
   | undefined;
+
+/** The note of the request for a token: its path. */
+export interface TokenNote {
+  readonly token: string;
+}
 
 /** A fault: matching probes fail until a time. */
 export interface FailingProbe {
@@ -164,6 +172,8 @@ export interface FailingProbe {
 
 /** Everything that an app container knows. Tables that few containers need are created only when needed. */
 export interface AppContainerState {
+  /** The tokens that were needed, by path; undefined for one that has not arrived. */
+  tokens?: Map<string, TokenProjected['body'] | undefined>;
   input: ContainerInput;
   /** Undefined until the process starts. */
   plan: ProcessPlan | undefined;

@@ -31,6 +31,7 @@ import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
+import { awaitsToken, readToken } from './tokens.ts';
 
 /** One program's view of its container. It lasts for one step, and has no state of its own. */
 export class ContainerProcess implements BuiltInProcess, Kernel {
@@ -209,7 +210,10 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
 
   readFile(path: string) {
-    return readContainerFile(this.self.state, path) ?? readProcFile(this, path);
+    return readToken(this.self, path) ?? readContainerFile(this.self.state, path) ?? readProcFile(this, path);
+  }
+  awaitsFile(path: string) {
+    return awaitsToken(this.self, path);
   }
   writeFile(path: string, text: string | undefined) {
     return writes.writeFile(this.self, path, text);

@@ -4,6 +4,7 @@ import { ownField, setField } from '../../../../protocol/copy-object.ts';
 import { sharedFilesOf } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { ImageMount } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent, WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
+import { type TokenProjection, tokenPlaceholder } from '../../../../protocol/messages/tokens.ts';
 import { cloudVolume, folderVolume } from '../../../../protocol/messages/volume-files.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import { isForOnePod, isUsedByAnother, podsOfNode } from '../exclusive-claims.ts';
@@ -82,7 +83,7 @@ interface FileSource {
   configMap?: { name?: string; items?: Items; optional?: boolean };
   secret?: { name?: string; secretName?: string; items?: Items; optional?: boolean };
   downwardAPI?: Volume['downwardAPI'];
-  serviceAccountToken?: { path: string };
+  serviceAccountToken?: { path: string } & Partial<TokenProjection>;
 }
 
 function addFileSource(
@@ -97,8 +98,7 @@ function addFileSource(
     const name = part.configMap?.name ?? part.secret?.secretName ?? part.secret?.name ?? '';
     return addEntries(files, { resource: part.configMap ? 'configmaps' : 'secrets', name }, named, pod, sources);
   }
-  // The token only names its service account, since nobody here verifies signatures.
-  if (part.serviceAccountToken) setField(files, part.serviceAccountToken.path, tokenOf(pod));
+  if (part.serviceAccountToken) setField(files, part.serviceAccountToken.path, tokenOf(pod, part.serviceAccountToken));
   for (const { path, fieldRef, resourceFieldRef } of part.downwardAPI?.items ?? []) {
     const value = fieldRef
       ? podField(pod, fieldRef.fieldPath, context, '')
@@ -108,8 +108,11 @@ function addFileSource(
   return undefined;
 }
 
-function tokenOf(pod: Pod): string {
-  return `system:serviceaccount:${pod.metadata.namespace ?? ''}:${pod.spec.serviceAccountName ?? 'default'}`;
+/** The container fetches the token itself when it is first read. */
+function tokenOf(pod: Pod, source: NonNullable<FileSource['serviceAccountToken']>): string {
+  const { path, expirationSeconds = 3600, audience = '' } = source;
+  const user = `system:serviceaccount:${pod.metadata.namespace ?? ''}:${pod.spec.serviceAccountName ?? 'default'}`;
+  return tokenPlaceholder(user, path, { expirationSeconds, audience });
 }
 
 type ResourceRef = { containerName?: string; resource: string; divisor?: string } | undefined;

@@ -95,6 +95,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     },
     pathInVolume: (path) => volumePathOf(input.config, path)?.path,
     memoryBytes: scriptRoomBytes(process, session),
+    awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name),

@@ -16,6 +16,7 @@ import { saveDataFiles } from './sized-volumes.ts';
 import {
   type AppContainerSelf,
   addTask,
+  type CountersNote,
   type LookupNote,
   type ScheduledWork,
   type TokenNote,
@@ -28,10 +29,10 @@ import { stopVolume } from './written-files.ts';
 
 /** Handles a request without a reply. */
 export function handleTimeout(kernel: Kernel, event: RequestExpired): void {
-  const { call, volumes, token } = (event.note ?? {}) as Partial<LookupNote & VolumesNote & TokenNote>;
+  const { call, counters, volumes = counters } = (event.note ?? {}) as Partial<LookupNote & VolumesNote & CountersNote>;
   if (call !== undefined) continueAfterCall(kernel, handleDnsSilence(kernel.self, event));
   else if (volumes !== undefined) continueProgram(kernel, 'onSynced', volumes);
-  else if (token !== undefined) storeToken(kernel.self, event);
+  else if ((event.note as TokenNote | undefined)?.token !== undefined) storeToken(kernel.self, event);
   else {
     handleApiReply(kernel, event);
     passMessage(kernel, event);

@@ -2,7 +2,7 @@
 
 import type { StreamKey } from '../../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../../protocol/messages/cri.ts';
-import type { BuiltInProcess } from '../../built-in-program.ts';
+import type { BuiltInProcess, RunningExecutable } from '../../built-in-program.ts';
 import type { Timer } from '../../program.ts';
 import type { RunningScript } from '../script.ts';
 import type { TerminalLine } from './terminal.ts';
@@ -20,8 +20,12 @@ export interface CommandSession {
   wake: Timer | undefined;
   /** Whether it has looked into a volume since their contents came. */
   readsVolumes: boolean;
+  /** Whether its command may read the kernel's counters, and whether it has just waited for them. */
+  counters?: 'needed' | 'fetched';
   busyCores: number;
   memoryBytes: number;
+  /** The executables of the image that its processes have started. */
+  executables?: { readonly pid: number; readonly running: RunningExecutable }[];
 }
 
 /** The clients and the terminal of a session that somebody outside watches. It has that session's number. */

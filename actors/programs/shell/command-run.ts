@@ -4,6 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
+import { setExported, storeVariable } from './variables.ts';
 
 /**
  * A query to the cluster: open a port (`CONNECT`), get a page (`GET`), or resolve a name, by the DNS alone (`NAME`) or as
@@ -16,12 +17,17 @@ export interface ClusterQuery {
   path: string;
   /** The Host header, if it is not the host itself. */
   headerHost?: string;
+  /** What a request has beyond a plain GET. The names of headers are in lower case. */
+  request?: { readonly method: string; readonly headers: Readonly<Record<string, string>>; readonly body: string };
+  /** The default is 5 s. */
+  timeoutMs?: number;
+  connectTimeoutMs?: number;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
 }
 
 /** The result of a query, and how long it took. */
-export type QueryResult = CommandAnswer;
+export type QueryResult = CommandAnswer & { readonly headers?: Readonly<Record<string, string>> };
 
 /** The container around a script, at one moment. */
 export interface ShellEnvironment {
@@ -51,6 +57,13 @@ export interface ShellEnvironment {
   readonly hasProgram?: (name: string) => boolean;
   /** Returns whether the image is known to lack a program. */
   readonly lacksProgram?: (name: string) => boolean;
+  /** Whether all variables of the image are known, so that any other is unset. */
+  readonly knowsVariables?: boolean;
+  /**
+   * Returns whether an unknown program in the middle of a script may be the image's own. `isPiped` says that the script
+   * reads its output. By default it may.
+   */
+  readonly mayServe?: (name: string, isPiped: boolean) => boolean;
   /** Whether a program runs in the container that is not simulated, and may have written any file. */
   readonly hasUnknownFiles?: boolean;
   /** Returns what a command answers, if the image says so. */
@@ -112,6 +125,8 @@ export type ShellProgram = (run: CommandRun, args: readonly string[]) => void;
 export class ScriptInterrupt extends Error {}
 /** The process waits, and the command then begins again. So it must have had no effect yet. */
 export const blocked = new ScriptInterrupt('blocked');
+/** The shell has met an error, and has left all that it was going to do. */
+export const shellFailed = new ScriptInterrupt('shell failed');
 export const brokenPipe = new ScriptInterrupt('broken pipe');
 export const outOfMemory = new ScriptInterrupt('out of memory');
 
@@ -137,14 +152,9 @@ export function memoOf<Memo>({ call }: CommandRun, makeFirst: () => Memo): Memo 
 
 /** Sets a variable of the shell. */
 export function setVariable({ proc }: ProcessTurn, name: string, value: string): void {
-  const before = proc.variables.get(name);
-  if (before === value) return;
-  proc.variableBytes += value.length - (before?.length ?? -name.length - variableOverheadBytes);
-  proc.variables.set(name, value);
-  proc.changes++;
+  if (!proc.variables.has(name) && !proc.options?.includes('a')) setExported(proc, name, false);
+  storeVariable(proc, name, value);
 }
-
-const variableOverheadBytes = 32;
 
 /** Starts a child process. */
 export function fork(turn: ProcessTurn, frame: Frame): ShellProcess {
@@ -184,7 +194,8 @@ export const notRunMax = 50;
 const whatLengthMax = 100;
 
 /** Notes that something was not really run. */
-export function noteNotRun({ outcome }: ProcessTurn, text: string, taken: NotRun['taken']): void {
+export function noteNotRun({ outcome, script }: ProcessTurn, text: string, taken: NotRun['taken']): void {
+  script.guesses = (script.guesses ?? 0) + 1;
   const { notRun } = outcome;
   const what = text.slice(0, whatLengthMax);
   if (notRun.length < notRunMax && !notRun.some((one) => one.what === what && one.taken === taken))

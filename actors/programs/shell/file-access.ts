@@ -100,11 +100,11 @@ export function listFiles(run: ProcessTurn): readonly string[] {
 const unknownFolders = /^\/(proc|sys|dev|app|bin|etc|lib|lib64|opt|sbin|srv|usr)\//;
 
 /** Notes a file that was not found, if a real container may have it. */
-export function noteMissingFile(run: PathContext, path: string): void {
+export function noteMissingFile(run: PathContext, path: string, taken: 'fails' | 'succeeds' = 'fails'): void {
   const { hasUnknownFiles, pathInVolume } = run.environment;
   const absolutePath = resolvePath(run, path);
   const isOfImage = unknownFolders.test(absolutePath) && pathInVolume?.(absolutePath) === undefined;
-  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
+  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, taken);
 }
 
 /** Returns BusyBox's message for a missing file or a directory. */

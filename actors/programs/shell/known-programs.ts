@@ -1,30 +1,45 @@
 /** Calls a program by its name: one that the image describes, one that is simulated, or one that has to be guessed. */
 
 import type { CommandReply } from '../../../protocol/container-program.ts';
+import { isUsualPath } from '../image-tools.ts';
+import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
+import { appendFile, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
 import { processPrograms, runShell } from './process-programs.ts';
 import { shellPrograms } from './programs.ts';
-import { type CallFrame, callFrame, endProcess } from './script.ts';
+import { type CallFrame, callFrame } from './script.ts';
 import { forkCpuMs, programCpuMs } from './script-limits.ts';
-import { baseName, failWithMessage, writeOutput } from './standard-streams.ts';
+import { baseName, failWithMessage, programName, writeOutput } from './standard-streams.ts';
+import { runUnknown } from './unknown-programs.ts';
 
-const shell: ShellProgram = (run, args) => runShell(run, args, (path) => runUnknown(run, [path], true));
+const shell: ShellProgram = (run, args) => runScript(run, [run.call.argv[0] ?? '', ...args]);
+
+function runScript(run: CommandRun, argv: readonly string[]): void {
+  runShell(run, argv, (path) => runUnknown(run, [path], true));
+}
 
 const knownPrograms: ReadonlyMap<string, ShellProgram> = new Map(
   Object.entries({
     ...shellPrograms,
     ...processPrograms,
+    ...builtins,
     sh: shell,
     bash: shell,
     ash: shell,
     dash: shell,
+    apk: installPackages,
+    apt: installPackages,
+    'apt-get': installPackages,
+    busybox: runArguments,
+    nohup: runArguments,
+    setsid: runArguments,
     which: findPrograms,
     type: findPrograms,
     command: (run, args) => {
       if (args[0] === '-v') findPrograms(run, args.slice(1));
-      else run.proc.frames.push(callFrame(args));
+      else runArguments(run, args);
     },
   } satisfies Record<string, ShellProgram>),
 );
@@ -32,10 +47,10 @@ const knownPrograms: ReadonlyMap<string, ShellProgram> = new Map(
 /** Builtins of the shell that do not exist as files. Not all of them are simulated. */
 const shellWords: ReadonlySet<string> = new Set(
   `cd export exit read set trap : break continue umask ulimit wait unset alias shift local exec command type eval
-  . source case esac return function readonly getopts let hash`.split(/\s+/),
+  . source return readonly declare getopts let hash shopt`.split(/\s+/),
 );
 /** Programs that the shell has built in too, so that it starts no process for them. */
-const builtInPrograms: ReadonlySet<string> = new Set(['echo', 'printf', 'test', '[', '[[', 'true', 'false', 'kill']);
+const builtInPrograms: ReadonlySet<string> = new Set(['echo', 'printf', 'test', '[', 'true', 'false', 'kill']);
 /** Programs that do the same whenever they have the same arguments, apart from the files and streams that they use. */
 const steadyPrograms: ReadonlySet<string> = new Set(['echo', 'printf', 'test', '[', 'true', 'false', ':', 'sleep']);
 
@@ -101,12 +116,18 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
+  else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else {
     const script = pilotAgentScript(argv);
-    if (script === undefined) runUnknown(run, argv);
-    else shell(run, ['-c', script]);
+    const interpreter = script === undefined ? interpreterOf(run, argv[0] ?? '') : ['sh', '-c', script];
+    if (interpreter === undefined) runUnknown(run, argv);
+    else runScript(run, script === undefined ? [...interpreter, ...argv] : interpreter);
   }
+}
+
+function runArguments({ proc }: CommandRun, args: readonly string[]): void {
+  if (args.length > 0) proc.frames.push(callFrame(args));
 }
 
 /** Does what the image says that a command answers. */
@@ -117,51 +138,43 @@ function answer(run: CommandRun, { output = '', errors = '', exitCode = 0, after
   run.status = exitCode;
 }
 
-/** Guesses what a program or a script file of the image does. */
-function runUnknown(run: CommandRun, argv: readonly string[], isScript = false): void {
-  const [name = ''] = argv;
-  const { hasProgram, lacksProgram } = run.environment;
-  const option = codeOptionOf(argv);
-  const what = option === undefined ? name : `${baseName(name)} ${option}`;
-  const isOnPath = !isScript && !shellWords.has(name) && /^(\/usr|$)/.test(run.proc.variables.get('PATH') ?? '');
-  if (isOnPath && lacksProgram?.(name)) failWithMessage(run, `sh: ${name}: not found`, 127);
-  else if (hasProgram === undefined && !run.proc.isSubstitution && !run.script.isServing) serve(run, what);
-  else if (hasProgram === undefined || (!isScript && option === undefined && hasProgram(name)))
-    noteNotRun(run, what, 'succeeds');
-  else {
-    const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
-    if (isScript) failWithMessage(run, `sh: can't open '${name}': No such file or directory`, 2);
-    else failWithMessage(run, option === undefined ? `sh: ${name}: not found` : `${baseName(name)}: ${code}`, 127);
-    noteNotRun(run, what, 'fails');
-  }
+/** Returns whether the image is known to lack a program. After a package was installed, nothing is known. */
+function isMissing(run: CommandRun, name: string): boolean {
+  const { environment, proc, call } = run;
+  if (isBuiltIn(name) || call.memo !== undefined || call.operand > 0 || call.answer !== undefined) return false;
+  if (!name.includes('/') && !isUsualPath(proc.variables.get('PATH'))) return false;
+  return (
+    environment.lacksProgram?.(name.includes('/') ? resolvePath(run, name) : name) === true &&
+    readFile(run, packageLog) === undefined
+  );
 }
 
-/** Takes a program to be the image's own. The script ends there, except for its other jobs in the background. */
-function serve(run: CommandRun, what: string): void {
-  const { script, proc, outcome } = run;
-  noteNotRun(run, what, 'serves');
-  outcome.end = 'serves';
-  script.isServing = true;
-  script.isOver = true;
-  for (const one of [script.shell, ...script.processes.values()]) {
-    if (one.job === 0 || one.job === proc.job) endProcess(script, one, 0);
-  }
+/** The file by which later commands know that packages were installed. */
+const packageLog = '/var/log/packages.log';
+
+function installPackages(run: CommandRun, args: readonly string[]): void {
+  noteNotRun(run, programName(run), 'succeeds');
+  if (args.includes('add') || args.includes('install')) appendFile(run, packageLog, `${args.join(' ')}\n`);
 }
 
-/** Returns the option with which a command has code of a programming language in its arguments. */
-function codeOptionOf([name = '', ...args]: readonly string[]): string | undefined {
-  const isLanguage = /^(python[\d.]*|perl|ruby|node|php)$/.test(baseName(name));
-  return isLanguage ? args.find((arg) => /^-(c|e|r|pe|ne)$/.test(arg)) : undefined;
+/** Returns the shell and its options from the first line of a script file; undefined for any other file. */
+function interpreterOf(run: CommandRun, path: string): string[] | undefined {
+  const text = path.includes('/') ? readFile(run, path) : undefined;
+  const [, name, option] = /^#! ?\S*\/(?:env +)?((?:ba|a|da)?sh)\b *(-\w+)?/.exec(text ?? '') ?? [];
+  if (name !== undefined) return option === undefined ? [name] : [name, option];
+  return text && !text.startsWith('#!') && !text.includes('\0') ? ['sh'] : undefined;
 }
 
 function findPrograms(run: CommandRun, names: readonly string[]): void {
   for (const name of names) {
-    if (isFile(name)) writeOutput(run, `/bin/${baseName(name)}\n`);
+    if (run.proc.functions?.has(name)) writeOutput(run, `${name}\n`);
+    else if (isMissing(run, name)) run.status = 1;
+    else if (isFile(name)) writeOutput(run, `/bin/${baseName(name)}\n`);
     else if (run.environment.hasProgram?.(name)) writeOutput(run, `/usr/local/bin/${name}\n`);
     else if (isKnownCommand([name])) writeOutput(run, `${name}\n`);
     else {
       run.status = 1;
-      if (!run.environment.lacksProgram?.(name)) noteNotRun(run, `the search for ${name}`, 'fails');
+      noteNotRun(run, `the search for ${name}`, 'fails');
     }
   }
 }

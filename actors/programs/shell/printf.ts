@@ -1,8 +1,9 @@
 /** Texts with `%s`, `%d` and the like, as `printf` of the shell and of awk formats them. */
 
+import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { checkCount, checkSize } from './script-limits.ts';
 
-const placeholder = /%%|%([-0+ ]*)((?:[1-9]\d*)?)(?:\.(\d+))?([sdiufgexXco])/g;
+const placeholder = /%%|%([-0+ ]*)((?:[1-9]\d*)?)(?:\.(\d+))?([sbdiufgexXco])/g;
 
 /** Returns how many values a format takes. */
 export function valueCount(format: string): number {
@@ -27,6 +28,7 @@ export function formatText(format: string, values: readonly string[]): string {
 
 function formatValue(value: string, kind: string, precision: number | undefined): string {
   if (kind === 's') return precision === undefined ? value : value.slice(0, precision);
+  if (kind === 'b') return unescapeText(value);
   if (kind === 'c') return value.slice(0, 1);
   const number = Number.parseFloat(value) || 0;
   checkCount(precision ?? 0, 100, 'digits');
@@ -37,4 +39,13 @@ function formatValue(value: string, kind: string, precision: number | undefined)
   if (kind === 'o') return whole.toString(8);
   if (kind === 'x' || kind === 'X') return kind === 'x' ? whole.toString(16) : whole.toString(16).toUpperCase();
   return String(whole);
+}
+
+/** Replaces escapes such as `\n`, `\033` and `\x1b`. */
+export function unescapeText(text: string): string {
+  return text.replace(/\\([abefnrtv\\])|(?:\\(?:x[\da-fA-F]{1,2}|0?[0-7]{1,3}))+/g, (all, letter?: string) => {
+    if (letter !== undefined) return '\x07\b\x1b\f\n\r\t\v\\'.charAt('abefnrtv\\'.indexOf(letter));
+    const codes = all.split('\\').slice(1);
+    return decodeBytes(Uint8Array.from(codes, (code) => Number(code.startsWith('x') ? `0${code}` : `0o${code}`)));
+  });
 }

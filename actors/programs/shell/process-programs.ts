@@ -1,70 +1,71 @@
 /** The simulated programs and builtins that run other commands, wait for them, or end them. */
 
 import { parseDuration } from '../../../protocol/flags.ts';
-import {
-  type CommandRun,
-  fork,
-  memoOf,
-  noteNotRun,
-  type ShellProgram,
-  setVariable,
-  sleepFor,
-  spend,
-} from './command-run.ts';
+import { applyOptions, printVariables } from './builtins.ts';
+import { type CommandRun, fork, memoOf, noteNotRun, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { compileScript } from './expansion.ts';
-import { allVariables } from './programs.ts';
-import { callFrame, type Frame, killProcess, unwind } from './script.ts';
+import { callFrame, type Frame, killProcess, leaveShell, unwind } from './script.ts';
 import { checkCount, checkNesting, checkSize, wordsMax } from './script-limits.ts';
-import { parameterVariables, parseShellArguments } from './shell-arguments.ts';
-import { failWithMessage, readAll, readWholeFile, writeOutput } from './standard-streams.ts';
+import { parseShellArguments } from './shell-arguments.ts';
+import { sendSignal, signalName, signalNumbers } from './signals.ts';
+import { failWithMessage, readAll, readWholeFile } from './standard-streams.ts';
+import { dropUnexported, setParameters, storeVariable } from './variables.ts';
 
 /** Runs `sh`. A mounted script file is simulated, and `runMissing` decides about any other. */
-export function runShell(run: CommandRun, args: readonly string[], runMissing: (path: string) => void): void {
-  const { script, file, parameters, letters } = parseShellArguments(args);
+export function runShell(
+  run: CommandRun,
+  [shell = '', ...args]: readonly string[],
+  runMissing: (path: string) => void,
+): void {
+  const { script, file, name, parameters, options } = parseShellArguments(args);
   const text = script ?? (file === undefined ? readAll(run) : readWholeFile(run, file));
   if (text === undefined) {
     runMissing(file ?? '');
     return;
   }
   const proc = startProgram(run, compileScript(run, text));
-  proc.exitsOnError = letters.includes('e');
-  for (const [name, value] of Object.entries(parameterVariables(parameters)))
-    setVariable({ ...run, proc }, name, value);
+  proc.options = shell.endsWith('bash') ? 'B' : undefined;
+  applyOptions(proc, options);
+  setParameters(proc, parameters);
+  storeVariable(proc, '0', name ?? shell);
+  storeVariable(proc, '$', `${proc.pid}`);
 }
 
 /** Runs a frame in a process of its own, and waits for it. The only command of a process needs no other. */
 function startProgram(run: CommandRun, frame: Frame): CommandRun['proc'] {
   const { proc, script } = run;
-  if (proc.frames.length === 1 && (proc !== script.shell || proc.hasExited)) {
-    proc.frames.push(frame);
-    return proc;
-  }
-  const child = fork(run, frame);
-  proc.frames.push({ kind: 'join', pids: [child.pid] });
-  return child;
+  const isOnly = proc.frames.length === 1 && (proc !== script.shell || proc.hasExited) && proc.traps === undefined;
+  const started = isOnly ? proc : fork(run, frame);
+  proc.frames.push(isOnly ? frame : { kind: 'join', pids: [started.pid] });
+  started.functions = undefined;
+  dropUnexported(started);
+  return started;
 }
 
 const env: ShellProgram = (run, args) => {
-  const found = args.findIndex((word) => !/^\w+=/.test(word));
-  const assignments = found < 0 ? args : args.slice(0, found);
-  const proc = found < 0 ? run.proc : startProgram(run, callFrame(args.slice(found)));
-  for (const word of assignments)
-    setVariable({ ...run, proc }, word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
-  if (found < 0) writeOutput(run, allVariables(run));
+  const found = args.findIndex((word, i) => !/^-|=/.test(word) && args[i - 1] !== '-u');
+  if (args.length === 0) return printVariables(run, []);
+  const proc = startProgram(run, callFrame(found < 0 ? ['printenv'] : args.slice(found)));
+  for (const [i, word] of args.slice(0, found < 0 ? undefined : found).entries()) {
+    const [name = ''] = word.split('=', 1);
+    if (word === '-i' || word === '-') proc.variables.clear();
+    else if (args[i - 1] === '-u') storeVariable(proc, word, undefined);
+    else if (name !== word) storeVariable(proc, name, word.slice(name.length + 1));
+  }
 };
 
-/** Drops all that the shell was going to do. Its redirections stay. */
-function leaveShell({ proc }: CommandRun, status: number): void {
-  proc.frames = proc.frames.filter(({ kind }) => kind === 'restore');
-  proc.status = status;
-  proc.hasExited = true;
-}
-
-const exec: ShellProgram = (run, args) => {
+const exec: ShellProgram = ({ proc }, args) => {
   if (args.length === 0) return;
-  leaveShell(run, 0);
-  checkNesting(run.proc.frames.length);
-  run.proc.frames.push(callFrame(args));
+  leaveShell(proc, 0);
+  proc.traps = undefined;
+  checkNesting(proc.frames.length);
+  proc.frames.push(callFrame(args[0] === '--' ? args.slice(1) : args));
+};
+
+const exit: ShellProgram = ({ proc }, [code]) => {
+  // In a trap, the status is that from before it.
+  const { status } = proc.frames.findLast((frame) => frame.kind === 'resume') ?? proc;
+  leaveShell(proc, code === undefined ? status : Number(code) & 255);
 };
 
 /** Returns `break` or `continue`, which leave as many loops as their argument says. */
@@ -134,7 +135,8 @@ const wait: ShellProgram = (run, args) => {
   const ended = jobs.find(([, status]) => status !== undefined);
   if (args[0] !== '-n') {
     // Without arguments its status is 0, as that of a last child that does not exist.
-    proc.frames.push({ kind: 'join', pids: args.length > 0 ? args.map(Number) : [...jobs.map(([pid]) => pid), 0] });
+    const pids = args.length > 0 ? args.map(Number) : [...jobs.map(([pid]) => pid), 0];
+    proc.frames.push({ kind: 'join', pids, of: 'wait' });
   } else if (ended !== undefined) proc.frames.push({ kind: 'join', pids: [ended[0]] });
   else if (jobs.length === 0) run.status = 127;
   else {
@@ -147,14 +149,16 @@ const kill: ShellProgram = (run, args) => {
   const { script, outcome } = run;
   const hasName = args[0] === '-s';
   const signal = hasName ? args[1] : args[0]?.startsWith('-') ? args[0].slice(1) : undefined;
-  const isTerm = /^((SIG)?TERM|15)$/.test(signal ?? 'TERM');
-  const isKill = /^((SIG)?KILL|9)$/.test(signal ?? '');
+  const name = signalName(signal ?? 'TERM');
   for (const target of args.slice(signal === undefined ? 0 : hasName ? 2 : 1)) {
     const victim = script.processes.get(Number(target));
     // Inside a container the kernel delivers only signals that the first process handles.
-    if (target === '1' && (isTerm || isKill)) outcome.terminates ||= isTerm;
-    else if (victim !== undefined && (isTerm || isKill)) killProcess(script, victim, isKill ? 137 : terminatedStatus);
-    else if (victim === undefined && Number(target) > 1 && Number(target) <= script.lastId)
+    if (target === '1' && sendSignal(script.shell, name, run.environment.nowMs)) continue;
+    if (target === '1' && (name === 'TERM' || name === 'KILL')) outcome.terminates ||= name === 'TERM';
+    else if (victim !== undefined && signalNumbers.has(name)) {
+      if (signal !== '0' && !sendSignal(victim, name, run.environment.nowMs))
+        killProcess(script, victim, 128 + (signalNumbers.get(name) ?? 0));
+    } else if (victim === undefined && Number(target) > 1 && Number(target) <= script.lastId)
       failWithMessage(run, `sh: can't kill pid ${target}: No such process`);
     else if (signal !== '0') noteNotRun(run, `kill ${args.join(' ')}`, 'succeeds');
   }
@@ -203,15 +207,12 @@ const xargs: ShellProgram = (run, args) => {
 export const processPrograms: Readonly<Record<string, ShellProgram>> = {
   env,
   exec,
-  exit: (run, [code]) => leaveShell(run, code === undefined ? run.proc.status : Number(code) & 255),
+  exit,
   eval: (run, args) => {
     checkNesting(run.proc.frames.length);
     // The commands see the status from before.
     run.status = run.proc.status;
     run.proc.frames.push(compileScript(run, args.join(' ')));
-  },
-  set: ({ proc }, args) => {
-    for (const arg of args) if (/^[-+][a-z]*e|^errexit$/.test(arg)) proc.exitsOnError = !arg.startsWith('+');
   },
   break: loopExit(false),
   continue: loopExit(true),

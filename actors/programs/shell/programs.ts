@@ -7,31 +7,25 @@ import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { withoutTrailing } from '../../../protocol/cut-text.ts';
 import { archivePrograms } from './archive-programs.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
-import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
+import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, spend } from './command-run.ts';
+import { test } from './conditions.ts';
 import { formatDate, plainFormat } from './date-format.ts';
-import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolvePath } from './file-access.ts';
+import { noSuchFile, pieceBytes } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
+import { hexdump } from './hexdump.ts';
+import { curl, wget } from './http-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
-import { formatText, valueCount } from './printf.ts';
+import { formatText, unescapeText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
-import {
-  collect,
-  failWithMessage,
-  readAll,
-  readPiece,
-  readWholeFile,
-  splitLines,
-  takeCollected,
-  writeOutput,
-} from './standard-streams.ts';
+import { failWithMessage, readAll, readWholeFile, splitLines, writeOutput } from './standard-streams.ts';
 import { textPrograms } from './text-programs.ts';
 
 /** Programs without a visible effect. They succeed at once. */
 const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
-const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'sysctl', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
+const skippedPrograms = ['git', 'ln', 'sysctl', 'mount', 'alias'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -116,23 +110,6 @@ const printf: ShellProgram = (run, [format = '', ...args]) => {
   writeOutput(run, output);
 };
 
-const read: ShellProgram = (run, args) => {
-  const { buffer } = run.call;
-  const piece = readPiece(run, [], true);
-  buffer.isHeld = true;
-  collect(run, buffer, piece);
-  if (piece.endsWith('\n')) run.isUnfinished = false;
-  else if (run.isUnfinished) return;
-  else run.status = 1;
-  let rest = takeCollected(buffer).trim();
-  const names = operands(args);
-  for (const [i, name] of names.entries()) {
-    const end = i === names.length - 1 ? -1 : rest.search(/\s/);
-    setVariable(run, name, end < 0 ? rest : rest.slice(0, end));
-    rest = end < 0 ? '' : rest.slice(end).trimStart();
-  }
-};
-
 /** The simulated programs for checksums, by name. */
 const checksumPrograms: Readonly<Record<string, ShellProgram>> = {
   md5sum: checksumProgram('md5sum', md5),
@@ -148,6 +125,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...filePrograms,
   ...textPrograms,
   ...networkPrograms,
+  curl,
+  wget,
   ...archivePrograms,
   ...checksumPrograms,
   ...largeFilePrograms,
@@ -162,26 +141,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     writeOutput(run, (options.includes('e') ? unescapeText(text) : text) + (options.includes('n') ? '' : '\n'));
   },
   printf,
-  test: (run, args) => {
-    run.status = evaluateTest(run, args) ? 0 : 1;
-  },
-  '[': (run, args) => {
-    run.status = evaluateTest(run, args.slice(0, -1)) ? 0 : 1;
-  },
-  '[[': (run, args) => {
-    run.status = evaluateTest(run, args.slice(0, -1)) ? 0 : 1;
-  },
-  printenv: printVariables,
-  export: (run, args) => {
-    if (args.length === 0) {
-      // As bash, which quotes the values.
-      for (const [name, value] of namedVariables(run).sort(([a], [b]) => (a < b ? -1 : 1)))
-        writeOutput(run, `declare -x ${name}="${value.replace(/["\\$`]/g, '\\$&')}"\n`);
-    }
-    for (const [, name = '', value = ''] of args.map((arg) => /^(\w+)=(.*)$/s.exec(arg) ?? [])) {
-      if (name !== '') setVariable(run, name, value);
-    }
-  },
+  test,
+  '[': test,
   hostname: (run, args) => {
     const { ip = '' } = run.environment;
     writeOutput(run, `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.proc.variables.get('HOSTNAME') ?? '')}\n`);
@@ -191,10 +152,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     writeOutput(run, `${formatDate(format ?? plainFormat, run.environment.dateMs)}\n`);
   },
   pwd: (run) => writeOutput(run, `${run.cwd}\n`),
-  cd: (run, [path = '/root']) => {
-    if (isDirectory(run, path)) run.proc.cwd = resolvePath(run, path);
-    else failWithMessage(run, `sh: cd: can't cd to ${path}: No such file or directory`, 2);
-  },
+  hexdump,
   seq,
   yes,
   expr: (run, args) => {
@@ -204,7 +162,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     else writeOutput(run, `${value}\n`);
     if (value === 0) run.status = 1;
   },
-  read,
   id: (run, args) =>
     writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
   whoami: (run) => writeOutput(run, 'root\n'),
@@ -228,61 +185,3 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     writeOutput(run, `PID   USER     TIME  COMMAND\n${rows.join('')}`);
   },
 };
-
-function unescapeText(text: string): string {
-  return text.replaceAll('\\n', '\n').replaceAll('\\t', '\t').replaceAll('\\r', '\r').replaceAll('\\\\', '\\');
-}
-
-function printVariables(run: CommandRun, args: readonly string[]): void {
-  const [name] = operands(args);
-  const value = run.proc.variables.get(name ?? '');
-  if (name === undefined) writeOutput(run, allVariables(run));
-  else if (value === undefined) run.status = 1;
-  else writeOutput(run, `${value}\n`);
-}
-
-/** Returns the variables without the parameters of the script. */
-function namedVariables(run: CommandRun): [string, string][] {
-  const { variables, variableBytes } = run.proc;
-  spend(run, variables.size + Math.max(0, variableBytes) / 200);
-  return [...variables].filter(([name]) => /^[a-z_]/i.test(name));
-}
-
-/** Returns all variables, formatted as `env` does. */
-export function allVariables(run: CommandRun): string {
-  return namedVariables(run)
-    .map(([name, value]) => `${name}=${value}\n`)
-    .join('');
-}
-
-/** Evaluates the expression of `test`. */
-function evaluateTest(run: CommandRun, args: readonly string[]): boolean {
-  if (args[0] === '!' && args.length <= 4) return !evaluateTest(run, args.slice(1));
-  if (args.length > 3 || args[1] === '=~')
-    noteNotRun(run, `all of the test ${args.slice(0, 20).join(' ')}`, 'succeeds');
-  const [a = '', operator = '', b = ''] = args;
-  if (args.length <= 1) return a !== '';
-  if (args.length === 2) return evaluateUnaryTest(run, a, operator);
-  if (operator === '=' || operator === '==') return a === b;
-  if (operator === '!=') return a !== b;
-  const [left, right] = [Number(a), Number(b)];
-  const numeric: Record<string, boolean> = {
-    '-eq': left === right,
-    '-ne': left !== right,
-    '-lt': left < right,
-    '-le': left <= right,
-    '-gt': left > right,
-    '-ge': left >= right,
-  };
-  return numeric[operator] === true;
-}
-
-function evaluateUnaryTest(run: CommandRun, operator: string, operand: string): boolean {
-  if (operator === '-z') return operand === '';
-  if (operator === '-n') return operand !== '';
-  if (readFile(run, operand) === undefined && !isDirectory(run, operand)) noteMissingFile(run, operand);
-  if (operator === '-s') return (readFile(run, operand) ?? '') !== '';
-  if (operator === '-d') return isDirectory(run, operand);
-  if (operator === '-e' && isDirectory(run, operand)) return true;
-  return readFile(run, operand) !== undefined;
-}

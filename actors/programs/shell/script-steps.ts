@@ -12,12 +12,22 @@ import {
   type ProcessTurn,
   type QueryResult,
   type ShellEnvironment,
+  shellFailed,
 } from './command-run.ts';
 import { pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
-import { endProcess, findProcess, killProcess, type RunningScript, type ShellProcess, stdinPipe } from './script.ts';
+import {
+  endProcess,
+  type Frame,
+  findProcess,
+  killProcess,
+  type RunningScript,
+  type ShellProcess,
+  stdinPipe,
+} from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
+import { hasExitTrap, startTrap } from './signals.ts';
 import { baseName } from './standard-streams.ts';
 
 /**
@@ -103,11 +113,12 @@ function runTurn(step: ProcessTurn, proc: ShellProcess): boolean {
   if (proc === step.script.shell && proc.frames.length === 0) return false;
   const { environment, script, outcome } = step;
   const turn: ProcessTurn = { environment, script, proc, outcome, workBefore: 0 };
-  for (let frame = proc.frames.at(-1); frame !== undefined; frame = proc.frames.at(-1)) {
+  while (proc.frames.length > 0 || hasExitTrap(turn)) {
     turn.workBefore = outcome.work;
     outcome.work += 0.1;
     try {
-      move(turn, frame);
+      if (proc.traps !== undefined) startTrap(turn);
+      move(turn, proc.frames.at(-1) as Frame);
     } catch (error) {
       handleInterrupt(turn, error);
     }
@@ -129,7 +140,7 @@ function canRun({ script, environment }: ProcessTurn, { wait }: ShellProcess): b
 /** Ends the program that could not go on. If it was the shell itself, that ends. */
 function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   const { proc, script, outcome } = turn;
-  if (error === blocked) return;
+  if (error === blocked || error === shellFailed) return;
   if (error === outOfMemory) {
     outcome.end = 'out-of-memory';
     return;

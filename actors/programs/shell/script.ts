@@ -3,6 +3,7 @@
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
+import { restoreVariables } from './variables.ts';
 
 /** A script, or a single command. */
 export interface RunningScript {
@@ -23,6 +24,9 @@ export interface RunningScript {
   isSlowed: boolean;
   /** When it ran last, in ms on the monotonic clock. */
   ranAtMs: number;
+  /** Counts what it has guessed, and the programs among that which it has skipped. */
+  guesses?: number;
+  skips?: number;
 }
 
 /** A shell or a program. */
@@ -50,16 +54,29 @@ export interface ShellProcess {
   /** Counts what may make the next round of a loop differ from this one. Sleeping does not, and is summed apart. */
   changes: number;
   sleptMs: number;
-  /** Whether it has run `exit` or `exec`, and `set -e`. */
+  /** Whether it has run `exit` or `exec`. */
   hasExited: boolean;
-  exitsOnError: boolean;
+  /** The letters of `set`, with `p` for `pipefail`. Only bash has `B`. */
+  options?: string | undefined;
+  /** The variables that are not exported. */
+  unexported?: Set<string> | undefined;
+  functions?: ReadonlyMap<string, ShellScript> | undefined;
+  /** The commands of `trap` by signal, and a signal whose command has not run yet. */
+  traps?: Map<string, string> | undefined;
+  signal?: string | undefined;
 }
 
 /** What a process waits for. `ever` and `spin` never end, and `spin` keeps a core busy. */
 export type ProcessWait =
   | { readonly for: 'time' | 'child'; readonly untilMs: number }
   | { readonly for: 'input' | 'room'; readonly pipe: number }
-  | { readonly for: 'answer' | 'ever' | 'spin' };
+  | { readonly for: 'answer' | 'ever' | 'spin'; readonly loop?: SkippedLoop };
+
+/** A loop whose rounds are not run, since they are all the same. */
+export interface SkippedLoop {
+  readonly sinceMs: number;
+  readonly roundMs: number;
+}
 
 /** Where output goes: to the script's own streams, nowhere, into a pipe, or to the end of a file. */
 export type OutputTarget = 'stdout' | 'stderr' | 'null' | number | { readonly path: string };
@@ -100,7 +117,12 @@ export interface Expansion {
   running: { readonly pid: number; readonly pipe: number; readonly buffer: InputBuffer } | undefined;
   /** The status of the last `$(…)`. */
   status: number;
+  /** The variables as they were before the assignments in front of a command. */
+  saved?: SavedVariable[];
 }
+
+/** A variable's name, its value, and whether it was exported. */
+export type SavedVariable = readonly [string, string | undefined, boolean];
 
 /** A part of a script in progress. `at` counts its steps. */
 export interface ScriptFrame {
@@ -110,6 +132,8 @@ export interface ScriptFrame {
   expansion: Expansion | undefined;
   /** Of a loop: the process's `changes` and `sleptMs` when the round began, and the status of the round before. */
   round: { readonly changes: number; readonly sleptMs: number; readonly status: number } | undefined;
+  /** The script's `guesses` when a command began, or its `skips` when the test of a loop did. */
+  mark?: number | undefined;
 }
 
 /** A program in progress. It is called until it has finished, and keeps in `memo` what it needs for the next call. */
@@ -129,11 +153,17 @@ export interface CallFrame {
   answer: CommandAnswer | undefined;
 }
 
-/** Something that a process does. `join` waits for children, and `restore` ends redirections. */
+/**
+ * Something that a process does. `join` waits for children, and `restore` ends redirections. `scope` restores variables
+ * after a command or a function, `check` applies `set -e`, and `resume` restores the status after a trap.
+ */
 export type Frame =
   | ScriptFrame
   | CallFrame
-  | { readonly kind: 'join'; readonly pids: number[] }
+  | { readonly kind: 'join'; readonly pids: number[]; readonly of?: 'wait' | 'pipeline' }
+  | { readonly kind: 'scope'; readonly saved: SavedVariable[]; readonly of?: 'function' | 'file' }
+  | { readonly kind: 'check'; readonly guesses: number | undefined }
+  | { readonly kind: 'resume'; readonly status: number }
   | { readonly kind: 'restore'; readonly stdio: Stdio; readonly pipes: number[] };
 
 /** Returns a shell that has nothing to do yet. Its standard input is closed. */
@@ -156,6 +186,7 @@ export function makeScript(env: Readonly<Record<string, string>>, nowMs: number)
 /** Gives the first process a command to run. `['eval', line]` runs a line in the shell itself. */
 export function startCommand(script: RunningScript, argv: readonly string[]): void {
   script.shell.frames = [callFrame(argv)];
+  script.shell.hasExited = argv[0] !== 'eval';
   script.isOver = false;
 }
 
@@ -187,7 +218,6 @@ function makeProcess(
     changes: 0,
     sleptMs: 0,
     hasExited: false,
-    exitsOnError: false,
   };
 }
 
@@ -219,6 +249,9 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   const child = makeProcess(++script.lastId, parent.pid, parent);
   child.frames.push(frame);
   child.isSubstitution = parent.isSubstitution;
+  child.options = isTested(parent) ? parent.options?.replace('e', '') : parent.options;
+  child.unexported = parent.unexported && new Set(parent.unexported);
+  child.functions = parent.functions;
   script.processes.set(child.pid, child);
   parent.children.set(child.pid, undefined);
   // As a real shell does, it forgets the oldest jobs that nobody has waited for.
@@ -227,6 +260,23 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   }
   parent.changes++;
   return child;
+}
+
+/** Returns whether the status of the current command is tested, so that `set -e` does not apply. */
+export function isTested({ frames }: ShellProcess): boolean {
+  return frames.some((frame) => {
+    if (frame.kind !== 'script') return false;
+    const { script, at } = frame;
+    if (script.kind === 'list') return (script.items[at]?.link ?? ';') !== ';';
+    return at === 1 && (script.kind === 'if' || script.kind === 'while' || script.kind === 'not');
+  });
+}
+
+/** Drops all that a shell was going to do. Its redirections stay. */
+export function leaveShell(proc: ShellProcess, status: number): void {
+  proc.frames = proc.frames.filter(({ kind }) => kind === 'restore');
+  proc.status = status;
+  proc.hasExited = true;
 }
 
 /** Adds a pipe, and returns its number. */
@@ -240,11 +290,12 @@ export function findProcess(script: RunningScript, pid: number): ShellProcess | 
   return pid === script.shell.pid ? script.shell : script.processes.get(pid);
 }
 
-/** Drops the frames of a process until this many are left, and undoes their redirections. */
+/** Drops the frames of a process until this many are left, and undoes their redirections and assignments. */
 export function unwind({ pipes }: RunningScript, proc: ShellProcess, length = 0): void {
   while (proc.frames.length > length) {
     const frame = proc.frames.pop();
     if (frame?.kind === 'script') pipes.delete(frame.expansion?.running?.pipe ?? 0);
+    if (frame?.kind === 'scope') restoreVariables(proc, frame.saved);
     if (frame?.kind !== 'restore') continue;
     proc.stdio = frame.stdio;
     for (const pipe of frame.pipes) pipes.delete(pipe);
@@ -275,6 +326,7 @@ export function killProcess(script: RunningScript, proc: ShellProcess, status: n
     }
   }
   for (const victim of victims) {
+    if (victim.hasExited || victim !== script.shell) victim.traps = undefined;
     endProcess(script, victim, status);
     if (victim !== script.shell) continue;
     for (const { pid } of victims) victim.children.delete(pid);

@@ -6,8 +6,9 @@ export interface ShellArguments {
   readonly file?: string | undefined;
   /** The values of `$1`, `$2` and so on. */
   readonly parameters: readonly string[];
-  /** The letters of its options. */
-  readonly letters: string;
+  /** The value of `$0`, and the arguments that are options. */
+  readonly name?: string | undefined;
+  readonly options: readonly string[];
 }
 
 /** Parses arguments such as `-euo pipefail -c 'echo $1' name one`, `run.sh one` and `-s one`. */
@@ -25,13 +26,8 @@ export function parseShellArguments(args: readonly string[]): ShellArguments {
     if (arg.endsWith('o')) at++;
   }
   const [first, ...others] = args.slice(at);
-  if (letters.includes('c')) return { script: first ?? '', parameters: others.slice(1), letters };
-  return letters.includes('s') ? { parameters: args.slice(at), letters } : { file: first, parameters: others, letters };
-}
-
-/** Returns the variables that hold the parameters of a script. */
-export function parameterVariables(parameters: readonly string[]): Record<string, string> {
-  const all = parameters.join(' ');
-  const numbered = Object.fromEntries(parameters.map((value, i) => [`${i + 1}`, value]));
-  return { ...numbered, '@': all, '*': all, '#': `${parameters.length}` };
+  const options = args.slice(0, at);
+  if (letters.includes('c')) return { script: first ?? '', name: others[0], parameters: others.slice(1), options };
+  if (letters.includes('s')) return { parameters: args.slice(at), options };
+  return { file: first, name: first, parameters: others, options };
 }

@@ -1,6 +1,7 @@
-/** A parser for the small part of the POSIX shell that manifests use: lists, loops, conditions and redirections. */
+/** A parser for the POSIX shell, and for the few additions of bash that manifests use. */
 
 import { checkNesting } from './script-limits.ts';
+import { type Token, tokenize } from './tokens.ts';
 
 /** A part of a script. */
 export type ShellScript =
@@ -11,7 +12,11 @@ export type ShellScript =
   | { kind: 'redirected'; body: ShellScript; redirections: readonly Redirection[] }
   | { kind: 'while'; until: boolean; test: ShellScript; body: ShellScript }
   | { kind: 'for'; name: string; words: readonly string[]; body: ShellScript }
-  | { kind: 'if'; test: ShellScript; then: ShellScript; otherwise?: ShellScript };
+  | { kind: 'if'; test: ShellScript; then: ShellScript; otherwise?: ShellScript }
+  | { kind: 'case'; word: string; branches: readonly { patterns: readonly string[]; body: ShellScript }[] }
+  | { kind: 'function'; name: string; body: ShellScript }
+  | { kind: 'condition'; words: readonly string[] }
+  | { kind: 'invalid'; message: string };
 
 /** A command of a list, and the operator before it. */
 export interface ListItem {
@@ -25,88 +30,57 @@ export interface Redirection {
   readonly word: string;
 }
 
-/** A word as written, with its quotes, or an operator. */
-interface Token {
-  text: string;
-  isOperator: boolean;
-}
-
 interface Reader {
   readonly tokens: readonly Token[];
   at: number;
   depth: number;
+  readonly unknownSyntax: string[];
 }
 
-const blankForm = /[ \t\r]+|\\\n|#[^\n]*/y;
-const operatorForm = /&&|\|\||&>>?|\d?(?:>>|>&|<<|[<>])|[;|&()\n]/y;
-const closers: ReadonlySet<string> = new Set(['do', 'done', 'then', 'else', 'elif', 'fi', '}', ')']);
+class ScriptSyntaxError extends Error {}
 
-/** Parses a script, and names the syntax in it that is not understood. @throws ScriptLimitError */
-export function parseScript(text: string): { script: ShellScript; unknownSyntax: string[] } {
-  const reader: Reader = { tokens: tokenize(text), at: 0, depth: 0 };
-  const script = readList(reader);
-  const unknownSyntax = reader.tokens.flatMap((_, i) => unknownSyntaxAt(reader.tokens, i) ?? []);
-  const rest = peek(reader);
-  if (rest !== undefined && unknownSyntax.length === 0) unknownSyntax.push(`the script after "${rest.text}"`);
-  return { script, unknownSyntax };
-}
+const closers: ReadonlySet<string> = new Set('do done then else elif fi esac ;; } )'.split(' '));
+const nothing: ShellScript = { kind: 'run', words: [] };
 
-function unknownSyntaxAt(tokens: readonly Token[], at: number): string | undefined {
-  const { text = '', isOperator } = tokens[at] ?? {};
-  if (text === '(' && tokens[at + 1]?.text === ')') return 'a shell function';
-  if (isOperator && text.endsWith('<<')) return 'a here-document';
-  if (isOperator) return /^[3-9]/.test(text) ? `the redirection ${text}` : undefined;
-  if (text === 'esac') return 'case';
-  const expanded = text.replace(/'[^']*'/g, '');
-  if (expanded.includes('`')) return 'a command in backquotes';
-  if (/\$\{(?!\w+(:-|\}))|\$\{?RANDOM/.test(expanded)) return text;
-  // `cp` expands `folder/*` by itself.
-  const isPattern = !/["'\\(]/.test(text) && /\/\*|^\*\.|\{\d+\.\./.test(text) && !isArgumentOf('cp', tokens, at);
-  return isPattern ? `the expansion of ${text}` : undefined;
-}
-
-function isArgumentOf(name: string, tokens: readonly Token[], at: number): boolean {
-  return tokens.slice(Math.max(0, at - 3), at).some(({ text }) => text === name);
-}
-
-function tokenize(text: string): Token[] {
-  const tokens: Token[] = [];
-  for (let at = 0; at < text.length; ) {
-    blankForm.lastIndex = at;
-    operatorForm.lastIndex = at;
-    if (blankForm.test(text)) at = blankForm.lastIndex;
-    else {
-      const isOperator = operatorForm.test(text);
-      const end = isOperator ? operatorForm.lastIndex : Math.max(at + 1, endOfWord(text, at));
-      tokens.push({ text: text.slice(at, end), isOperator });
-      at = end;
+/**
+ * Parses a script, and names the syntax in it that is not understood. As in a real shell, the lines before a syntax
+ * error still run.
+ *
+ * @throws ScriptLimitError
+ */
+export function parseScript(text: string): { script: ShellScript; unknownSyntax: string[]; error?: string } {
+  const reader: Reader = { tokens: tokenize(text), at: 0, depth: 0, unknownSyntax: [] };
+  const { unknownSyntax } = reader;
+  const items: ListItem[] = [];
+  try {
+    while (peek(reader) !== undefined) {
+      for (const item of readItems(reader, true)) items.push(item);
+      if (peek(reader) !== undefined) expect(reader, '\n', false);
     }
+  } catch (error) {
+    if (!(error instanceof ScriptSyntaxError)) throw error;
+    items.push({ link: ';', script: { kind: 'invalid', message: error.message } });
+    return { script: listOf(items), unknownSyntax, error: error.message };
   }
-  return tokens;
+  return { script: listOf(items), unknownSyntax };
 }
 
-/** Returns where a word ends: at a blank or an operator that is neither quoted nor inside `$(...)`. */
-function endOfWord(text: string, from: number): number {
-  let at = from;
-  while (at < text.length && !/[\s;&|<>()]/.test(text.charAt(at))) at = endOfPart(text, at);
-  return Math.min(at, text.length);
+/** Returns whether a script is complete, or continues on its next line, as in a quote, a loop or after an operator. */
+export function isWholeScript(text: string): boolean {
+  if (text.endsWith('\\') || tokenize(text).some(({ isOpen }) => isOpen)) return false;
+  try {
+    return !parseScript(text).error?.includes('end of file');
+  } catch {
+    return true;
+  }
 }
 
-/** Returns where a part of a word ends: a character, an escape, a quoted text, `$(…)` or `${…}`. */
-export function endOfPart(text: string, from: number): number {
-  const open: string[] = [];
-  let at = from;
-  do {
-    const c = text.charAt(at++);
-    const closer = open.at(-1);
-    if (c === closer) open.pop();
-    else if (closer === "'") continue;
-    else if (c === '\\') at++;
-    else if (c === '$' && /[({]/.test(text.charAt(at))) open.push(text.charAt(at++) === '(' ? ')' : '}');
-    else if (c === '"' || (c === "'" && closer !== '"')) open.push(c);
-    else if (c === '(' && closer === ')') open.push(')');
-  } while (open.length > 0 && at < text.length);
-  return at;
+/** Takes a token with this text. The messages are those of BusyBox. @throws ScriptSyntaxError */
+function expect(reader: Reader, text: string, isNamed = true): void {
+  if (skipToken(reader, text)) return;
+  const found = peek(reader)?.text;
+  const name = found === undefined ? 'end of file' : found === '\n' ? 'newline' : `"${found}"`;
+  throw new ScriptSyntaxError(`unexpected ${name}${isNamed ? ` (expecting "${text}")` : ''}`);
 }
 
 function peek(reader: Reader): Token | undefined {
@@ -132,16 +106,22 @@ function listOf(items: readonly ListItem[]): ShellScript {
 }
 
 function readList(reader: Reader): ShellScript {
+  return listOf(readItems(reader, false));
+}
+
+function readItems(reader: Reader, isOneLine: boolean): ListItem[] {
   const items: ListItem[] = [];
   checkNesting(++reader.depth);
   for (let token = peek(reader); token !== undefined && !closers.has(token.text); token = peek(reader)) {
-    if (skipToken(reader, ';') || skipToken(reader, '\n')) continue;
-    // Each round takes a token: one that begins no command is one of the operators that are read here.
+    if (isOneLine && token.text === '\n') break;
+    if (skipToken(reader, '\n')) continue;
     const body = readAndOr(reader);
-    items.push({ link: ';', script: skipToken(reader, '&') ? { kind: 'background', body } : body });
+    const isJob = skipToken(reader, '&');
+    items.push({ link: ';', script: isJob ? { kind: 'background', body } : body });
+    if (!isJob && !skipToken(reader, ';') && peek(reader)?.text !== '\n') break;
   }
   reader.depth--;
-  return listOf(items);
+  return items;
 }
 
 function readAndOr(reader: Reader): ShellScript {
@@ -164,29 +144,51 @@ function readPipeline(reader: Reader): ShellScript {
 
 /** Reads a command with its redirections. Those of a simple command may stand anywhere among its words. */
 function readRedirected(reader: Reader): ShellScript {
+  const from = reader.at;
+  if (closers.has(peek(reader)?.text ?? '')) expect(reader, '', false);
   const compound = readCompound(reader);
   let words = compound === undefined ? readWords(reader) : [];
   const redirections: Redirection[] = [];
   for (let token = peek(reader); token?.isOperator && /[<>]/.test(token.text); token = peek(reader)) {
     reader.at += 1;
-    const word = peek(reader)?.isOperator === false ? (reader.tokens[reader.at++]?.text ?? '') : '';
-    redirections.push({ operator: token.text, word });
+    if (/^[3-9]/.test(token.text)) reader.unknownSyntax.push(`the redirection ${token.text}`);
+    redirections.push({ operator: token.text, word: readWord(reader, /<<-?$/.test(token.text)) });
     if (compound === undefined && peek(reader)?.isOperator === false) words = words.concat(readWords(reader));
   }
+  if (reader.at === from) expect(reader, '', false);
   const body = compound ?? { kind: 'run', words };
   return redirections.length === 0 ? body : { kind: 'redirected', body, redirections };
 }
 
 function readCompound(reader: Reader): ShellScript | undefined {
+  const { text = '', isOperator } = peek(reader) ?? {};
   if (skipToken(reader, 'while')) return readLoop(reader, false);
   if (skipToken(reader, 'until')) return readLoop(reader, true);
   if (skipToken(reader, 'for')) return readFor(reader);
   if (skipToken(reader, 'if')) return readIf(reader);
+  if (skipToken(reader, 'case')) return readCase(reader);
+  if (skipToken(reader, '[[')) return readCondition(reader);
+  if (text.startsWith('((') && skipToken(reader, text)) return { kind: 'run', words: ['let', `"${text}"`] };
+  if (
+    skipToken(reader, 'function') ||
+    (!isOperator && reader.tokens[reader.at + 1]?.text === '(' && text !== '{' && text !== '!')
+  )
+    return readFunction(reader);
   const close = skipToken(reader, '(') ? ')' : skipToken(reader, '{') ? '}' : '';
   if (close === '') return undefined;
   const body = readList(reader);
-  skipToken(reader, close);
+  expect(reader, close);
   return close === ')' ? { kind: 'subshell', body } : body;
+}
+
+function readFunction(reader: Reader): ShellScript {
+  const name = readWord(reader);
+  if (skipToken(reader, '(')) expect(reader, ')');
+  while (skipToken(reader, '\n'));
+  checkNesting(++reader.depth);
+  const body = readRedirected(reader);
+  reader.depth--;
+  return { kind: 'function', name, body };
 }
 
 function readLoop(reader: Reader, until: boolean): ShellScript {
@@ -195,58 +197,73 @@ function readLoop(reader: Reader, until: boolean): ShellScript {
 }
 
 function readBody(reader: Reader): ShellScript {
-  skipToken(reader, 'do');
+  expect(reader, 'do');
   const body = readList(reader);
-  skipToken(reader, 'done');
+  expect(reader, 'done');
   return body;
 }
 
 function readFor(reader: Reader): ShellScript {
-  const name = peek(reader)?.text ?? '';
-  reader.at += 1;
+  const name = readWord(reader);
   const words = skipToken(reader, 'in') ? readWords(reader) : ['"$@"'];
   while (skipToken(reader, ';') || skipToken(reader, '\n'));
-  return { kind: 'for', name, words, body: readBody(reader) };
+  const body = readBody(reader);
+  if (!name.startsWith('((')) return { kind: 'for', name, words, body };
+  reader.unknownSyntax.push(`the loop for ${name}`);
+  return nothing;
 }
 
 function readIf(reader: Reader): ShellScript {
   checkNesting(++reader.depth);
   const test = readList(reader);
-  skipToken(reader, 'then');
+  expect(reader, 'then');
   const then = readList(reader);
   const isChain = skipToken(reader, 'elif');
   const otherwise = isChain ? readIf(reader) : skipToken(reader, 'else') ? readList(reader) : undefined;
-  if (!isChain) skipToken(reader, 'fi');
+  if (!isChain) expect(reader, 'fi');
   reader.depth--;
   return otherwise === undefined ? { kind: 'if', test, then } : { kind: 'if', test, then, otherwise };
 }
 
-function readWords(reader: Reader): string[] {
-  const words: string[] = [];
-  for (let token = peek(reader); token !== undefined && !token.isOperator; token = peek(reader)) {
-    words.push(token.text);
-    reader.at += 1;
+function readCase(reader: Reader): ShellScript {
+  const word = readWord(reader);
+  const branches = [];
+  while (skipToken(reader, '\n'));
+  if (!skipLink(reader, 'in')) expect(reader, 'in');
+  while (!skipToken(reader, 'esac')) {
+    skipToken(reader, '(');
+    const patterns = [readWord(reader)];
+    while (skipToken(reader, '|')) patterns.push(readWord(reader));
+    expect(reader, ')');
+    branches.push({ patterns, body: readList(reader) });
+    if (peek(reader)?.text !== 'esac' && !skipLink(reader, ';;')) expect(reader, ';;');
   }
-  return words;
+  return { kind: 'case', word, branches };
 }
 
-/** Returns whether a script is complete, or continues on its next line, as in a quote, a loop or after an operator. */
-export function isWholeScript(text: string): boolean {
-  if (/(\\|&&|\|\|?)\s*$/.test(text)) return false;
-  let quote = '';
-  for (let i = 0; i < text.length; i++) {
-    const c = text[i] ?? '';
-    if (c === '\\' && quote !== "'") i++;
-    else if (quote !== '') quote = c === quote ? '' : quote;
-    else if (c === "'" || c === '"') quote = c;
+/** Reads the rest of `[[ … ]]`, in which operators are words. */
+function readCondition(reader: Reader): ShellScript {
+  const words: string[] = [];
+  for (let token = peek(reader); token !== undefined && !/^(;|\]\])$/.test(token.text); token = peek(reader)) {
+    if (token.text !== '\n') words.push(token.text);
+    reader.at += 1;
   }
-  if (quote !== '') return false;
-  let depth = 0;
-  let isFirst = true;
-  for (const token of tokenize(text)) {
-    if (token.text === '(' || (isFirst && ['while', 'until', 'for', 'if', '{'].includes(token.text))) depth++;
-    if (token.text === ')' || (isFirst && ['done', 'fi', '}'].includes(token.text))) depth--;
-    isFirst = token.isOperator || ['do', 'then', 'else', 'while', 'until', 'if', '{'].includes(token.text);
-  }
-  return depth <= 0;
+  expect(reader, ']]');
+  return { kind: 'condition', words };
+}
+
+function readWord(reader: Reader, mayBeOpen = false): string {
+  const { text = '', isOperator = true, isOpen } = peek(reader) ?? {};
+  if (isOperator) expect(reader, '', false);
+  if (isOpen && !mayBeOpen) throw new ScriptSyntaxError('unterminated quoted string');
+  reader.at += 1;
+  if (!/^([<>]|\w+\+?=)\(/.test(text)) return text;
+  reader.unknownSyntax.push(text);
+  return text.includes('=(') ? text.slice(0, text.indexOf('(')) : '/dev/null';
+}
+
+function readWords(reader: Reader): string[] {
+  const words: string[] = [];
+  while (peek(reader)?.isOperator === false) words.push(readWord(reader));
+  return words;
 }

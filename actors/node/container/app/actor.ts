@@ -189,6 +189,7 @@ export function containerWith(added: readonly BuiltInProgram[]) {
         isKill: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGKILL',
         isHandledTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && !catchesTerm(kernel)),
         isCaughtTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && catchesTerm(kernel)),
+        isScriptTerm: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGTERM',
         isAwaitedWrite: (_, { note }: VolumeWritten) => note !== undefined,
         isStartup: cpu.isStartup,
         isPlanned: ({ state }) => state.plan?.isWhole === true,

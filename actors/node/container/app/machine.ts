@@ -160,6 +160,7 @@ export const machine = setup({
     'isKill',
     'isHandledTerm',
     'isCaughtTerm',
+    'isScriptTerm',
     'isAwaitedWrite',
     'isNothingDue',
     'isIdle',
@@ -250,6 +251,7 @@ export const machine = setup({
               always: { guard: 'isPlanned', target: 'starting' },
               on: {
                 'packet.forward': { actions: 'handleReply' },
+                'signal.send': { guard: 'isScriptTerm', actions: ['acknowledge', 'passMessage'] },
                 'plan.made': { target: 'scripted', reenter: true },
               },
             },

@@ -4,13 +4,15 @@
  */
 
 import type { CallAddress } from '../../built-in-program.ts';
+import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import { volumePathOf } from '../../volume-paths.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
-import { lacksProgram } from './busybox.ts';
+import { sendSignal } from '../signals.ts';
+import { hasOwnProgram } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -40,6 +42,26 @@ export function addSession(
   };
   process.state.sessions.set(number, session);
   return session;
+}
+
+/** Returns the container's variables, with those that the runtime and the image add. */
+export function variablesOf({ input }: ShellHost, hasTty = false): Record<string, string> {
+  const { hostname, config } = input;
+  return {
+    PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+    HOSTNAME: hostname,
+    ...(hasTty && { TERM: 'xterm' }),
+    ...config.env,
+    HOME: config.env.HOME ?? '/root',
+  };
+}
+
+/** Gives SIGTERM to the container's own script. As the first process, it ignores that unless it has a trap. */
+export function terminateCommand(process: ShellHost): void {
+  const session = process.state.sessions.get(mainSessionNumber);
+  if (session === undefined || !sendSignal(session.script.shell, 'TERM', process.monotonic()) || session.isHeld) return;
+  cancelWake(process, session);
+  session.wake = process.setTimer(0, { session: session.number });
 }
 
 /** Runs the next step of a script, and begins what it then waits for. Returns undefined if it cannot run yet. */
@@ -97,9 +119,24 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     memoryBytes: scriptRoomBytes(process, session),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),
-    lacksProgram: (name) => lacksProgram(input, name),
+    lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),
+    knowsVariables: isWhollyKnown(input),
+    mayServe: (name, isPiped) => mayServe(process, session, name, isPiped),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
+}
+
+/**
+ * Returns whether a program in the middle of a script may be the image's own. A probe or a task that reads the output of
+ * an unknown program cannot go on in a meaningful way, so it is assumed to succeed.
+ */
+function mayServe({ input }: ShellHost, { place }: CommandSession, name: string, isPiped: boolean): boolean {
+  const { config, workload } = input;
+  if (place !== 'command') return isPiped || place === 'probe';
+  const isDescribed =
+    (workload.program ?? workload.applies ?? workload.taskCpuMs ?? workload.exitAfterMs) !== undefined;
+  if (isDescribed && !isWhollyKnown(input)) return true;
+  return config.isInit || config.isTask ? isPiped : config.ports.length > 0 || hasOwnProgram(config, name);
 }
 
 function setUsage(
@@ -116,10 +153,16 @@ function setUsage(
 
 /** Sends a query to the cluster. Returns true if its result was known at once. */
 function sendQuery(process: ShellHost, session: CommandSession, pid: number, query: ClusterQuery): boolean {
-  const { method, host, port, path, headerHost, dnsServer } = query;
-  const target: CallAddress = { method, host, port, path, timeoutMs: queryTimeoutMs, waitsForResolver: true };
+  const { method, host, port, path, headerHost, dnsServer, request, timeoutMs = queryTimeoutMs } = query;
+  const target: CallAddress = { method, host, port, path, timeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
+  if (query.connectTimeoutMs !== undefined) target.connectTimeoutMs = query.connectTimeoutMs;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
+  if (request !== undefined) {
+    const { headers, body } = request;
+    const first = { kind: 'request', method: request.method, path, host: headerHost ?? host } as const;
+    target.request = { ...first, bytes: 128 + body.length, headers, content: body };
+  }
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);
   return end !== undefined;

@@ -4,7 +4,14 @@ import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../pro
 import { mentionsVolume } from '../../volume-paths.ts';
 import { isKnownCommand } from '../known-programs.ts';
 import { startCommand } from '../script.ts';
-import { addSession, removeIfDone, removeSession, stepSession } from './command-sessions.ts';
+import {
+  addSession,
+  removeIfDone,
+  removeSession,
+  stepSession,
+  terminateCommand,
+  variablesOf,
+} from './command-sessions.ts';
 import { reportNotRun } from './not-run.ts';
 import type { CommandSession, ExecRequest, ShellHost, ShellNote } from './shell-state.ts';
 
@@ -33,7 +40,7 @@ export function runExec(process: ShellHost, { question, isHung }: ExecRequest): 
   process.setTimer(timeoutMs(question), timeout);
   // A tool of the image (`redis-cli ping`) talks to the program. It succeeds unless the program hangs.
   if (isHung && !isKnownCommand(command)) return;
-  const session = addSession(process, isHook ? 'hook' : 'probe', process.env);
+  const session = addSession(process, isHook ? 'hook' : 'probe', variablesOf(process));
   timeout.session = session.number;
   session.exec = { question, output: '' };
   session.isHeld = true;
@@ -46,7 +53,8 @@ export function runExec(process: ShellHost, { question, isHung }: ExecRequest): 
 export function continueExec(process: ShellHost, session: CommandSession): void {
   const { exec, number } = session;
   const outcome = stepSession(process, session);
-  if (outcome?.terminates) reportNotRun(process, session, [{ what: 'kill 1', taken: 'succeeds' }]);
+  if (outcome?.terminates && !process.plan.handlesTerm) terminateCommand(process);
+  else if (outcome?.terminates) reportNotRun(process, session, [{ what: 'kill 1', taken: 'succeeds' }]);
   if (outcome !== undefined && exec !== undefined) {
     for (const { text } of outcome.printed) exec.output += text.slice(0, outputLengthMax - exec.output.length);
     if (outcome.end === 'exits' || outcome.end === 'serves') {

@@ -6,8 +6,18 @@ import type { ShellEnvironment } from '../command-run.ts';
 import { killProcess, type Pipe, startCommand, stdinOf } from '../script.ts';
 import { fullSpeedWork } from '../script-limits.ts';
 import { isWholeScript } from '../shell.ts';
-import { parameterVariables, parseShellArguments } from '../shell-arguments.ts';
-import { addSession, cancelQueries, cancelWork, removeIfDone, removeSession, stepSession } from './command-sessions.ts';
+import { parseShellArguments } from '../shell-arguments.ts';
+import { parameterVariables } from '../variables.ts';
+import {
+  addSession,
+  cancelQueries,
+  cancelWork,
+  removeIfDone,
+  removeSession,
+  stepSession,
+  terminateCommand,
+  variablesOf,
+} from './command-sessions.ts';
 import { findExecError, hasOwnProgram, imageProgram } from './executables.ts';
 import { sendOutput, sendPrompt } from './session-output.ts';
 import { type CommandSession, type InteractiveSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -90,20 +100,9 @@ function addLive(
   process.state.lives ??= new Map();
   process.state.lives.set(live.number, live);
   stdinOf(running.script).isOpen = isInputOpen;
+  if (isShell && argv[0]?.endsWith('bash')) running.script.shell.options = 'B';
   if (!isShell) startCommand(running.script, argv);
   return { live, running };
-}
-
-/** Returns the container's variables, with those that the runtime and the image add. */
-function variablesOf({ input }: ShellHost, hasTty: boolean): Record<string, string> {
-  const { hostname, config } = input;
-  return {
-    PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-    HOSTNAME: hostname,
-    ...(hasTty && { TERM: 'xterm' }),
-    ...config.env,
-    HOME: config.env.HOME ?? '/root',
-  };
 }
 
 function openInput(process: ShellHost, live: InteractiveSession, requester: string, session: number): void {
@@ -213,7 +212,8 @@ function updateCommand(process: ShellHost, live: InteractiveSession, running: Co
   const outcome = stepSession(process, running, shellEnvironmentOf(process, live));
   for (const { stream, text } of outcome?.printed ?? [])
     sendOutput(process, live, stream, live.terminal === undefined ? text : text.replaceAll('\n', '\r\n'));
-  if (outcome?.terminates && process.plan.handlesTerm) {
+  if (outcome?.terminates && !process.plan.handlesTerm) terminateCommand(process);
+  else if (outcome?.terminates) {
     process.log('received SIGTERM, shutting down');
     process.exit(0);
   }

@@ -3,7 +3,7 @@
 import { defineBuiltIn } from '../../built-in-program.ts';
 import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
-import { addSession, removeIfDone, stepSession } from './command-sessions.ts';
+import { addSession, removeIfDone, stepSession, terminateCommand, variablesOf } from './command-sessions.ts';
 import * as execs from './exec.ts';
 import * as lives from './interactive-sessions.ts';
 import { scriptBytes } from './script-memory.ts';
@@ -21,9 +21,9 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   onLaunch: launch,
   onExec: (process, question, isHung) => execs.startExec(process, { question, isHung }),
   onAttach: lives.attachMain,
-  onResponse(process, { answer }, note) {
+  onResponse(process, { answer, headers }, note) {
     const session = sessionOf(process, note);
-    if (session !== undefined) answerQuery(session.script, note.pid ?? 0, answer);
+    if (session !== undefined) answerQuery(session.script, note.pid ?? 0, { ...answer, headers });
     continueSession(process, session);
   },
   onTimer(process, note) {
@@ -39,6 +39,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
       if (note.timedOut !== undefined) execs.replyCommandResult(process, note.timedOut, 137, '');
   },
   on: {
+    'signal.send': terminateCommand,
     'exec.run': lives.startExec,
     'input.typed': lives.handleInput,
     'stream.broken': lives.closeInput,
@@ -52,7 +53,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
 function launch(process: ShellHost, argv: readonly string[]): void {
   if (process.input.config.stdin === true && lives.isBareShell(argv)) lives.startMainShell(process, argv);
   else if (!process.plan.isWhole) {
-    const session = addSession(process, 'command', process.env, mainSessionNumber);
+    const session = addSession(process, 'command', variablesOf(process), mainSessionNumber);
     startCommand(session.script, argv);
     continueCommand(process, session);
   }

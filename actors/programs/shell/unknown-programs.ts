@@ -1,0 +1,99 @@
+/** What a script does at a program that is not simulated: it fails, skips it, or takes it for the image's own. */
+
+import { isUtility } from '../image-tools.ts';
+import { type CommandRun, noteNotRun } from './command-run.ts';
+import { isBuiltIn, isKnownCommand } from './known-programs.ts';
+import { endProcess, findProcess, type ShellProcess } from './script.ts';
+import type { ListItem, ShellScript } from './shell.ts';
+import { baseName, failWithMessage } from './standard-streams.ts';
+
+/** Guesses what a program or a script file of the image does. */
+export function runUnknown(run: CommandRun, argv: readonly string[], isScript = false): void {
+  const [name = ''] = argv;
+  const { hasProgram } = run.environment;
+  const option = codeOptionOf(argv);
+  const what = option === undefined ? name : `${baseName(name)} ${option}`;
+  const isTool = !isScript && (isBuiltIn(name) || isUtility(baseName(name)));
+  if (hasProgram === undefined && /^(top|watch|crond|syslogd|inotifyd)$/.test(name) && restOf(run).length === 0) {
+    noteNotRun(run, what, 'succeeds');
+    run.proc.wait = { for: 'ever' };
+  } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, name)) serve(run, what);
+  else if (hasProgram === undefined || isBuiltIn(name) || (!isScript && option === undefined && hasProgram(name))) {
+    noteNotRun(run, what, 'succeeds');
+    run.script.skips = (run.script.skips ?? 0) + 1;
+    run.status = 0;
+  } else {
+    const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
+    if (isScript) failWithMessage(run, `sh: can't open '${name}': No such file or directory`, 2);
+    else failWithMessage(run, option === undefined ? `sh: ${name}: not found` : `${baseName(name)}: ${code}`, 127);
+    noteNotRun(run, what, 'fails');
+  }
+}
+
+/** Returns whether a program is what the container is there for: its last command, or the last one that may be. */
+function isProgramOfImage(run: CommandRun, name: string): boolean {
+  const { proc, script, environment } = run;
+  if (proc.isSubstitution || script.isServing) return false;
+  const rest = restOf(run);
+  if (rest.length === 0) return true;
+  const isPiped = proc.writes !== 0;
+  if (environment.mayServe?.(name, isPiped) === false) return false;
+  return !rest.some((item) => item.link !== '||' && startsProgram(run, item.script));
+}
+
+/** Returns the commands that come after the current one, in its process and in those that have started that. */
+function restOf({ script, proc }: CommandRun): ListItem[] {
+  const rest: ListItem[] = [];
+  for (let one: ShellProcess | undefined = proc; one !== undefined; one = findProcess(script, one.parent)) {
+    for (const frame of one.frames) {
+      if (frame.kind !== 'script') continue;
+      if (frame.script.kind === 'list') rest.push(...frame.script.items.slice(frame.at, frame.at + 1000));
+      else if (frame.at > 0) rest.push({ link: '||', script: frame.script });
+    }
+  }
+  return rest;
+}
+
+/** Returns whether a part of a script is sure to start another program that is not simulated. */
+function startsProgram(run: CommandRun, script: ShellScript | undefined): boolean {
+  switch (script?.kind) {
+    case 'run': {
+      const name = script.words.find((word) => !/^(exec$|\w+=)/.test(word));
+      if (name === undefined || run.proc.functions?.has(name)) return false;
+      return !isKnownCommand([name]) && !isBuiltIn(name) && !isUtility(baseName(name));
+    }
+    case 'list':
+      return script.items.some((item) => item.link !== '||' && startsProgram(run, item.script));
+    case 'pipeline':
+      return startsProgram(run, script.stages[0]);
+    case 'if':
+      return startsProgram(run, script.then) && startsProgram(run, script.otherwise);
+    case 'redirected':
+    case 'background':
+      return startsProgram(run, script.body);
+    default:
+      return false;
+  }
+}
+
+/** Takes a program to be the image's own. The script ends there, except for its other jobs in the background. */
+function serve(run: CommandRun, what: string): void {
+  const { script, proc, outcome } = run;
+  const isEnd = (next: ListItem) => next.script.kind === 'run' && /^(wait$|\w+=\$!$)/.test(next.script.words[0] ?? '');
+  noteNotRun(run, what, 'serves');
+  if (!restOf(run).every(isEnd)) noteNotRun(run, `the rest of the script after ${what}`, 'serves');
+  outcome.end = 'serves';
+  script.isServing = true;
+  script.isOver = true;
+  for (const one of [script.shell, ...script.processes.values()]) {
+    if (one.job !== 0 && one.job !== proc.job) continue;
+    one.traps = undefined;
+    endProcess(script, one, 0);
+  }
+}
+
+/** Returns the option with which a command has code of a programming language in its arguments. */
+function codeOptionOf([name = '', ...args]: readonly string[]): string | undefined {
+  const isLanguage = /^(python[\d.]*|perl|ruby|node|php)$/.test(baseName(name));
+  return isLanguage ? args.find((arg) => /^-(c|e|r|pe|ne|wle)$/.test(arg)) : undefined;
+}

@@ -6,6 +6,7 @@ import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
 import { appendFile, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
+import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
 import { processPrograms, runShell } from './process-programs.ts';
 import { shellPrograms } from './programs.ts';
@@ -116,6 +117,7 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
+  else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
   else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else {

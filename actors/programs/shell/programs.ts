@@ -15,6 +15,8 @@ import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { hexdump } from './hexdump.ts';
 import { curl, wget } from './http-programs.ts';
+import { dnsPrograms } from './dns-programs.ts';
+import { kernelPrograms } from './kernel-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, unescapeText, valueCount } from './printf.ts';
@@ -25,7 +27,7 @@ import { textPrograms } from './text-programs.ts';
 /** Programs without a visible effect. They succeed at once. */
 const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
-const skippedPrograms = ['git', 'ln', 'sysctl', 'mount', 'alias'];
+const skippedPrograms = ['git', 'ln', 'mount', 'alias'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -131,6 +133,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...checksumPrograms,
   ...largeFilePrograms,
   ...gpuPrograms,
+  ...dnsPrograms,
+  ...kernelPrograms,
   true: succeed,
   ':': succeed,
   false: fail,
@@ -143,9 +147,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   printf,
   test,
   '[': test,
-  hostname: (run, args) => {
-    const { ip = '' } = run.environment;
-    writeOutput(run, `${args.some((arg) => /^-[iI]$/.test(arg)) ? ip : (run.proc.variables.get('HOSTNAME') ?? '')}\n`);
   },
   date: (run, args) => {
     const format = args.find((arg) => arg.startsWith('+'))?.slice(1);
@@ -166,12 +167,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
   whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
-  uname: (run, args) => {
-    const host = run.proc.variables.get('HOSTNAME') ?? '';
-    if (args.includes('-a')) writeOutput(run, `Linux ${host} 5.15.0 #1 SMP x86_64 GNU/Linux\n`);
-    else writeOutput(run, `${{ '-n': host, '-r': '5.15.0', '-m': 'x86_64' }[args[0] ?? ''] ?? 'Linux'}\n`);
-  },
-  nproc: (run) => writeOutput(run, '1\n'),
   basename: (run, [path = '', suffix = '']) => {
     const name = withoutTrailing(path, '/').replace(/^.*\//, '');
     writeOutput(run, `${suffix !== '' && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name}\n`);

@@ -12,7 +12,8 @@ import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { sendSignal } from '../signals.ts';
-import { hasOwnProgram } from './executables.ts';
+import { waitsForCounters } from './counter-reads.ts';
+import { executablesOf, hasOwnProgram, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -79,7 +80,9 @@ export function stepSession(
     process.fetchVolumes({ session: session.number });
     return undefined;
   }
+  if (waitsForCounters(process, session)) return undefined;
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
+  killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
@@ -122,6 +125,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),
     knowsVariables: isWhollyKnown(input),
     mayServe: (name, isPiped) => mayServe(process, session, name, isPiped),
+    executables: executablesOf(process, session),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
 }
@@ -157,6 +161,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
   const target: CallAddress = { method, host, port, path, timeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (query.connectTimeoutMs !== undefined) target.connectTimeoutMs = query.connectTimeoutMs;
+  if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   if (request !== undefined) {
     const { headers, body } = request;
@@ -188,6 +193,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);
   process.state.sessions.delete(session.number);

@@ -4,6 +4,7 @@ import { type CommandRun, noteNotRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
 import { endProcess, type Frame, findProcess, type ShellProcess } from './script.ts';
 import { writeOutput } from './standard-streams.ts';
+import { exportedVariables } from './variables.ts';
 
 const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
@@ -33,7 +34,7 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
       noteNotRun(run, `the program ${program}`, 'serves');
       return false;
     }
-    const env = Object.fromEntries([...proc.variables].filter(([key]) => !/^(\d+|\W)$/.test(key)));
+    const env = Object.fromEntries(exportedVariables(proc));
     if (executables.isFirstProcess && replacesShell(run)) {
       outcome.end = 'serves';
       outcome.invocation = { program, argv, env };
@@ -61,11 +62,12 @@ function replacesShell({ proc, script }: CommandRun): boolean {
   for (let one: ShellProcess | undefined = proc; one !== undefined; one = findProcess(script, one.parent)) {
     const last = one.frames.at(-1);
     const waitsForIt = one === proc || (last?.kind === 'join' && last.pids.length === 1);
-    if (!waitsForIt || !one.frames.slice(0, -1).every(isDone)) return false;
+    if (!waitsForIt || one.traps?.size || !one.frames.slice(0, -1).every(isDone)) return false;
   }
   return true;
 }
 
 function isDone(frame: Frame): boolean {
+  if (frame.kind === 'check' || frame.kind === 'scope') return true;
   return frame.kind === 'script' && frame.script.kind === 'list' && frame.at >= frame.script.items.length;
 }

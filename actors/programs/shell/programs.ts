@@ -10,12 +10,12 @@ import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, spend } from './command-run.ts';
 import { test } from './conditions.ts';
 import { formatDate, plainFormat } from './date-format.ts';
+import { dnsPrograms } from './dns-programs.ts';
 import { noSuchFile, pieceBytes } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { hexdump } from './hexdump.ts';
 import { curl, wget } from './http-programs.ts';
-import { dnsPrograms } from './dns-programs.ts';
 import { kernelPrograms } from './kernel-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
@@ -147,7 +147,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   printf,
   test,
   '[': test,
-  },
   date: (run, args) => {
     const format = args.find((arg) => arg.startsWith('+'))?.slice(1);
     writeOutput(run, `${formatDate(format ?? plainFormat, run.environment.dateMs)}\n`);

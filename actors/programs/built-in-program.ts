@@ -87,6 +87,8 @@ export interface RunningExecutable extends Invocation {
   isNoticed: boolean;
   /** The numbers of the requests that it has not answered yet. */
   held?: Set<number>;
+  /** Whether it exits when it has answered them. */
+  isClosing?: boolean;
 }
 
 /** The process as a built-in program sees it. */
@@ -157,6 +159,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** Starts an executable beside this program. `onTimer` gets the note when it has printed or ended. */
   spawn(invocation: Invocation, note: Note): RunningExecutable;
   kill(running: RunningExecutable): void;
+  /** Sends it SIGTERM. Returns false if it has no handler for that. */
+  terminate(running: RunningExecutable): boolean;
   /** Ends the container's command: the process becomes an executable or the image's program, as with `exec`. */
   becomeProgram(invocation?: Invocation): void;
   /** Ends the container's command, and with it the process. */

@@ -82,6 +82,8 @@ export interface Process<State = unknown, Note = unknown> {
   readonly args: readonly string[];
   /** That first word. An executable has the words of the command that has run it. */
   readonly argv0: string;
+  /** False for an executable that runs beside the container's own command or program. */
+  readonly isFirstProcess: boolean;
   readonly hostname: string;
   readonly namespace: string;
   readonly ip: string;

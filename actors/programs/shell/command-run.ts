@@ -40,6 +40,7 @@ export interface ImageExecutables {
   /** Whether the script is the container's own command, so that an executable can become the first process. */
   readonly isFirstProcess: boolean;
   start(invocation: Invocation, pid: number): RunningExecutable;
+  terminate(running: RunningExecutable): boolean;
 }
 
 /** The container around a script, at one moment. */

@@ -52,6 +52,12 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
   return true;
 }
 
+/** Gives SIGTERM to the executable that a process runs. Returns false if there is none that handles it. */
+export function terminateExecutable({ environment }: CommandRun, { frames }: ShellProcess): boolean {
+  const frame = frames.at(-1);
+  return frame?.kind === 'call' && !!frame.executable && !!environment.executables?.terminate(frame.executable);
+}
+
 /** Returns whether a command takes the place of the first process, as the last one of `sh -c` does. */
 function replacesShell({ proc, script }: CommandRun): boolean {
   if (proc.job !== 0 || proc.stdio.output !== 'stdout' || proc.stdio.errors !== 'stderr') return false;

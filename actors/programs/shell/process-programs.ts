@@ -4,6 +4,7 @@ import { parseDuration } from '../../../protocol/flags.ts';
 import { applyOptions, printVariables } from './builtins.ts';
 import { type CommandRun, fork, memoOf, noteNotRun, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { compileScript } from './expansion.ts';
+import { terminateExecutable } from './image-executables.ts';
 import { callFrame, type Frame, killProcess, leaveShell, unwind } from './script.ts';
 import { checkCount, checkNesting, checkSize, wordsMax } from './script-limits.ts';
 import { parseShellArguments } from './shell-arguments.ts';
@@ -156,6 +157,7 @@ const kill: ShellProgram = (run, args) => {
     if (target === '1' && sendSignal(script.shell, name, run.environment.nowMs)) continue;
     if (target === '1' && (name === 'TERM' || name === 'KILL')) outcome.terminates ||= name === 'TERM';
     else if (victim !== undefined && signalNumbers.has(name)) {
+      if (name === 'TERM' && terminateExecutable(run, victim)) continue;
       if (signal !== '0' && !sendSignal(victim, name, run.environment.nowMs))
         killProcess(script, victim, 128 + (signalNumbers.get(name) ?? 0));
     } else if (victim === undefined && Number(target) > 1 && Number(target) <= script.lastId)

@@ -67,6 +67,7 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       return process.args;
     },
     argv0: process.argv0,
+    isFirstProcess: process.isFirstProcess,
     hostname: process.hostname,
     namespace: process.namespace,
     ip: process.ip,

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
+import { agnhostImage, exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 startPod(cluster, 'client', { ports: [{ containerPort: 8080 }] });
@@ -43,6 +43,12 @@ describe('as a command', () => {
     expect(cluster.logs('client')).toHaveLength(2);
   });
 
+  test('`kill` reaches its handler for SIGTERM', () => {
+    const stop = (args: string) => sh(`/agnhost ${args} & sleep 1; kill $!; wait $!; echo $?`).output;
+    expect(stop('pause')).toMatch(/signal "terminated"\n2\n$/);
+    expect(stop('porter')).toBe('143\n');
+  });
+
   test('it gets SIGTERM as the last command of a script', () => {
     startPod(cluster, 'last', { command: ['sh', '-c', 'sleep 1; /agnhost pause'] }, { activeDeadlineSeconds: 5 });
     expect(exitCodeOf(cluster, 'last')).toBe(2);
@@ -57,6 +63,24 @@ describe('the servers', () => {
     const ip = ipOf('nautilus', { image: 'registry.k8s.io/e2e-test-images/nautilus:1.8' });
     expect(JSON.parse(sh(`wget -qO- http://${ip}/data.json`).output)).toEqual({ image: 'nautilus.jpg' });
     expect(sh(`wget -qO- http://${ip}/missing`).output).toContain('404');
+  });
+
+  test('test-webserver sees what another container writes', () => {
+    const volumeMounts = [{ name: 'out', mountPath: '/out' }];
+    const writer = {
+      name: 'writer',
+      image: 'busybox',
+      command: ['sh', '-c', 'sleep 3; echo late > /out/a'],
+      volumeMounts,
+    };
+    const server = { name: 'main', image: agnhostImage, args: ['test-webserver'], volumeMounts };
+    const { status } = startPod(
+      cluster,
+      'files',
+      {},
+      { containers: [server, writer], volumes: [{ name: 'out', emptyDir: {} }] },
+    );
+    expect(sh(`sleep 9; wget -qO- http://${status?.podIP}/out/a`).output).toBe('late\n');
   });
 
   test('porter serves the text of each port', () => {

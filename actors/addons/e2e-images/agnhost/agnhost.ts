@@ -36,7 +36,7 @@ export const agnhost = defineProgram<AgnhostState>({
   },
   onSignal(process, signal) {
     // Go's runtime raises the signal again, which the first process of a container ignores, and then exits with 2.
-    if (subcommands.get(process.state.name)?.onSignal === undefined) process.exit(2);
+    if (subcommands.get(process.state.name)?.onSignal === undefined) process.exit(process.isFirstProcess ? 2 : 143);
     else delegate('onSignal', process, signal);
   },
   memoryBytes: (process) => Number(delegate('memoryBytes', process) ?? 0),

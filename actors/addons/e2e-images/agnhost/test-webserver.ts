@@ -1,6 +1,6 @@
 /** `agnhost test-webserver` serves the files of its container, as Go's file server does. */
 
-import { defineProgram, type HttpResponse, type Process } from '../../../programs/program.ts';
+import { defineProgram, type HttpRequest, type HttpResponse, type Process } from '../../../programs/program.ts';
 import { readFlags } from '../go-flags.ts';
 
 const headers = {
@@ -15,13 +15,15 @@ const contentTypes: Readonly<Record<string, string>> = {
   jpg: 'image/jpeg',
 };
 
-export const testWebserver = defineProgram({
+export const testWebserver = defineProgram<object, HttpRequest>({
   initialState: () => ({}),
   onStart(process) {
     const flags = readFlags(process, { port: 80 });
     if (flags !== undefined) process.listen(flags.port);
   },
-  onRequest(process, request) {
+  // Other containers may have written to the volumes.
+  onRequest: (process, request) => process.syncFiles(request),
+  onSynced(process, request) {
     const [path = '/'] = request.path.split('?');
     const response = serve(process, path.startsWith('/') ? path : `/${path}`);
     process.respond(request, { ...response, headers: { ...headers, ...response.headers } });

@@ -63,6 +63,13 @@ function wakeParent(self: AppContainerSelf, running: RunningExecutable): void {
   addTask(self, { at: self.monotonic(), kind: 'timer', ...running.parent });
 }
 
+/** Gives SIGTERM to an executable's handler. Returns false if it has none. */
+export function terminateExecutable(kernel: Kernel, { program, name }: RunningExecutable): boolean {
+  const { onSignal } = kernel.programs.load(program) ?? {};
+  onSignal?.(kernel.processOf({ name }), 'SIGTERM');
+  return onSignal !== undefined;
+}
+
 /** Removes an executable with all that it waits for. The requests that it has not answered are reset. */
 export function removeExecutable(kernel: Kernel, { name, held }: RunningExecutable): void {
   const { self } = kernel;

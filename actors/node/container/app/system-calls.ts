@@ -88,6 +88,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   get argv0() {
     return (this.#running?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
   }
+  get isFirstProcess() {
+    return this.#child === undefined;
+  }
   get #running() {
     return this.self.state.executables?.get(this.program.name);
   }
@@ -142,8 +145,8 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
       headers,
       content: body,
     };
-    this.#child?.held?.delete(request.id);
     sendResponse(this, request as ServedRequest, status, payload);
+    if (this.#child?.held?.delete(request.id) && this.#child.isClosing) this.shutDown();
   }
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
     sendResponse(this, request, status, payload);
@@ -271,6 +274,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   kill(running: RunningExecutable) {
     executables.removeExecutable(this, running);
   }
+  terminate(running: RunningExecutable) {
+    return executables.terminateExecutable(this, running);
+  }
   becomeProgram(invocation?: Invocation) {
     becomeProgram(this, invocation);
   }
@@ -279,6 +285,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   shutDown() {
     if (this.#child === undefined) this.self.raise({ type: 'shutdown.begun' });
+    else if (this.#child.held?.size) this.#child.isClosing = true;
     else this.exit(0);
   }
   exit(exitCode: number, reason?: 'OOMKilled') {

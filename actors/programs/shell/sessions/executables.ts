@@ -71,6 +71,7 @@ export function executablesOf(process: ShellHost, session: CommandSession): Imag
         return false;
       },
       isFirstProcess: session.place === 'command',
+      terminate: (running) => process.terminate(running),
       start(invocation, pid) {
         const running = process.spawn(invocation, { session: session.number, pid });
         session.executables = [...(session.executables ?? []), { pid, running }];

@@ -29,3 +29,13 @@ export function containerWeight(requestMilli: number): number {
 export function quotaOfLimit(milli: number): number {
   return Math.max(1, milli / 10);
 }
+
+/** Returns what the file `cpu.max` of a cgroup says about a limit. */
+export function cpuMaxText(milli: number | undefined): string {
+  return `${milli ? Math.round(quotaOfLimit(milli) * 1000) : 'max'} 100000`;
+}
+
+/** Returns what the file `memory.max` says about a limit. The kernel counts whole pages. */
+export function memoryMaxText(bytes: number | undefined): string {
+  return bytes ? `${bytes - (bytes % 4096)}` : 'max';
+}

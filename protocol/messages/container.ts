@@ -55,6 +55,10 @@ export interface NodeSize {
 
 /** Asks the runtime for the counters that a container reads in `/proc` and `/sys/fs/cgroup`. Reply: `node.measured`. */
 export type NodeMeasure = Message<'node.measure', { containerId: string }>;
+/** Asks the kubelet for the cgroups of its pods, for a container that mounts them. Reply: `cgroups.listed`. */
+export type CgroupsList = Message<'cgroups.list', undefined>;
+/** The files with the limits of each pod, by their paths below `/sys/fs/cgroup`. */
+export type CgroupsListed = Message<'cgroups.listed', { files: Readonly<Record<string, string>> }>;
 /** What the container and its node use. */
 export type NodeMeasured = Message<
   'node.measured',

@@ -8,7 +8,7 @@ import type { Service } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { recordEvent } from '../../client-go/event-recorder.ts';
 import { applyChanges, byIndex, byNamespace } from '../../client-go/store.ts';
-import { setNodeGroups } from './control-groups.ts';
+import { listCgroups, setNodeGroups } from './control-groups.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';
 import { recordExceeding } from './eviction/local-storage.ts';
@@ -105,6 +105,7 @@ export const kubelet = defineActor({
       handleMirrorFailure: mirrors.handleMirrorFailure,
       syncMirrors: mirrors.syncMirrors,
       findContainer: server.findContainer,
+      listCgroups,
       requestStats: server.requestStats,
       replyStats: server.replyStats,
       registerPlugin: plugins.registerPlugin,

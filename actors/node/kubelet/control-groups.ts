@@ -3,10 +3,11 @@
  * `burstable` and `besteffort` with the others. Containers have groups of their own below that of their pod.
  */
 
-import { podWeight, quotaOfLimit } from '../../../protocol/kubernetes/cpu-shares.ts';
-import { qosClass } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import { cpuMilli } from '../../../protocol/kubernetes/quantity.ts';
-import type { Pod } from '../../../protocol/objects.ts';
+import { cpuMaxText, memoryMaxText, podWeight, quotaOfLimit } from '../../../protocol/kubernetes/cpu-shares.ts';
+import { podRequests, qosClass, sumPodResources } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { cpuMilli, milliValue, wholeValue } from '../../../protocol/kubernetes/quantity.ts';
+import type { CgroupsList, CgroupsListed } from '../../../protocol/messages/container.ts';
+import type { Container, Pod } from '../../../protocol/objects.ts';
 import type { KubeletSelf } from './state.ts';
 
 /** The cores that the kubelet, the runtime and the system use by themselves, and for each pod. */
@@ -51,4 +52,28 @@ function addToBurstable({ processor, state }: KubeletSelf, milli: number): void 
   if (milli === 0) return;
   state.burstableMilli += milli;
   processor.setGroup('burstable', { parent: 'kubepods', weight: podWeight(state.burstableMilli) });
+}
+
+/** Replies with the limits of each pod's group, under the names that the systemd driver gives them. */
+export function listCgroups(self: KubeletSelf, event: CgroupsList): void {
+  const files: Record<string, string> = {};
+  const maxPids = self.state.input.config['pod-max-pids'];
+  for (const [uid, { pod, holds, allocated }] of self.state.pods) {
+    if (holds === undefined) continue;
+    const spec = allocated ?? pod.spec;
+    const quality = qosClass({ spec });
+    const slice = quality === 'Guaranteed' ? 'kubepods' : `kubepods-${quality.toLowerCase()}`;
+    const folder = `kubepods.slice/${slice === 'kubepods' ? '' : `${slice}.slice/`}${slice}-pod${uid.replaceAll('-', '_')}.slice`;
+    // A pod has a limit if it sets one itself, or if each of its containers does.
+    const [cpu, memory] = ['cpu', 'memory'].map((name) => {
+      const has = ({ resources }: Pick<Container, 'resources'>) => resources?.limits?.[name] !== undefined;
+      const isLimited = has(spec) || [...spec.containers, ...(spec.initContainers ?? [])].every(has);
+      return isLimited ? sumPodResources(spec, 'limits')[name] : undefined;
+    });
+    files[`${folder}/cpu.weight`] = `${podWeight(podRequests({ ...pod, spec }).cpu ?? 0)}`;
+    files[`${folder}/cpu.max`] = cpuMaxText(cpu && milliValue(cpu));
+    files[`${folder}/memory.max`] = memoryMaxText(memory && wholeValue(memory));
+    files[`${folder}/pids.max`] = `${maxPids > 0 ? maxPids : 'max'}`;
+  }
+  self.reply<CgroupsListed>(event, 'cgroups.listed', { files });
 }

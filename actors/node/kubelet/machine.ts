@@ -18,6 +18,7 @@
 import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { CgroupsList } from '../../../protocol/messages/container.ts';
 import type {
   ContainerChanged,
   CriRefused,
@@ -101,6 +102,7 @@ type Event =
   | ManifestPlace
   | ManifestRemove
   | ContainerFind
+  | CgroupsList
   | NodeStats
   | NodeShutdown
   | PluginRegister
@@ -181,6 +183,7 @@ export const machine = setup({
     'handleMirrorFailure',
     'syncMirrors',
     'findContainer',
+    'listCgroups',
     'requestStats',
     'replyStats',
     'registerPlugin',
@@ -256,6 +259,7 @@ export const machine = setup({
     ],
     'runtime.usage': { guard: isAbout('stats'), actions: 'replyStats' },
     'container.find': { actions: 'findContainer' },
+    'cgroups.list': { actions: 'listCgroups' },
     'node.stats': { actions: 'requestStats' },
     'manifest.place': { actions: 'addManifest' },
     'manifest.remove': { actions: 'removeManifest' },

@@ -319,8 +319,8 @@ function roleOf({ initContainers, ephemeralContainers }: PodSpec, name: string):
 /** Handles a report of a container's worker. */
 export function handleContainerReport(self: PodWorkerSelf, event: ContainerReported): void {
   const { state } = self;
-  const { name, stage, status } = event.body;
-  state.reports.set(name, { stage, status });
+  const { name, stage, status, isResizing } = event.body;
+  state.reports.set(name, isResizing ? { stage, status, isResizing } : { stage, status });
   continueResize(self, event.body);
   const container = stage === 'finished' ? containersOf(state.pod).find((one) => one.name === name) : undefined;
   if (container !== undefined && restartsAllAfter(container, status.state?.terminated?.exitCode)) {

@@ -8,6 +8,7 @@ import type { ContainerStatus, PodSpec } from '../../../protocol/objects.ts';
 export interface ContainerReport {
   stage: ContainerStage;
   status: ContainerStatus;
+  isResizing?: true;
 }
 
 /** The progress of a pod. */

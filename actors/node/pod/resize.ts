@@ -35,6 +35,7 @@ export function handleResize(self: PodWorkerSelf, event: PodResize): void {
   }
   if (spec !== undefined) {
     state.resize.inProgress = { type: 'PodResizeInProgress', ...base };
+    state.actuated ??= state.pod.spec.resources;
     state.pod = withResourcesOf(state.pod, spec);
     for (const worker of state.workers.values()) self.send<PodSync>(worker, 'pod.sync', { pod: state.pod });
   }
@@ -55,6 +56,7 @@ export function continueResize(self: PodWorkerSelf, { resizeError }: ContainerRe
   } else if (isResized(self)) {
     const { inProgress, ...rest } = state.resize;
     state.resize = rest;
+    state.actuated = undefined;
     recordPodEvent(self, 'Normal', 'ResizeCompleted', describeResize(state.pod, 'Pod resize completed', generation));
     self.send<PodResized>(state.input.place.kubelet, 'pod.resized', { uid: state.pod.metadata.uid ?? '' });
   }
@@ -63,6 +65,8 @@ export function continueResize(self: PodWorkerSelf, { resizeError }: ContainerRe
 function isResized({ state }: PodWorkerSelf): boolean {
   return containersOf(state.pod).every(({ name, resources = {} }) => {
     const report = state.reports.get(name);
+    // One that is restarted for the resize has its resources when it runs again.
+    if (report?.isResizing && (report.stage === 'running' || report.stage === 'starting')) return false;
     return report?.stage !== 'running' || deepEqual(report.status.resources ?? {}, resources);
   });
 }

@@ -49,7 +49,7 @@ import {
   tellAll,
   tellRunning,
 } from './kernel.ts';
-import { storeCounters } from './kernel-counters.ts';
+import { storeCgroups, storeCounters } from './kernel-counters.ts';
 import * as log from './log.ts';
 import { machine } from './machine.ts';
 import { reportMemoryGrowth, setMemoryGrowth } from './memory.ts';
@@ -87,6 +87,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
+        storeCgroups: inKernel(storeCgroups),
         storeCounters: inKernel(storeCounters),
         measureUsage: cpu.measureUsage,
         replyUsage: inKernel((kernel, event: WithNote<ProcessorMeasured, UsageDescribe | RequestAbandon>) => {

@@ -2,7 +2,9 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
-import type { NodeMeasure, NodeMeasured } from '../../../../protocol/messages/container.ts';
+import type { CgroupsList, CgroupsListed, NodeMeasure, NodeMeasured } from '../../../../protocol/messages/container.ts';
+import { clusterOf, nodeAddress, nodeOf } from '../../../../protocol/subjects.ts';
+import { cgroupMountsOf } from '../../../programs/shell/sessions/counter-reads.ts';
 import { continueProgram, type Kernel } from './kernel.ts';
 import type { AppContainerSelf, CountersNote, KernelCounters, Purpose } from './state.ts';
 
@@ -49,6 +51,25 @@ export function storeCounters(kernel: Kernel, { body, note }: WithNote<NodeMeasu
     (minutes, i) => load + ((last.loads[i] ?? 0) - load) * Math.exp(-ms / (minutes * 60_000)),
   );
   self.state.counters = { ...body, atMs, loads };
+  if (cgroupMountsOf(self.state.input.config).length > 0) {
+    const kubelet = nodeAddress(clusterOf(self.address), nodeOf(self.address) ?? '', 'kubelet');
+    self.request<CgroupsList>(kubelet, 'cgroups.list', undefined, { deadlineMs: 200, note });
+  } else if (note.counters !== undefined) continueProgram(kernel, 'onSynced', note.counters);
+}
+
+/** Stores the files of the node's cgroups under the paths at which the container mounts them. */
+export function storeCgroups(kernel: Kernel, { body, note }: WithNote<CgroupsListed, CountersNote>): void {
+  const { self } = kernel;
+  const files: Record<string, string> = {};
+  for (const { mount, folder } of cgroupMountsOf(self.state.input.config)) {
+    for (const [path, text] of Object.entries(body.files)) {
+      const whole = `/sys/fs/cgroup/${path}`;
+      if (whole.startsWith(`${folder}/`)) files[mount + whole.slice(folder.length)] = text;
+    }
+    const text = `of the node's cgroups, which the container ${self.state.input.config.name} mounts, only the limits of pods are simulated`;
+    reportOmission(self, { name: 'commands', subject: folder, text });
+  }
+  self.state.nodeCgroups = files;
   if (note.counters !== undefined) continueProgram(kernel, 'onSynced', note.counters);
 }
 

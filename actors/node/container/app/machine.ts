@@ -60,7 +60,7 @@ export const machine = setup({
       | container.SignalSend
       | container.UsageDescribe
       | WithNote<container.VolumesListed, VolumesNote | undefined>
-      | WithNote<container.NodeMeasured, CountersNote>
+      | WithNote<container.NodeMeasured | container.CgroupsListed, CountersNote>
       | container.VolumeWrite
       | WithNote<container.VolumeWritten, number | undefined>
       | container.ContainerHang
@@ -103,6 +103,7 @@ export const machine = setup({
     'replyInspected',
     'measureUsage',
     'storeCounters',
+    'storeCgroups',
     'replyUsage',
     'explainWait',
     'beginStartup',
@@ -214,6 +215,7 @@ export const machine = setup({
         'volumes.listed': { actions: 'handleVolumes' },
         'volume.written': { guard: 'isAwaitedWrite', actions: 'confirmWrite' },
         'volume.write': { actions: 'changeMountedFile' },
+        'cgroups.listed': { actions: 'storeCgroups' },
         'node.measured': { actions: 'storeCounters' },
         'usage.describe': { actions: 'measureUsage' },
         'processor.measured': { actions: 'replyUsage' },

@@ -1,6 +1,7 @@
 /** The files of `/proc` and `/sys/fs/cgroup` (cgroup v2) that probes and scripts read. Each is made when it is read. */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import { cpuMaxText, memoryMaxText } from '../../../../protocol/kubernetes/cpu-shares.ts';
 import { sysctlPath } from '../../../../protocol/kubernetes/sysctl-name.ts';
 import type { NodeSize } from '../../../../protocol/messages/container.ts';
 import { commandOf } from '../../../programs/process-plan.ts';
@@ -27,10 +28,7 @@ const coreList = ({ cores }: Source) => (cores > 1 ? `0-${cores - 1}` : '0');
 
 const cgroupFiles: Readonly<Record<string, KernelFile>> = {
   'cgroup.controllers': 'cpuset cpu io memory hugetlb pids',
-  'cpu.max': ({ input }) => {
-    const { quotaMs } = processorGroupOf(input.config.resources);
-    return `${quotaMs === undefined ? 'max' : Math.round(quotaMs * 1000)} 100000`;
-  },
+  'cpu.max': ({ input }) => cpuMaxText(input.config.resources.cpuLimitMilli),
   'cpu.weight': ({ input }) => processorGroupOf(input.config.resources).weight,
   'cpu.stat': ({ counters }) => {
     const { usedMs, periods, throttledPeriods, throttledMs } = counters().cpu;
@@ -44,7 +42,7 @@ const cgroupFiles: Readonly<Record<string, KernelFile>> = {
   'memory.events': 'low 0\nhigh 0\nmax 0\noom 0\noom_kill 0\noom_group_kill 0',
   'memory.high': 'max',
   'memory.low': '0',
-  'memory.max': ({ input }) => inPages(input.config.resources.memoryLimitBytes ?? 0) || 'max',
+  'memory.max': ({ input }) => memoryMaxText(input.config.resources.memoryLimitBytes),
   'memory.min': '0',
   'memory.oom.group': '1',
   'memory.stat': ({ kernel }) => `anon ${inPages(memoryBytes(kernel))}\nfile 0\ninactive_file 0\nactive_file 0`,
@@ -160,7 +158,10 @@ const usualMachine: NodeSize = { cores: 4, memoryBytes: 8 * 2 ** 30 };
 export function readProcFile(kernel: Kernel, path: string): string | undefined {
   const { self } = kernel;
   const { input } = self.state;
-  const file = ownField(input.config.sysctls, path)?.trim().replace(/ +/g, '\t') ?? kernelFiles.get(path);
+  const file =
+    ownField(input.config.sysctls, path)?.trim().replace(/ +/g, '\t') ??
+    ownField(self.state.nodeCgroups, path) ??
+    kernelFiles.get(path);
   if (typeof file !== 'function') return file === undefined ? undefined : `${file}\n`;
   const { cores, memoryBytes } = input.machine ?? usualMachine;
   const made = file({ kernel, input, cores: Math.ceil(cores), memoryBytes, counters: () => countersFor(self, path) });
@@ -170,5 +171,10 @@ export function readProcFile(kernel: Kernel, path: string): string | undefined {
 
 /** Returns the paths of these files. */
 export function procFilePaths({ self }: Kernel): string[] {
-  return [...new Set([...kernelFiles.keys(), ...Object.keys(self.state.input.config.sysctls ?? {})])];
+  return [
+    ...new Set([
+      ...kernelFiles.keys(),
+      ...Object.keys({ ...self.state.input.config.sysctls, ...self.state.nodeCgroups }),
+    ]),
+  ];
 }

@@ -248,9 +248,10 @@ export function exitWhenDue(kernel: Kernel): void {
 
 /** Records the exit of the process. */
 export function recordExit(self: AppContainerSelf, exit: { exitCode: number; reason: string; message: string }): void {
+  const { stdout, stderr } = self.state.openLines ?? {};
   log.closeOpenLines(self);
   logExit(self, exit);
-  const own = terminationMessage(self, exit.exitCode);
+  const own = terminationMessage(self, exit.exitCode, Boolean(stdout || stderr));
   const message = exit.message && own ? `${exit.message}: ${own}` : exit.message || own;
   self.state.ended = { finishedAt: self.now(), ...exit, message };
 }

@@ -219,6 +219,8 @@ export interface AppContainerState {
   delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string } | undefined;
   counters?: KernelCounters;
   countersAskedMs?: number;
+  /** The files of the node's cgroups, if it mounts them, by their paths in the container. */
+  nodeCgroups?: Readonly<Record<string, string>>;
   growth: MemoryGrowth;
   /** The files that the program writes, and whether the disk is too full for them. */
   files: WrittenFiles[] | undefined;

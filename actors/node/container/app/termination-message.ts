@@ -10,8 +10,8 @@ const fileBytesMax = 4096;
 const logLinesMax = 80;
 const logBytesMax = 2048;
 
-/** Returns the message of a container that has just ended. */
-export function terminationMessage(self: AppContainerSelf, exitCode: number): string {
+/** Returns the message of a container that has just ended. `isLineOpen`: its output ended without a newline. */
+export function terminationMessage(self: AppContainerSelf, exitCode: number, isLineOpen: boolean): string {
   const { input, written, startedAt, startedMs } = self.state;
   const { terminationMessagePath = '/dev/termination-log', fallsBackToLogs } = input.config;
   const text = written?.get(terminationMessagePath);
@@ -22,7 +22,7 @@ export function terminationMessage(self: AppContainerSelf, exitCode: number): st
   const untilMs = self.monotonic() - startedMs;
   const lines = composeLog({ config, image: workload, servesFromMs: log.servesFromMs, startedAt, untilMs }, log.lines);
   const last = lines.slice(-logLinesMax).map((line) => `${line.text.slice(-logBytesMax)}\n`);
-  return lastBytes(last.join(''), logBytesMax);
+  return lastBytes(last.join('').slice(0, isLineOpen ? -1 : undefined), logBytesMax);
 }
 
 function lastBytes(text: string, count: number): string {

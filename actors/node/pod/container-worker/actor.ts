@@ -3,6 +3,7 @@
 import { defineActor } from '../../../../protocol/actor.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import type { ContainerBegin, PodSync } from '../../../../protocol/messages/pod-worker.ts';
+import { containerResources } from './config/container-config.ts';
 import * as image from './image.ts';
 import { machine } from './machine.ts';
 import { restoreFiles, updateVolumes } from './mounted-files.ts';
@@ -142,7 +143,7 @@ function begin(self: ContainerWorkerSelf, event: ContainerBegin): void {
 function handlePodSync(self: ContainerWorkerSelf, event: PodSync): void {
   const { state } = self;
   const before = specOf(state);
-  const ofPod = state.pod.spec.resources;
+  const ofPod = state.pod.spec;
   state.pod = event.body.pod;
   const now = specOf(state);
   // The image is part of the kubelet's GetBackoffKey, so a new one does not wait for the back-off of the old one.
@@ -150,14 +151,18 @@ function handlePodSync(self: ContainerWorkerSelf, event: PodSync): void {
     state.crash = undefined;
     self.raise({ type: 'move.start' });
   }
+  const isResized =
+    !deepEqual(before.resources, now.resources) || !deepEqual(ofPod.resources, state.pod.spec.resources);
+  // A container that is being created has the old resources, and gets the new ones when it runs.
+  if (isResized) state.isResizing = true;
   if (state.latest?.state !== 'running') return;
   const { name } = state.input;
   if (before.image !== now.image) {
     run.requestKill(self, run.describeKill(self, `Container ${name} definition changed`));
-  } else if (!deepEqual(before.resources, now.resources) || !deepEqual(ofPod, state.pod.spec.resources)) {
+  } else if (isResized) {
     state.actuated ??= before.resources ?? {};
     repeatReport(self);
-    if (resources.needsRestart(now, before.resources))
+    if (resources.needsRestart(now, containerResources(now, state.pod.spec), containerResources(before, ofPod)))
       run.requestKill(self, `Container ${name} resize requires restart`);
     else self.raise({ type: 'resources.changed' });
   }

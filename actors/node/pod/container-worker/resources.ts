@@ -1,7 +1,7 @@
 /** The worker's steps to give a running container the resources that its pod was resized to. */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
-import type { ContainerUpdate, CriRefused } from '../../../../protocol/messages/cri.ts';
+import type { ContainerResources, ContainerUpdate, CriRefused } from '../../../../protocol/messages/cri.ts';
 import type { ContainerReported } from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import type { Container } from '../../../../protocol/objects.ts';
@@ -10,18 +10,21 @@ import { containerResources } from './config/container-config.ts';
 import { repeatReport } from './runtime-status.ts';
 import { type ContainerWorkerSelf, runtimeCall, specOf } from './state.ts';
 
-type Resources = Container['resources'];
-
-/** Returns whether a change needs a restart, by the resize policy of each resource that has changed. */
-export function needsRestart({ resizePolicy = [], resources }: Container, before: Resources): boolean {
+/** Returns whether a change needs a restart, by the resize policy of each resource whose amounts have changed. */
+export function needsRestart(
+  { resizePolicy = [] }: Container,
+  now: ContainerResources,
+  before: ContainerResources,
+): boolean {
   return resizePolicy.some(
     ({ resourceName, restartPolicy }) =>
       restartPolicy === 'RestartContainer' &&
-      (['requests', 'limits'] as const).some(
-        (field) => resources?.[field]?.[resourceName] !== before?.[field]?.[resourceName],
-      ),
+      (resourceName === 'cpu' ? cpuFields : memoryFields).some((field) => now[field] !== before[field]),
   );
 }
+
+const cpuFields = ['cpuRequestMilli', 'cpuLimitMilli'] as const;
+const memoryFields = ['memoryRequestBytes', 'memoryLimitBytes'] as const;
 
 /** Requests the new limits from the runtime. */
 export function requestUpdate(self: ContainerWorkerSelf): void {
@@ -38,6 +41,7 @@ export function requestUpdate(self: ContainerWorkerSelf): void {
 export function finishUpdate(self: ContainerWorkerSelf): void {
   self.state.updating = undefined;
   self.state.actuated = undefined;
+  self.state.isResizing = false;
   // The pod's worker waits for this report, even if nothing in it has changed.
   self.state.told = undefined;
   repeatReport(self);
@@ -57,7 +61,8 @@ export function handleUpdateFailure(self: ContainerWorkerSelf, event: CriRefused
   });
 }
 
-/** Returns whether an adopted container still has to get resources that an earlier kubelet has allocated. */
+/** Returns whether a container still has to get resources that were allocated while it started, or by an earlier kubelet. */
 export function isUpdateOwed({ state }: ContainerWorkerSelf): boolean {
+  if (state.isResizing) return true;
   return state.actuated !== undefined && !deepEqual(state.actuated, specOf(state).resources ?? {});
 }

@@ -108,9 +108,12 @@ export function removeUnused(self: ContainerWorkerSelf, event: { body: { contain
 export function reportToPod(self: ContainerWorkerSelf, _event: unknown, { stage }: { stage: ContainerStage }): void {
   const { state } = self;
   const status = containerStatus(factsOf(state));
-  if (state.told?.stage === stage && deepEqual(state.told.status, status)) return;
-  state.told = { stage, status };
-  self.send<ContainerReported>(self.parent, 'container.reported', { name: state.input.name, stage, status });
+  const { told, isResizing = false } = state;
+  if (told?.stage === stage && isResizing === (told.isResizing ?? false) && deepEqual(told.status, status)) return;
+  state.told = isResizing ? { stage, status, isResizing } : { stage, status };
+  const body: ContainerReported['body'] = { name: state.input.name, stage, status };
+  if (isResizing) body.isResizing = true;
+  self.send<ContainerReported>(self.parent, 'container.reported', body);
 }
 
 /** Reports the status again, with the last reported stage. */

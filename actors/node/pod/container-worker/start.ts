@@ -232,6 +232,7 @@ export function requestCreate(self: ContainerWorkerSelf): void {
   if (typeof workload === 'object') container.workload = workload;
   if (state.input.role === 'init') container.isInit = true;
   else if (state.input.role === 'main' && isTask(state.pod, spec)) container.isTask = true;
+  if (state.isResizing) state.isResizing = false;
   const body = { sandboxId: state.sandboxId, container };
   self.request<ContainerCreate>(state.input.place.runtime, 'container.create', body, runtimeCall);
 }

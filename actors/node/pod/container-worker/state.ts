@@ -85,6 +85,8 @@ export interface ContainerWorkerState {
   /** The resources that the container still has during a resize, and the request that changes them. */
   actuated: Container['resources'];
   updating: number | undefined;
+  /** Whether it still has to get new resources, its own or its pod's. */
+  isResizing?: boolean;
   kill: PendingKill | undefined;
   /** When SIGKILL is due, in ms on the monotonic clock. */
   killAt: number;
@@ -95,7 +97,7 @@ export interface ContainerWorkerState {
   flows: number;
   /** A random number in [0, 1), drawn after a failed start, that spreads the next attempts. */
   jitter: number;
-  told: { stage: ContainerStage; status: ContainerStatus } | undefined;
+  told: { stage: ContainerStage; status: ContainerStatus; isResizing?: true } | undefined;
 }
 
 /** kubelet's --runtime-request-timeout of 2 min. Within it requests are repeated, in case a message was lost. */

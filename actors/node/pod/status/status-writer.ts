@@ -31,6 +31,7 @@ export function refreshStatus(self: PodWorkerSelf): void {
           end: state.end,
           qosClass: input.source === 'static' ? qosClass(pod) : undefined,
           resize: state.resize,
+          actuated: state.actuated,
           isRestartingAll: state.isRestartingAll,
           ...(state.devices !== undefined || state.claims !== undefined
             ? { devices: deviceStatuses(pod, state.devices, state.claims?.prepared) }

@@ -28,6 +28,7 @@ export interface StatusFacts {
   end: TerminationStatus | undefined;
   qosClass: string | undefined;
   resize: ResizeConditions;
+  actuated?: Pod['spec']['resources'];
   isRestartingAll: boolean;
   /** The health of the containers' devices, if they have any. */
   devices?: ReadonlyMap<string, readonly DeviceStatus[]>;
@@ -73,7 +74,7 @@ export function composeStatus(facts: StatusFacts): PodStatus {
   const ephemeral = statusesOf(facts, 'ephemeralContainers');
   if (ephemeral.length > 0) composed.ephemeralContainerStatuses = isTerminal ? ephemeral.map(asEnded) : ephemeral;
   if (pod.spec.resources !== undefined) {
-    composed.resources = pod.spec.resources;
+    composed.resources = facts.actuated ?? pod.spec.resources;
     if (pod.spec.resources.requests !== undefined) composed.allocatedResources = pod.spec.resources.requests;
   }
   if (facts.qosClass !== undefined) composed.qosClass = facts.qosClass;

@@ -8,7 +8,7 @@ import { type FieldError, forbidden, invalid } from '../../../field-errors.ts';
 import { withMeta } from '../../../meta.ts';
 import { validateMetaUpdate } from '../../../validation/metadata.ts';
 import { isMirror } from './pod-facts.ts';
-import { isSidecar, qosClass } from './pod-resources.ts';
+import { qosClass } from './pod-resources.ts';
 import { validatePodSpec } from './pod-spec-validation.ts';
 
 const lists = ['containers', 'initContainers'] as const;
@@ -47,33 +47,27 @@ export function validateResize(pod: Pod, old: Pod): FieldError[] {
   if (quality !== before) {
     errors.push(invalid('spec', quality, 'Pod QOS Class may not change as a result of resizing'));
   }
+  errors.push(...validateAmounts(pod.spec, old.spec, 'spec.resources', 'pod-level '));
   for (const list of lists) {
     const [now, then] = [pod.spec[list] ?? [], old.spec[list] ?? []];
     if (now.length !== then.length || now.some(({ name }, i) => name !== then[i]?.name)) {
       return [...errors, forbidden('spec', 'only cpu and memory resources are mutable')];
     }
-    errors.push(...now.flatMap((one, i) => validateChange(one, then[i] ?? one, list, `spec.${list}[${i}].resources`)));
+    errors.push(...now.flatMap((one, i) => validateAmounts(one, then[i] ?? one, `spec.${list}[${i}].resources`, '')));
   }
   return errors;
 }
 
-function validateChange(
-  container: core.Container,
-  old: core.Container,
-  list: (typeof lists)[number],
-  path: string,
-): FieldError[] {
-  if (deepEqual(container, old)) return [];
-  if (list === 'initContainers' && !isSidecar(old)) {
-    return [forbidden('spec', 'resources for non-sidecar init containers are immutable')];
-  }
+type Resourced = Pick<core.Container, 'resources'>;
+
+function validateAmounts(owner: Resourced, old: Resourced, path: string, level: '' | 'pod-level '): FieldError[] {
   return (['requests', 'limits'] as const).flatMap((field) => {
-    const [now, before] = [container.resources?.[field] ?? {}, old.resources?.[field] ?? {}];
+    const [now, before] = [owner.resources?.[field] ?? {}, old.resources?.[field] ?? {}];
     const removed = Object.keys(before).some((name) => ownField(now, name) === undefined);
-    const errors = removed ? [forbidden(`${path}.${field}`, `resource ${field} cannot be removed`)] : [];
+    const errors = removed ? [forbidden(`${path}.${field}`, `${level}resource ${field} cannot be removed`)] : [];
     const others = Object.keys({ ...now, ...before }).filter((name) => name !== 'cpu' && name !== 'memory');
     if (others.every((name) => ownField(now, name) === before[name])) return errors;
-    return [...errors, forbidden('spec', 'only cpu and memory resources are mutable')];
+    return [...errors, forbidden('spec', `only cpu and memory resources are mutable${level && ' at pod-level'}`)];
   });
 }
 

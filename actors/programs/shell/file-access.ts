@@ -1,6 +1,6 @@
 /** Files as simulated programs see them. Of a large file only the size is kept, and it reads as zeros. */
 
-import { type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
+import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
@@ -48,11 +48,18 @@ export function resolvePath({ cwd, proc }: PathContext, path: string): string {
   return `/${names.join('/')}`;
 }
 
-/** Returns a file's content. */
+/** Lets the process wait for a token that is read for the first time. @throws blocked */
+function awaitFile(run: PathContext, absolutePath: string): string {
+  if (!run.environment.awaitsFile?.(absolutePath)) return absolutePath;
+  run.proc.wait = { for: 'time', untilMs: run.environment.nowMs + 5 };
+  throw blocked;
+}
+
+/** Returns a file's content. @throws blocked */
 export function readFile(run: PathContext, path: string): string | undefined {
   spend(run, 2 + path.length / 50);
   run.proc.changes++;
-  return run.environment.readFile(resolvePath(run, path));
+  return run.environment.readFile(awaitFile(run, resolvePath(run, path)));
 }
 
 /** Opens a file for reading. */
@@ -100,11 +107,11 @@ export function listFiles(run: ProcessTurn): readonly string[] {
 const unknownFolders = /^\/(proc|sys|dev|app|bin|etc|lib|lib64|opt|sbin|srv|usr)\//;
 
 /** Notes a file that was not found, if a real container may have it. */
-export function noteMissingFile(run: PathContext, path: string): void {
+export function noteMissingFile(run: PathContext, path: string, taken: 'fails' | 'succeeds' = 'fails'): void {
   const { hasUnknownFiles, pathInVolume } = run.environment;
   const absolutePath = resolvePath(run, path);
   const isOfImage = unknownFolders.test(absolutePath) && pathInVolume?.(absolutePath) === undefined;
-  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
+  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, taken);
 }
 
 /** Returns BusyBox's message for a missing file or a directory. */

@@ -85,3 +85,12 @@ test('a probe can read the status of the first process', () => {
     'test -f /proc/1/status && grep -q sleep /proc/1/cmdline && cat /proc/1/comm && grep State /proc/1/status';
   expect(exec(sh(probe)).body).toMatchObject({ exitCode: 0, output: 'sleep\nState:\tS (sleeping)\n' });
 });
+
+test('without the programs of images, as in a browser, agnhost is a plain server and says so', () => {
+  const { world, containerId, reports } = start({
+    image: 'registry.k8s.io/e2e-test-images/agnhost',
+    args: ['netexec'],
+  });
+  expect(reports).toEqual(['command serves agnhost']);
+  expect(world.containerStatus(containerId).state).toBe('running');
+});

@@ -197,6 +197,8 @@ export interface ContainerProgram {
   replies?: readonly PathReply[];
   /** The answers of commands that are not simulated, or that the image has replaced. The first match counts. */
   commands?: readonly CommandReply[];
+  /** The `USER` of the image: `0`, `1000:1000`, `nobody`. Without it, only a `runAsUser` is held to permissions. */
+  user?: string;
   /** The text files of the image, by absolute path. */
   files?: Readonly<Record<string, string>>;
   /**

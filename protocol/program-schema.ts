@@ -251,6 +251,10 @@ export const programSchema = object('What the program in an image does; everythi
     enum: ['glibc', 'musl'],
     description: "Whose rules its DNS lookups follow; by default musl's if the image's name has alpine or musl.",
   },
+  user: {
+    type: 'string',
+    description: 'The USER of the image, such as "0", "1000:1000" or "nobody".',
+  },
   keepsToken: {
     type: 'boolean',
     description: 'Whether it reads the token of its service account only at its start, so that it can expire.',

@@ -12,6 +12,7 @@ import type { InformerChanged, InformerInput } from '../../protocol/messages/inf
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
 import type { AttachRun, LogLine } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
+import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
 import type { ApiRequest, CallResult, Handlers, HttpRequest, Process, Timer } from './program.ts';
 
@@ -117,8 +118,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   /** Ends the process if it is over its memory limit. Returns whether it is. */
   enforceMemoryLimit(): boolean;
 
-  /** Returns false if there is no room for the text, so that only its size is kept. @throws ScriptLimitError */
-  writeFile(path: string, text: string | undefined): boolean;
+  /** Returns the container's files with all system calls, for this step. A write may throw a ScriptLimitError. */
+  fileSystem(): FileSystem;
   /** Sends written files to their volumes. A large one that was just sent waits, unless `isFinal`. */
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */

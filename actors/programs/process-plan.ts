@@ -140,7 +140,7 @@ function declaredPorts({ ports }: ContainerConfig, { defaultPorts = [] }: Contai
 }
 
 /** The fields that say nothing about how long a program runs. */
-const besides: ReadonlySet<string> = new Set(['applies', 'commands', 'files', 'says']);
+const besides: ReadonlySet<string> = new Set(['applies', 'commands', 'files', 'says', 'user']);
 
 /** Returns the ms after which a program ends that has no time of its own. A task ends only if its program is unknown. */
 function defaultEndMs(config: ContainerConfig, workload: ContainerProgram, startupMs: number): number {

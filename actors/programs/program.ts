@@ -70,6 +70,52 @@ export interface Timer {
   readonly at: number;
 }
 
+/** Who a process runs as. */
+export interface ProcessUser {
+  readonly uid: number;
+  readonly gid: number;
+  /** All its groups, the first of which is `gid`. */
+  readonly groups: readonly number[];
+  /** Its effective capabilities, such as `CHOWN`. Only root has any. */
+  readonly capabilities: readonly string[];
+  /** Whether a setuid program gains privileges: `allowPrivilegeEscalation`. */
+  readonly canEscalate: boolean;
+}
+
+/** What is at a path. */
+export interface FileStatus {
+  readonly type: 'file' | 'directory' | 'device';
+  /** With the setuid, setgid and sticky bits: `0o1777`. */
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly size: number;
+  /** When it was last written, in ms since the Unix epoch. */
+  readonly modifiedMs: number;
+}
+
+/** A mounted file system. */
+export interface MountStatus {
+  readonly path: string;
+  /** As `mount` shows it: `overlay`, `ext4`, `tmpfs`. */
+  readonly type: string;
+  readonly isReadOnly: boolean;
+}
+
+/** Why Linux refuses something with a file. */
+export type FileError =
+  | 'Permission denied'
+  | 'Operation not permitted'
+  | 'Read-only file system'
+  | 'No such file or directory'
+  | 'File exists'
+  | 'Is a directory'
+  | 'Not a directory'
+  | 'Directory not empty'
+  | 'Device or resource busy'
+  | 'Invalid argument'
+  | 'Too many levels of symbolic links';
+
 /**
  * What a program can see and do. No method waits: one that starts something takes a `note`, which is plain data, and
  * the note comes back to a handler with the result.
@@ -83,6 +129,7 @@ export interface Process<State = unknown, Note = unknown> {
   readonly hostname: string;
   readonly namespace: string;
   readonly ip: string;
+  readonly user: ProcessUser;
 
   /** Returns ms since the Unix epoch on the node's clock, which a fault can set. */
   now(): number;
@@ -108,10 +155,16 @@ export interface Process<State = unknown, Note = unknown> {
   /** Uses CPU time on one thread, which takes longer under a CPU limit or on a busy node. `onComputed` gets the note. */
   compute(cpuMs: number, note: Note): void;
 
-  /** Returns the text of a file, or undefined if there is none. */
+  /** Returns the text of a file, or undefined if there is none that the user may read. */
   readFile(path: string): string | undefined;
-  /** Writes a file, or removes it if the text is undefined. */
-  writeFile(path: string, text: string | undefined): void;
+  /** Writes a file with its directories, or removes it if the text is undefined. Returns why that is refused, if it is. */
+  writeFile(path: string, text: string | undefined): FileError | undefined;
+  /** Returns what is at a path, after following links, or undefined if there is nothing. */
+  stat(path: string): FileStatus | undefined;
+  /** Changes the mode of a file. Returns why that is refused, if it is. */
+  chmod(path: string, mode: number): FileError | undefined;
+  /** Returns the mount that has a path. */
+  mountOf(path: string): MountStatus;
   /** Returns the paths of all files. */
   listFiles(): readonly string[];
   /** Waits until the volumes have all earlier writes, and fetches what others wrote to them. `onSynced` gets the note. */

@@ -173,6 +173,8 @@ export type VolumeWrite = Message<
     volume: string;
     path: string;
     content?: string;
+    /** Its type, mode and owner. A directory or a link has these, and no content. */
+    attributes?: string;
     /** A folder of the node confirms the write only when its disk has it, as `fsync` does. */
     isSynced?: true;
   }

@@ -59,6 +59,43 @@ export interface StorageLimits {
   memoryVolumes?: Readonly<Record<string, number>>;
 }
 
+/** What the security contexts of a container and its pod say, where it is not the default. */
+export interface ContainerSecurity {
+  runAsUser?: number;
+  runAsGroup?: number;
+  /** `fsGroup` and `supplementalGroups`. With `isStrict`, the user's groups in the image are not added. */
+  groups?: readonly number[];
+  isStrict?: boolean;
+  isNonRoot?: boolean;
+  isRootReadOnly?: boolean;
+  isPrivileged?: boolean;
+  noNewPrivileges?: boolean;
+  capabilities?: { readonly add?: readonly string[]; readonly drop?: readonly string[] };
+  /** The type of its seccomp profile. */
+  seccomp?: string;
+}
+
+/** Where a container has the token of its service account. */
+export const tokenFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** How a volume is mounted. By default it is a directory to which everybody may write, as an `emptyDir` is. */
+export interface Mount {
+  /**
+   * `config`: the kubelet writes its files, and `secret`: it does so in memory. `disk`: a file system that belongs to
+   * root. `shared`: it has files and permissions that are not known, as a directory of the node has.
+   */
+  kind?: 'config' | 'secret' | 'disk' | 'shared';
+  isReadOnly?: boolean;
+  subPath?: string;
+  /** The group that owns its files. */
+  fsGroup?: number;
+  /** The mode of the kubelet's files, and those that differ, by their path in the volume. */
+  defaultMode?: number;
+  items?: Readonly<Record<string, { readonly mode: number; readonly uid?: number }>>;
+  /** It is a file, which has this content until somebody writes it. */
+  file?: string;
+}
+
 /** The configuration of a container. */
 export interface ContainerConfig {
   name: string;
@@ -86,6 +123,10 @@ export interface ContainerConfig {
    */
   files?: Readonly<Record<string, string>>;
   volumes?: Readonly<Record<string, string>>;
+  /** The options of mounts, by mount path. A token's mount has none, unless it has a mode or an owner. */
+  mounts?: Readonly<Record<string, Mount>>;
+  security?: ContainerSecurity;
+  workingDir?: string;
   /** Volumes that are images, by mount path. */
   imageVolumes?: Readonly<Record<string, ImageMount>>;
   /** The process reads the input of attached clients. With `stdinOnce`, only until the first client disconnects. */
@@ -125,6 +166,8 @@ export interface RuntimeContainerStatus {
   /** `Completed`, `Error`, `OOMKilled`, `ContainerCannotRun`...; empty while it has not exited. */
   reason: string;
   message: string;
+  /** Who it runs as, unless that is root without any other group. */
+  user?: { uid: number; gid: number; supplementalGroups: number[] };
 }
 
 /**
@@ -158,7 +201,7 @@ export type ImagePulled = Message<'image.pulled', { image: string; imageId: stri
 
 /** Creates a container in a sandbox (CreateContainer). Reply: `container.created` or `cri.refused`. */
 export type ContainerCreate = Message<'container.create', { sandboxId: string; container: ContainerConfig }>;
-export type ContainerCreated = Message<'container.created', { containerId: string }>;
+export type ContainerCreated = Message<'container.created', Pick<RuntimeContainerStatus, 'containerId' | 'user'>>;
 /** Starts a created container (StartContainer). Reply: `container.started` or `cri.refused`. */
 export type ContainerStart = Message<'container.start', { containerId: string }>;
 export type ContainerStarted = Message<'container.started', { containerId: string; startedAt: number }>;

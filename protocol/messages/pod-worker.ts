@@ -1,6 +1,7 @@
 /** Messages inside a kubelet's process: between the kubelet, the workers of pods, and the workers of containers. */
 
 import type { Message } from '../message.ts';
+import type { Mount } from './cri.ts';
 import type { ContainerStatus, KubernetesEvent, Pod, PodCondition, PodSpec } from '../objects.ts';
 import type { DnsSettings, RuntimeCondition, RuntimeContainerStatus, SandboxStatus } from './cri.ts';
 import type { DeviceEdits } from './device-plugin.ts';
@@ -131,7 +132,9 @@ export type ServiceVariables = Message<
 export type ServiceVariablesGiven = Message<'variables.given', { variables: Readonly<Record<string, string>> }>;
 
 /** The content of a volume: files by relative path, the name of writable storage, or an image. */
-export type VolumeContent = { files: Readonly<Record<string, string>> } | { writable: string } | { image: string };
+export type VolumeContent = ({ files: Readonly<Record<string, string>> } | { writable: string } | { image: string }) & {
+  mount?: Mount;
+};
 
 /** Starts a container in this sandbox, or lets it continue. */
 export type ContainerBegin = Message<

@@ -98,9 +98,16 @@ export function applyWrite(files: VolumeFiles, disk: Disk, file: string, { from,
   disk.sync();
 }
 
-function changeFile(volumes: MutableVolumes, { volume, path, content }: LoggedWrite): void {
+function changeFile(volumes: MutableVolumes, { volume, path, content, attributes }: LoggedWrite): void {
   const files = ownField(volumes, volume) ?? {};
   volumes[volume] = files;
   if (content === undefined) delete files[path];
   else setField(files, path, content);
+  if (attributes === undefined) delete files[attributesKey(path)];
+  else files[attributesKey(path)] = attributes;
+}
+
+/** Returns the key under which the attributes of a path are kept among the files. No file can have that name. */
+export function attributesKey(path: string): string {
+  return path === '' || path === '/' ? `${path}\0` : `${path}/\0`;
 }

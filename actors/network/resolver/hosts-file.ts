@@ -22,6 +22,11 @@ export function writeHostsFile(hostname: string, ip: string, names: PodNames = {
   return `${text}\n# Entries added by HostAliases.\n${aliases.join('')}`;
 }
 
+/** Returns the file of a node. */
+export function writeNodeHostsFile(node: string, ip: string): string {
+  return `${local}${ip}\t${node}\n`;
+}
+
 /** Returns the IPv4 addresses by name. */
 export function parseHostsFile(text: string): Map<string, string[]> {
   const addresses = new Map<string, string[]>();

@@ -12,6 +12,7 @@ import type {
   RuntimeContainerStatus,
 } from '../../../protocol/messages/cri.ts';
 import { clusterOf, containerAddress } from '../../../protocol/subjects.ts';
+import { containerUser, findRootError } from '../../programs/files/users.ts';
 import { processorGroupOf } from '../container/processor-group.ts';
 import { forgetContainer } from './container-end.ts';
 import { findContainerRecord, refuseCall, setStatus, writeContainerRecord } from './container-records.ts';
@@ -36,20 +37,27 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
     return;
   }
   const existing = findExisting(self, sandbox, config.name, config.attempt);
+  const rootError = image && findRootError(config, image.workload);
   if (existing?.record.config.attempt === config.attempt) {
     if (existing.createAskers.length > 0) existing.createAskers.push(event);
-    else self.reply<ContainerCreated>(event, 'container.created', { containerId: existing.record.status.containerId });
+    else self.reply<ContainerCreated>(event, 'container.created', createdOf(existing));
   } else if (existing !== undefined && !isAbandoned(existing)) {
     refuseCall(self, event, 'CreateContainerError', reservedMessage(existing));
   } else if (image === undefined) {
     const message = `rpc error: code = NotFound desc = failed to get image from containerd: image "${config.image}": not found`;
     refuseCall(self, event, 'CreateContainerError', message);
+  } else if (rootError !== undefined) {
+    refuseCall(self, event, 'CreateContainerConfigError', rootError);
   } else if (isDiskFull(self, 'imagefs')) {
     refuseCall(self, event, 'CreateContainerError', fullDiskMessage('container', makeId(self)));
   } else if (isFirstRequest(self, event)) {
     if (existing !== undefined) forgetContainer(self, existing);
     const { podUid } = sandbox.record.config;
     const status = newStatus(self, event.body, podUid, image.imageId);
+    if (config.security !== undefined || ((config.workload?.user ?? image.workload.user) ?? '0') !== '0') {
+      const { uid, gid, groups } = containerUser(config, image.workload);
+      status.user = { uid, gid, supplementalGroups: [...groups] };
+    }
     const container: RuntimeContainer = {
       record: { config, workload: image.workload, status },
       address: containerAddress(clusterOf(self.address), self.state.input.node, podUid, config.name),
@@ -66,6 +74,11 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
     writeContainerRecord(self, container);
     self.disk.sync({ created: status.containerId });
   }
+}
+
+function createdOf({ record: { status } }: RuntimeContainer): ContainerCreated['body'] {
+  const { containerId, user } = status;
+  return user === undefined ? { containerId } : { containerId, user };
 }
 
 /** Returns the container of that name and attempt, or one of that name whose process still exists. */
@@ -147,7 +160,7 @@ export function finishCreate(self: RuntimeSelf, id: string): void {
   self.processor.setGroup(id, { parent: sandbox.record.config.podUid, ...processorGroupOf(config.resources) });
   self.spawn(container.address, 'container', input, { detached: true });
   for (const requester of container.createAskers) {
-    self.reply<ContainerCreated>(requester, 'container.created', { containerId: id });
+    self.reply<ContainerCreated>(requester, 'container.created', createdOf(container));
   }
   container.createAskers = [];
   notifyContainer(self, container);

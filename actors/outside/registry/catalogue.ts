@@ -11,7 +11,8 @@ import {
 import type { ImageLayer } from '../../../protocol/messages/registry.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
 import { wellKnownImages } from '../../programs/catalogue.ts';
-import { describingRepository } from '../../programs/mirrors.ts';
+import { userOfImage } from '../../programs/files/image-users.ts';
+import { describingRepository, originalRepository } from '../../programs/mirrors.ts';
 
 /**
  * The catalogue as nodes get it. The kubelet knows the usual ports of these images, and gives each to one container of a
@@ -19,12 +20,20 @@ import { describingRepository } from '../../programs/mirrors.ts';
  */
 const catalogue: readonly RegistryImage[] = wellKnownImages.map((entry) => {
   const { defaultPorts, ...workload } = entry.workload ?? {};
-  return entry.workload === undefined ? entry : { ...entry, workload };
+  const user = workload.user ?? userOfImage(entry.image);
+  if (user !== undefined) workload.user = user;
+  return entry.workload === undefined && user === undefined ? entry : { ...entry, workload };
 });
 
 /** Returns an image. A reference without an entry exists too, and serves on the container's declared ports. */
 export function findImage(images: readonly RegistryImage[], image: string): RegistryImage {
-  return findEntry(images, image) ?? findEntry(catalogue, describingRepository(image)) ?? { image };
+  const repository = describingRepository(image);
+  const known = findEntry(catalogue, repository);
+  // Bitnami's builds behave like the originals, but do not run as root.
+  const isRebuilt = known !== undefined && repository !== originalRepository(image);
+  return (
+    findEntry(images, image) ?? (isRebuilt ? { ...known, workload: { ...known.workload, user: '1001' } } : known) ?? { image }
+  );
 }
 
 /** Returns the most exact entry: a full reference, then a repository, then a pattern. Among equals the first wins. */

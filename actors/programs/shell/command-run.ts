@@ -2,6 +2,7 @@
 
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
+import type { FileSystem } from '../files/file-system.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
 
@@ -28,16 +29,7 @@ export interface ShellEnvironment {
   /** The time in ms, on the monotonic clock and since the epoch. */
   readonly nowMs: number;
   readonly dateMs: number;
-  /** Returns a file's content, or undefined if it does not exist. */
-  readonly readFile: (path: string) => string | undefined;
-  /** Writes a file, or removes it. Returns false if only its size is kept. @throws ScriptLimitError */
-  readonly writeFile: (path: string, content: string | undefined) => boolean;
-  /** Adds text to the end of a file, in the same way. */
-  readonly appendFile: (path: string, text: string) => boolean;
-  /** Returns the paths of all files. */
-  readonly listFiles: () => readonly string[];
-  /** Returns the path in its volume of a file that is in one. The image has nothing there. */
-  readonly pathInVolume?: (path: string) => string | undefined;
+  readonly files: FileSystem;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
   readonly memoryBytes?: number;
   readonly hasTty?: boolean;

@@ -116,9 +116,9 @@ describe('a simulated command', () => {
   });
 
   test('copies a program out of its image, as init containers do', () => {
-    const inVolume = (path: string) => /^\/(?:usr\/share\/data|volume)\/?(.*)$/.exec(path)?.[1];
+    const config = { volumes: { '/usr/share/data': 'data', '/volume': 'volume', '/shared': 'shared' } };
     const copied = { atMs: 0, path: '/shared/tool', content: '' };
-    const environment = { ...surroundings, pathInVolume: inVolume, listFiles: () => Object.keys(files) };
+    const environment = { ...surroundings, config, listFiles: () => Object.keys(files) };
     const copy = (...args: string[]) => simulateCommand(['/bin/cp', ...args], environment);
     expect(copy('-n', '/usr/local/bin/tool', '/shared/tool')).toMatchObject({ exitCode: 0, effects: [copied] });
     expect(copy('/tool', '/etc/greeting', '/shared/').effects.map(({ path }) => path)).toEqual([

@@ -1,37 +1,16 @@
-/** Files as simulated programs see them. Of a large file only the size is kept, and it reads as zeros. */
+/** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
+import { type FileSystem, missing } from '../files/file-system.ts';
+import { isSizeOnly, sizeOfContent } from '../files/file-content.ts';
+import type { Inode } from '../files/inodes.ts';
+import type { FileError } from '../program.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
-/** The most bytes that a program reads or writes at once, and that a pipe takes until its writer waits. As in Linux. */
-export const pieceBytes = 65_536;
-/** A piece of zeros. All readers share it. */
-export const zeroPiece = '\0'.repeat(pieceBytes);
-const sizeMark = '\0size=';
+export { pieceBytes, sizeOfContent, zeroPiece, zeros } from '../files/file-content.ts';
+
 const pathBytesMax = 4096;
-
-/** Returns the content of a file with only zeros. */
-export function zeros(bytes: number): string {
-  return bytes <= pieceBytes ? zeroPiece.slice(0, bytes) : `${sizeMark}${bytes}`;
-}
-
-/** Returns whether only the size of a file is kept. */
-export function isSizeOnly(content: string): boolean {
-  // Looking into a long text that was appended to would copy it.
-  return content.length < 40 && content.startsWith(sizeMark);
-}
-
-/** Returns the size of a file's content. */
-export function sizeOfContent(content: string): number {
-  return isSizeOnly(content) ? Number(content.slice(sizeMark.length)) : content.length;
-}
-
-/** Returns a file's content with more text at its end. Many zeros in a row are only counted. */
-export function appendContent(content: string, text: string): string {
-  const areZeros = text === zeroPiece && zeroPiece.startsWith(content);
-  return areZeros || isSizeOnly(content) ? zeros(sizeOfContent(content) + text.length) : content + text;
-}
 
 /** Where a path is looked up: in the folder of a program, or else in that of its shell. */
 type PathContext = ProcessTurn & Partial<Pick<CommandRun, 'cwd'>>;
@@ -48,11 +27,41 @@ export function resolvePath({ cwd, proc }: PathContext, path: string): string {
   return `/${names.join('/')}`;
 }
 
-/** Returns a file's content. */
-export function readFile(run: PathContext, path: string): string | undefined {
-  spend(run, 2 + path.length / 50);
+/** Makes a system call with the absolute form of a path. It counts the work, and notes what the call has assumed. */
+export function callFiles<Result>(
+  run: PathContext,
+  path: string,
+  call: (files: FileSystem, absolutePath: string) => Result,
+  work = 2 + path.length / 50,
+): Result {
+  const { files } = run.environment;
+  spend(run, work);
   run.proc.changes++;
-  return run.environment.readFile(resolvePath(run, path));
+  files.listedCount = 0;
+  const result = call(files, resolvePath(run, path));
+  for (const what of files.assumed.splice(0)) noteNotRun(run, what, 'succeeds');
+  spend(run, files.listedCount / 4, 0);
+  return result;
+}
+
+/** Returns a file's content, if the user may read it. */
+export function readFile(run: PathContext, path: string): string | undefined {
+  return callFiles(run, path, (files, whole) => files.read(whole));
+}
+
+/** Returns what is at a path. With `isLink`, a link is not followed. */
+export function statFile(run: PathContext, path: string, isLink = false): Inode | undefined {
+  return callFiles(run, path, (files, whole) => files.find(whole, isLink).inode);
+}
+
+/** Returns why the user cannot read, write or execute a file. */
+export function accessError(run: PathContext, path: string, access: 'r' | 'w' | 'x'): FileError | undefined {
+  return callFiles(run, path, (files, whole) => files.accessError(whole, access));
+}
+
+/** Returns the names in a directory, sorted. */
+export function namesIn(run: PathContext, path: string): string[] {
+  return callFiles(run, path, (files, whole) => files.names(whole));
 }
 
 /** Opens a file for reading. */
@@ -65,22 +74,47 @@ export function openFile(run: PathContext, path: string): Pipe | undefined {
   return { text: content, zeros: 0, isOpen: false };
 }
 
-/** Writes or removes a file. */
+/** A write that Linux refuses. It ends the program, or the redirection, that has tried it. */
+export class FileRefusal extends Error {
+  readonly path: string;
+
+  constructor(path: string, error: FileError) {
+    super(error);
+    this.path = path;
+  }
+
+  /** Returns the message of a program, or of the shell. */
+  textOf(program: string): string {
+    const { path, message } = this;
+    if (program === 'sh') return `sh: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
+    return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;
+  }
+}
+
+/** Returns the mode of something new, without the bits of the process's umask. */
+export function newMode({ proc }: ProcessTurn, mode: number): number {
+  return mode & ~(proc.umask ?? 0o022);
+}
+
+/** Writes or removes a file. @throws FileRefusal */
 export function writeFile(run: PathContext, path: string, content: string | undefined): void {
-  changeFile(run, path, (absolutePath) => run.environment.writeFile(absolutePath, content));
+  changeFile(run, path, (files, whole) =>
+    content === undefined ? files.put(whole, undefined) : files.write(whole, content, newMode(run, 0o666)),
+  );
 }
 
-/** Adds text to the end of a file, which need not exist. */
+/** Adds text to the end of a file, which need not exist. @throws FileRefusal */
 export function appendFile(run: PathContext, path: string, text: string): void {
-  changeFile(run, path, (absolutePath) => run.environment.appendFile(absolutePath, text));
+  changeFile(run, path, (files, whole) => files.write(whole, text, newMode(run, 0o666), true));
 }
 
-function changeFile(run: PathContext, path: string, change: (absolutePath: string) => boolean): void {
-  const absolutePath = resolvePath(run, path);
-  if (isDevice(absolutePath)) return;
-  spend(run, 3);
-  run.proc.changes++;
-  if (!change(absolutePath)) noteNotRun(run, `the content of the large file ${absolutePath}`, 'succeeds');
+function changeFile(
+  run: PathContext,
+  path: string,
+  change: (files: FileSystem, absolutePath: string) => FileError | undefined,
+): void {
+  const error = isDevice(resolvePath(run, path)) ? undefined : callFiles(run, path, change, 3);
+  if (error !== undefined) throw new FileRefusal(path, error);
 }
 
 /** Returns whether what is written to a path is lost. */
@@ -90,7 +124,7 @@ export function isDevice(absolutePath: string): boolean {
 
 /** Returns the paths of all files, sorted. */
 export function listFiles(run: ProcessTurn): readonly string[] {
-  const paths = run.environment.listFiles();
+  const paths = run.environment.files.paths();
   spend(run, 5 + paths.length / 2, 0);
   run.proc.changes++;
   return paths.toSorted();
@@ -101,29 +135,89 @@ const unknownFolders = /^\/(proc|sys|dev|app|bin|etc|lib|lib64|opt|sbin|srv|usr)
 
 /** Notes a file that was not found, if a real container may have it. */
 export function noteMissingFile(run: PathContext, path: string): void {
-  const { hasUnknownFiles, pathInVolume } = run.environment;
+  const { hasUnknownFiles, files } = run.environment;
   const absolutePath = resolvePath(run, path);
-  const isOfImage = unknownFolders.test(absolutePath) && pathInVolume?.(absolutePath) === undefined;
-  if (isOfImage || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
+  const { volume, kind } = files.mountOf(absolutePath);
+  const isUnknown = kind === 'shared' || ((volume ?? kind) === undefined && unknownFolders.test(absolutePath));
+  if (isUnknown || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
 }
 
-/** Returns BusyBox's message for a missing file or a directory. */
+/** Returns why a file cannot be read. */
+export function readError(run: PathContext, path: string): FileError {
+  const error = accessError(run, path, 'r') ?? (isDirectory(run, path) ? 'Is a directory' : missing);
+  if (error === missing) noteMissingFile(run, path);
+  return error;
+}
+
+/** Returns BusyBox's message for a file that cannot be read. */
 export function noSuchFile(run: PathContext, name: string, path: string): string {
-  if (isDirectory(run, path)) {
-    return name === 'cat' ? `cat: read error: Is a directory` : `${name}: ${path}: Is a directory`;
-  }
-  noteMissingFile(run, path);
-  return name === 'cat' || name === 'head' || name === 'tail'
-    ? `${name}: can't open '${path}': No such file or directory`
-    : `${name}: ${path}: No such file or directory`;
+  const error = readError(run, path);
+  if (error === 'Is a directory') return name === 'cat' ? `cat: read error: ${error}` : `${name}: ${path}: ${error}`;
+  return name === 'cat' || name === 'tail' ? `${name}: can't open '${path}': ${error}` : `${name}: ${path}: ${error}`;
 }
 
-/** The directories that every image has. */
-export const rootDirectories = ['bin', 'dev', 'etc', 'home', 'lib', 'proc', 'root', 'sys', 'tmp', 'usr', 'var'];
-
-/** Returns whether a path is a directory: a file is below it, or every image has it. */
+/** Returns whether a path is a directory. */
 export function isDirectory(run: PathContext, path: string): boolean {
-  const absolutePath = resolvePath(run, path);
-  if (absolutePath === '/' || rootDirectories.includes(absolutePath.slice(1))) return true;
-  return listFiles(run).some((file) => file.startsWith(`${absolutePath}/`));
+  return statFile(run, path)?.type === 'directory';
 }
+
+/** Evaluates an operator of `test` for a file, such as `-d`. */
+export function testFile(run: PathContext, operator: string, path: string): boolean {
+  const letter = operator.charAt(1);
+  const inode = path === '' ? undefined : statFile(run, path, /[Lh]/.test(letter));
+  if (inode === undefined) {
+    noteMissingFile(run, path);
+    return false;
+  }
+  if (letter === 'r' || letter === 'w' || letter === 'x') return accessError(run, path, letter) === undefined;
+  const { uid, gid } = run.environment.files.user;
+  const type = { f: 'file', d: 'directory', L: 'link', h: 'link', c: 'device' }[letter];
+  const bit = { u: 0o4000, g: 0o2000, k: 0o1000 }[letter] ?? 0;
+  const answer = { e: true, s: inode.size > 0, O: inode.uid === uid, G: inode.gid === gid }[letter];
+  if (/[Sbp]/.test(letter)) noteNotRun(run, `test ${operator}`, 'fails');
+  return answer ?? (inode.type === type || (inode.mode & bit) !== 0);
+}
+
+/** Calls `visit` for a path and all below it: for a directory before its entries, and `leave` after them. */
+export function walkFiles(
+  run: PathContext,
+  path: string,
+  visit: (path: string, inode: Inode, depth: number) => boolean,
+  { follows = false, leave = (_path: string) => {} } = {},
+  depth = 0,
+): void {
+  const inode = statFile(run, path, !follows) ?? statFile(run, path, true);
+  if (inode !== undefined && visit(path, inode, depth) && inode.type === 'directory')
+    for (const name of namesIn(run, path))
+      walkFiles(run, `${path.replace(/\/$/, '')}/${name}`, visit, { follows, leave }, depth + 1);
+  leave(path);
+}
+
+/** Splits arguments into the letters of their options and their operands. An option in `valued` takes a value. */
+export function readOptions(args: readonly string[], valued = '') {
+  const options: Record<string, string | undefined> = {};
+  const paths: string[] = [];
+  /** Returns whether any of these options is given. */
+  const has = (letters: string) => [...letters].some((letter) => letter in options);
+  for (let i = 0; i < args.length; i++) {
+    const arg = args[i] ?? '';
+    const long = arg.startsWith('--') ? longOptions[arg.replace(/=.*/s, '')] : undefined;
+    if (arg === '--') return { options, has, paths: [...paths, ...args.slice(i + 1)] };
+    if (long !== undefined) options[long] = arg.replace(/^[^=]*=?/, '');
+    else if (!/^-./.test(arg)) paths.push(arg);
+    for (let at = 1; /^-[^-]/.test(arg) && at < arg.length; at++) {
+      const letter = arg.charAt(at);
+      options[letter] = valued.includes(letter) ? arg.slice(at + 1) || args[++i] : '';
+      if (valued.includes(letter)) break;
+    }
+  }
+  return { options, has, paths };
+}
+
+const longOptions: Readonly<Record<string, string>> = {
+  '--parents': 'p',
+  '--recursive': 'R',
+  '--force': 'f',
+  '--format': 'c',
+  '--mode': 'm',
+};

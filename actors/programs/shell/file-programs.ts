@@ -1,200 +1,205 @@
-/** The simulated programs that work with files. */
+/** The simulated programs that make, copy, move and remove files. */
 
-import { matchesPattern } from '../../../protocol/star-pattern.ts';
-import { type CommandRun, operands, type ShellProgram, spend } from './command-run.ts';
-import { formatDate } from './date-format.ts';
+import { type FileSystem, missing, parentOf } from '../files/file-system.ts';
+import type { Inode } from '../files/inodes.ts';
+import type { FileError } from '../program.ts';
+import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import {
+  accessError,
+  callFiles,
+  isDevice,
   isDirectory,
-  listFiles,
-  noSuchFile,
-  noteMissingFile,
+  newMode,
+  openFile,
+  readError,
   readFile,
+  readOptions,
   resolvePath,
-  rootDirectories,
-  sizeOfContent,
-  writeFile,
+  statFile,
+  walkFiles,
 } from './file-access.ts';
-import { baseName, failWithMessage, writeOutput } from './standard-streams.ts';
+import { applyMode } from './owner-programs.ts';
+import { baseName, failWithMessage, programName, writeOutput } from './standard-streams.ts';
+
+/** Makes a system call. If that fails, it prints `what` with the reason and returns false. */
+function attempt(
+  run: CommandRun,
+  what: string,
+  path: string,
+  call: (files: FileSystem, absolutePath: string) => FileError | undefined,
+): boolean {
+  const error = callFiles(run, path, call, 3);
+  if (error !== undefined) failWithMessage(run, `${programName(run)}: ${what}: ${error}`);
+  return error === undefined;
+}
 
 const touch: ShellProgram = (run, args) => {
-  for (const path of operands(args)) writeFile(run, path, readFile(run, path) ?? '');
+  const { has, paths } = readOptions(args, 'dtr');
+  for (const path of paths)
+    if (!has('c') || statFile(run, path))
+      attempt(run, path, path, (files, whole) => {
+        const error = files.write(whole, '', newMode(run, 0o666), true);
+        return error === 'Is a directory' ? files.accessError(whole, 'w') : error;
+      });
 };
+
+const mkdir: ShellProgram = (run, args) => {
+  const { options, has, paths } = readOptions(args, 'm');
+  const usual = newMode(run, 0o777);
+  const mode = options.m === undefined ? usual : (applyMode(options.m, 0o777, true) ?? usual);
+  for (const path of paths) {
+    const ends = has('p') ? [...path.matchAll(/[^/]\/(?=.*[^/])/g)].map(({ index }) => index + 2) : [];
+    [...ends.map((end) => path.slice(0, end)), path].every((part) =>
+      attempt(run, `can't create directory '${part}'`, part, (files, whole) => {
+        if (has('p') && files.find(whole).inode?.type === 'directory') return undefined;
+        const error = files.make(whole, part === path ? mode : usual);
+        if (error === undefined || !has('p') || !files.mayExist(whole)) return error;
+        // In an image of which all belongs to root, only a usual directory may be there already.
+        if (files.isSystemImage && !/^(\/var|\/usr)?\/\w+$/.test(whole)) return error;
+        files.assumed.push(`the directory ${whole}`);
+        return undefined;
+      }),
+    );
+  }
+};
+
+const mktemp: ShellProgram = (run, args) => {
+  const { options, has, paths } = readOptions(args, 'p');
+  const [template = 'tmp.XXXXXX'] = paths;
+  const directory = options.p ?? run.proc.variables.get('TMPDIR') ?? '/tmp';
+  const pattern = paths.length === 0 || has('pt') ? `${directory}/${template}` : template;
+  let path = '';
+  for (let count = 1; path === '' || (count < 1000 && statFile(run, path, true)); count++) {
+    const letters = ((Math.floor(run.environment.dateMs) + ++run.script.lastId) * 48_271).toString(36);
+    path = pattern.replace(/X{3,}$/, letters.padStart(6, '0').slice(-6));
+  }
+  const make = (files: FileSystem, whole: string) =>
+    has('d') ? files.make(whole, 0o700) : files.write(whole, '', 0o600);
+  if (has('u') || attempt(run, pattern, path, make)) writeOutput(run, `${path}\n`);
+};
+
+function removeTree(run: CommandRun, path: string): void {
+  const leave = (one: string) => {
+    if (statFile(run, one, true)) attempt(run, `can't remove '${one}'`, one, (files, whole) => files.remove(whole));
+  };
+  walkFiles(run, path, () => true, { leave });
+}
 
 const rm: ShellProgram = (run, args) => {
-  const isForced = args.some((arg) => /^-[a-z]*f/.test(arg));
-  const isRecursive = args.some((arg) => /^-[a-z]*[rR]/.test(arg));
-  for (const path of operands(args)) {
-    const directory = resolvePath(run, path);
-    const below = isRecursive ? listFiles(run).filter((file) => file.startsWith(`${directory}/`)) : [];
-    for (const file of below) writeFile(run, file, undefined);
-    if (readFile(run, path) !== undefined) writeFile(run, path, undefined);
-    else if (isDirectory(run, path) && !isRecursive) failWithMessage(run, `rm: '${path}' is a directory`);
-    else if (!isForced && below.length === 0) {
-      failWithMessage(run, `rm: can't remove '${path}': No such file or directory`);
-    }
+  const { has, paths } = readOptions(args);
+  for (const path of paths) {
+    const { inode, error } = callFiles(run, path, (files, whole) => files.find(whole, true));
+    if (inode?.type === 'directory' && !has('rR')) failWithMessage(run, `rm: '${path}' is a directory`);
+    else if (inode !== undefined) removeTree(run, path);
+    else if (error !== missing || !has('f')) failWithMessage(run, `rm: can't remove '${path}': ${readError(run, path)}`);
   }
 };
 
-const copy: ShellProgram = (run, args) => {
-  transfer(run, args, "cp: can't stat");
+const rmdir: ShellProgram = (run, args) => {
+  for (const path of readOptions(args).paths)
+    attempt(run, `'${path}'`, path, (files, whole) =>
+      (files.find(whole, true).inode?.type ?? 'directory') === 'directory' ? files.remove(whole) : 'Not a directory',
+    );
 };
 
-const move: ShellProgram = (run, args) => {
-  for (const path of transfer(run, args, "mv: can't rename")) writeFile(run, path, undefined);
-};
+/** Returns the sources in the operands of `cp`, `mv` or `ln`, each with its target. */
+function pairsOf(run: CommandRun, paths: readonly string[], isName: boolean): (readonly [string, string])[] {
+  const to = paths.at(-1) ?? '';
+  const isInto = !isName && (paths.length > 2 || to.endsWith('/') || isDirectory(run, to));
+  if (paths.length < 2) failWithMessage(run, `Usage: ${programName(run)} SOURCE... DEST`);
+  return paths
+    .slice(0, -1)
+    .map((from) => [from, isInto ? `${to.replace(/\/$/, '')}/${baseName(from.replace(/\/$/, ''))}` : to]);
+}
 
-/** Copies files to another name or into a directory. Returns the paths of those that were copied. */
-function transfer(run: CommandRun, args: readonly string[], complaint: string): string[] {
-  const paths = operands(args);
-  const to = paths.length > 1 ? (paths.pop() ?? '') : '';
-  const hasFlag = (letters: RegExp) => args.some((arg) => /^-[a-zA-Z]/.test(arg) && letters.test(arg));
-  const isInto = paths.length > 1 || to.endsWith('/') || isDirectory(run, to) || isMountPoint(run, to);
-  return paths.flatMap((path) => {
-    const { files, isMany } = filesAt(run, path, hasFlag(/[raR]/), isInto);
-    return files.flatMap(({ from, name }) => {
-      const content = readFile(run, from) ?? imageFile(run, from);
-      if (content === undefined) {
-        noteMissingFile(run, from);
-        failWithMessage(run, `${complaint} '${from}': No such file or directory`);
-        return [];
-      }
-      const target = isInto || isMany ? `${to}/${name}` : to;
-      if (!hasFlag(/n/) || readFile(run, target) === undefined) writeFile(run, target, content);
-      return [from];
-    });
+/** Copies a file or a tree, as `cp` with these options does. */
+function copyTree(run: CommandRun, from: string, to: string, has: (letters: string) => boolean): void {
+  const isRecursive = has('rRa');
+  const copy = (path: string, inode: Inode) => {
+    const rest = path.slice(from.replace(/\/$/, '').length);
+    const target = rest === '/' ? to : to + rest;
+    const isKept = has('n') && statFile(run, target) !== undefined;
+    if (inode.type === 'directory' && !isRecursive) failWithMessage(run, `cp: omitting directory '${path}'`);
+    else if (inode.type !== 'link' && accessError(run, path, 'r'))
+      failWithMessage(run, `${programName(run)}: can't open '${path}': ${readError(run, path)}`);
+    else return isKept || copyEntry(run, readFile(run, path) ?? '', inode, target, has('pa'));
+    return false;
+  };
+  if (isRecursive && resolvePath(run, to).startsWith(`${resolvePath(run, from)}/`))
+    failWithMessage(run, `cp: recursion detected, omitting directory '${to}'`);
+  else walkFiles(run, from, copy, { follows: has('L') || !(isRecursive || has('dP')) });
+}
+
+function copyEntry(run: CommandRun, content: string, inode: Inode, to: string, keepsOwner: boolean): boolean {
+  const { type, mode, uid, gid, target } = inode;
+  return attempt(run, `can't create ${type === 'directory' ? 'directory ' : ''}'${to}'`, to, (files, whole) => {
+    const there = files.find(whole, true).inode?.type;
+    let error: FileError | undefined;
+    if (type === 'link') error = (there && files.remove(whole)) ?? files.make(whole, mode, target);
+    else if (type === 'directory') error = there === type ? undefined : files.make(whole, newMode(run, mode) | 0o700);
+    else if (!isDevice(whole)) error = files.write(whole, content, newMode(run, mode));
+    if (error !== undefined || type === 'link') return error;
+    // The mode of the image's file is not known, so that of the copy is not either.
+    if (there === undefined && inode.isAssumed) files.change(whole, { isAssumed: true });
+    else if (keepsOwner) for (const change of [{ mode }, { uid, gid }]) files.change(whole, change);
+    return undefined;
   });
-}
-
-/** Returns the files that a path stands for, with their names at the target: `/a/*`, `/a/.`, a directory or one file. */
-function filesAt(
-  run: CommandRun,
-  path: string,
-  isRecursive: boolean,
-  isInto: boolean,
-): { files: { from: string; name: string }[]; isMany: boolean } {
-  const contents = /^(.*)\/[*.]$/s.exec(path)?.[1];
-  const directory = resolvePath(run, contents ?? path);
-  const prefix = contents === undefined && isInto ? `${baseName(directory)}/` : '';
-  const below = listFiles(run).filter((file) => file.startsWith(`${directory}/`));
-  if (contents === undefined && (below.length === 0 || !isRecursive)) {
-    return { files: [{ from: path, name: baseName(directory) }], isMany: false };
-  }
-  const files = below.map((from) => ({ from, name: prefix + from.slice(directory.length + 1) }));
-  return { files: isRecursive ? files : files.filter(({ name }) => !name.includes('/')), isMany: true };
-}
-
-function isMountPoint(run: CommandRun, path: string): boolean {
-  return run.environment.pathInVolume?.(resolvePath(run, path)) === '';
 }
 
 /** The directories in which images keep their own programs and files. Nothing is known about what is in them. */
 const imageDirectories = /^\/(app|bin|etc|home|lib|lib64|opt|sbin|srv|usr|[\w.-]+$)/;
 
-/** Returns the content of a file that the image has, as far as one can know: its programs are not simulated. */
-function imageFile(run: CommandRun, path: string): string | undefined {
-  const { hasProgram, pathInVolume } = run.environment;
-  const absolutePath = resolvePath(run, path);
-  if (pathInVolume?.(absolutePath) !== undefined || isDirectory(run, path) || !imageDirectories.test(absolutePath))
-    return undefined;
-  return hasProgram === undefined || hasProgram(absolutePath) ? '' : undefined;
+/** Copies what is not there. If the image may have it, an empty file or directory stands for it. */
+function copyMissing(run: CommandRun, from: string, to: string, isRecursive: boolean, complaint: string): void {
+  const { hasProgram, files } = run.environment;
+  const whole = resolvePath(run, from);
+  const { volume, kind } = files.mountOf(whole);
+  const isMany = /\/[*.]?$|\*/.test(from);
+  const mayExist = (volume ?? kind) === undefined && files.mayExist(whole);
+  if (mayExist && (isMany || isRecursive)) noteNotRun(run, `the files in ${from}`, 'succeeds');
+  else if (!mayExist || !imageDirectories.test(whole) || hasProgram?.(whole) === false) {
+    failWithMessage(run, `${complaint} '${from}': ${readError(run, from)}`);
+    return;
+  }
+  const inode = { mode: 0o755, uid: 0, gid: 0, size: 0, modifiedMs: 0, isAssumed: true };
+  const target = /[*.]$|\*/.test(baseName(to)) ? parentOf(resolvePath(run, to)) : to;
+  copyEntry(run, '', { ...inode, type: isMany ? 'directory' : 'file' }, target, false);
 }
 
-const ls: ShellProgram = (run, args) => {
-  const paths = operands(args);
-  const flags = args.filter((arg) => /^-\w/.test(arg)).join('');
-  for (const path of paths.length === 0 ? ['.'] : paths) {
-    const content = readFile(run, path);
-    if (content !== undefined) printEntries(run, [path], flags, () => sizeOfContent(content));
-    else if (!isDirectory(run, path)) failWithMessage(run, noSuchFile(run, 'ls', path));
+const cp: ShellProgram = (run, args) => {
+  const { has, paths } = readOptions(args);
+  for (const [from, to] of pairsOf(run, paths, has('T'))) {
+    if (statFile(run, from, true) ?? openFile(run, from)) copyTree(run, from, to, has);
+    else copyMissing(run, from, to, has('rRa'), "cp: can't stat");
+  }
+};
+
+const mv: ShellProgram = (run, args) => {
+  const { has, paths } = readOptions(args);
+  const { files } = run.environment;
+  const mountOf = (path: string) => files.mountOf(parentOf(resolvePath(run, path)));
+  for (const [from, to] of pairsOf(run, paths, has('T'))) {
+    if (has('n') && statFile(run, to, true)) continue;
+    if (!statFile(run, from, true)) copyMissing(run, from, to, false, "mv: can't rename");
+    else if (mountOf(from) === mountOf(to))
+      attempt(run, `can't rename '${from}'`, from, (_, whole) => files.rename(whole, resolvePath(run, to)));
     else {
-      if (paths.length > 1) writeOutput(run, `${path}:\n`);
-      const directory = resolvePath(run, path);
-      const sizeOf = (name: string) => {
-        const file = readFile(run, `${directory}/${name}`);
-        return file === undefined ? undefined : sizeOfContent(file);
-      };
-      const names = entriesOf(run, directory, flags.includes('a'));
-      if (flags.includes('l')) writeOutput(run, `total ${names.length * 4}\n`);
-      printEntries(run, names, flags, sizeOf);
+      copyTree(run, from, to, (letters) => letters.includes('a'));
+      if (run.status === 0) removeTree(run, from);
     }
   }
 };
 
-/** Returns the names in a directory. */
-function entriesOf(run: CommandRun, directory: string, isAll: boolean): string[] {
-  const prefix = directory === '/' ? '/' : `${directory}/`;
-  const names = new Set(directory === '/' ? rootDirectories : []);
-  for (const file of listFiles(run)) {
-    const name = file.startsWith(prefix) ? (file.slice(prefix.length).split('/', 1)[0] ?? '') : '';
-    if (name !== '' && (isAll || !name.startsWith('.'))) names.add(name);
-  }
-  return [...(isAll ? ['.', '..'] : []), ...[...names].sort()];
-}
-
-function printEntries(
-  run: CommandRun,
-  names: readonly string[],
-  flags: string,
-  sizeOf: (name: string) => number | undefined,
-): void {
-  if (flags.includes('l')) {
-    const lines = names.map((name) => {
-      const size = sizeOf(name);
-      const mode = size === undefined ? 'drwxr-xr-x' : '-rw-r--r--';
-      return `${mode}    1 root     root     ${`${size ?? 4096}`.padStart(9)} ${dateOf(run)} ${name}\n`;
-    });
-    writeOutput(run, lines.join(''));
-  } else if (run.environment.hasTty && !flags.includes('1')) writeOutput(run, `${names.join('  ')}\n`);
-  else writeOutput(run, names.map((name) => `${name}\n`).join(''));
-}
-
-/** Returns a file's date as `ls` shows it. All files are as old as the process that lists them. */
-function dateOf(run: CommandRun): string {
-  return formatDate('%b %e %H:%M', run.environment.dateMs);
-}
-
-const find: ShellProgram = (run, args) => {
-  const first = args.findIndex((arg) => arg.startsWith('-'));
-  const paths = first < 0 ? args : args.slice(0, first);
-  const optionOf = (flag: string) => (args.includes(flag) ? args[args.indexOf(flag) + 1] : undefined);
-  const [name, type, depth] = [
-    optionOf('-name'),
-    optionOf('-type'),
-    Number(optionOf('-maxdepth') ?? Number.POSITIVE_INFINITY),
-  ];
-  for (const path of paths.length === 0 ? ['.'] : paths) {
-    const directory = resolvePath(run, path);
-    const files = listFiles(run).filter(
-      (file) => file === directory || file.startsWith(`${directory.replace(/\/$/, '')}/`),
-    );
-    if (files.length === 0 && !isDirectory(run, path)) failWithMessage(run, `find: ${path}: No such file or directory`);
-    for (const file of files) spend(run, 1 + (file.length * depthOf(directory, file)) / 200, 0);
-    const folders = new Set([directory, ...files.flatMap((file) => foldersBetween(directory, file))]);
-    const all = new Set([...(type === 'f' ? [] : folders), ...(type === 'd' ? [] : files)]);
-    const found = [...all].filter((file) => {
-      const isNamed = name === undefined || matchesPattern(name, baseName(file));
-      return isNamed && depthOf(directory, file) <= depth;
-    });
-    if (args.includes('-delete')) for (const file of found) writeFile(run, file, undefined);
-    else
-      writeOutput(
-        run,
-        found
-          .sort()
-          .map((file) => `${path.replace(/\/$/, '')}${file.slice(directory.length)}\n`)
-          .join(''),
-      );
+const ln: ShellProgram = (run, args) => {
+  const { has, paths } = readOptions(args);
+  const isName = has('T') || (has('n') && statFile(run, paths[1] ?? '.', true)?.type === 'link');
+  for (const [from, to] of pairsOf(run, paths.length === 1 ? [...paths, '.'] : paths, isName)) {
+    const replace = (files: FileSystem, whole: string) =>
+      (has('f') ? files.put(whole, undefined) : undefined) ??
+      files.make(whole, 0o777, has('s') ? from : resolvePath(run, from));
+    if (attempt(run, to, to, replace) && !has('s')) noteNotRun(run, `the hard link ${to}`, 'succeeds');
   }
 };
 
-function depthOf(directory: string, file: string): number {
-  return file.slice(directory.length).split('/').filter(Boolean).length;
-}
-
-function foldersBetween(directory: string, file: string): string[] {
-  const names = file.slice(directory.length).split('/').slice(1, -1);
-  return names.map((_, i) => `${directory.replace(/\/$/, '')}/${names.slice(0, i + 1).join('/')}`);
-}
-
-/** The simulated programs that work with files, by name. */
-export const filePrograms: Readonly<Record<string, ShellProgram>> = { find, touch, rm, cp: copy, mv: move, ls };
+/** The simulated programs that change files, by name. */
+export const filePrograms: Readonly<Record<string, ShellProgram>> = { touch, mkdir, mktemp, rm, rmdir, cp, mv, ln };

@@ -9,10 +9,12 @@ import { archivePrograms } from './archive-programs.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { formatDate, plainFormat } from './date-format.ts';
-import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolvePath } from './file-access.ts';
+import { isDirectory, noSuchFile, pieceBytes, resolvePath, testFile } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
+import { listingPrograms } from './listing-programs.ts';
+import { ownerPrograms } from './owner-programs.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
@@ -29,9 +31,9 @@ import {
 import { textPrograms } from './text-programs.ts';
 
 /** Programs without a visible effect. They succeed at once. */
-const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
+const silentPrograms = ['sync', 'ulimit', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
-const skippedPrograms = ['apk', 'apt-get', 'git', 'ln', 'sysctl', 'mount', 'trap', 'unset', 'alias', 'shift', 'local'];
+const skippedPrograms = ['apk', 'apt-get', 'git', 'sysctl', 'trap', 'unset', 'alias', 'shift', 'local'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -146,6 +148,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...Object.fromEntries(silentPrograms.map((name) => [name, succeed])),
   ...Object.fromEntries(skippedPrograms.map((name) => [name, (run: CommandRun) => noteNotRun(run, name, 'succeeds')])),
   ...filePrograms,
+  ...listingPrograms,
+  ...ownerPrograms,
   ...textPrograms,
   ...networkPrograms,
   ...archivePrograms,
@@ -205,9 +209,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     if (value === 0) run.status = 1;
   },
   read,
-  id: (run, args) =>
-    writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
-  whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
   uname: (run, args) => {
     const host = run.proc.variables.get('HOSTNAME') ?? '';
@@ -280,9 +281,5 @@ function evaluateTest(run: CommandRun, args: readonly string[]): boolean {
 function evaluateUnaryTest(run: CommandRun, operator: string, operand: string): boolean {
   if (operator === '-z') return operand === '';
   if (operator === '-n') return operand !== '';
-  if (readFile(run, operand) === undefined && !isDirectory(run, operand)) noteMissingFile(run, operand);
-  if (operator === '-s') return (readFile(run, operand) ?? '') !== '';
-  if (operator === '-d') return isDirectory(run, operand);
-  if (operator === '-e' && isDirectory(run, operand)) return true;
-  return readFile(run, operand) !== undefined;
+  return testFile(run, operator, operand);
 }

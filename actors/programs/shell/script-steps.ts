@@ -13,12 +13,12 @@ import {
   type QueryResult,
   type ShellEnvironment,
 } from './command-run.ts';
-import { pieceBytes } from './file-access.ts';
+import { FileRefusal, pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
 import { endProcess, findProcess, killProcess, type RunningScript, type ShellProcess, stdinPipe } from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
-import { baseName } from './standard-streams.ts';
+import { baseName, writeOutput } from './standard-streams.ts';
 
 /**
  * A script that mostly waits takes no CPU time, and so keeps exact times: up to this much is not waited for, and a part
@@ -134,6 +134,10 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
     outcome.end = 'out-of-memory';
     return;
   }
+  if (error instanceof FileRefusal) {
+    failWrite(turn, error);
+    return;
+  }
   // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
   if (error !== brokenPipe && !(error instanceof ScriptLimitError || error instanceof RangeError)) throw error;
   const frame = proc.frames.at(-1);
@@ -147,6 +151,19 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   proc.frames.pop();
   proc.status = error === brokenPipe ? brokenPipeStatus : 1;
   proc.changes++;
+}
+
+/** Ends a program, or a command with a redirection, that may not write a file. */
+function failWrite(turn: ProcessTurn, refusal: FileRefusal): void {
+  const { proc } = turn;
+  const frame = proc.frames.at(-1);
+  if (frame?.kind !== 'restore') proc.frames.pop();
+  proc.status = 1;
+  try {
+    writeOutput(turn, `${refusal.textOf(frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh')}\n`, 'stderr');
+  } catch {
+    // Its standard error cannot be written either.
+  }
 }
 
 /** Says that something is more than Troupe simulates. */

@@ -39,6 +39,8 @@ export interface ShellProcess {
   /** By how much it has made its variables longer. */
   variableBytes: number;
   cwd: string;
+  /** The default is 022. */
+  umask?: number;
   status: number;
   stdio: Stdio;
   /** The pipes that end with it: the one that it reads, and the one that it writes. */
@@ -219,6 +221,7 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   const child = makeProcess(++script.lastId, parent.pid, parent);
   child.frames.push(frame);
   child.isSubstitution = parent.isSubstitution;
+  if (parent.umask !== undefined) child.umask = parent.umask;
   script.processes.set(child.pid, child);
   parent.children.set(child.pid, undefined);
   // As a real shell does, it forgets the oldest jobs that nobody has waited for.

@@ -3,7 +3,8 @@
 import { posix } from 'node:path';
 import type { BuiltInProcess } from '../../../actors/programs/built-in-program.ts';
 import { userOf } from '../../../actors/programs/pod-access.ts';
-import type { ApiRequest, HttpCall, HttpResponse, Process, Program } from '../../../actors/programs/program.ts';
+import type { FileSystem } from '../../../actors/programs/files/file-system.ts';
+import type { ApiRequest, FileError, HttpCall, HttpResponse, Process, Program } from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
@@ -50,6 +51,8 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
   const perform = (act: () => void) => {
     if (!account.hasExited) runOwnCode(act);
   };
+  const change = (act: (files: FileSystem) => FileError | undefined) =>
+    account.hasExited ? undefined : runOwnCode(() => act(process.fileSystem()));
   return {
     get state() {
       return account.own;
@@ -62,6 +65,10 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     },
     get args() {
       return process.args;
+    },
+    get user() {
+      const { uid, gid, groups, capabilities, canEscalate } = process.user;
+      return { uid, gid, groups: [...groups], capabilities: [...capabilities], canEscalate };
     },
     hostname: process.hostname,
     namespace: process.namespace,
@@ -144,10 +151,27 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     writeFile(path, text) {
       check(text === undefined || typeof text === 'string', 'the text of a file', text, 'a string');
       const file = checkedPath(path);
-      perform(() => {
-        if (!process.writeFile(file, text))
+      return change((files) => {
+        const error = files.put(file, text);
+        if (text !== undefined && files.assumed.some((what) => what.includes('large file')))
           throw new AddonError(`there is no room to simulate ${file}`, 'write less text');
+        return error;
       });
+    },
+    stat(path) {
+      const found = process.stat(checkedPath(path));
+      if (found === undefined) return undefined;
+      const { type, mode, uid, gid, size, modifiedMs } = found;
+      return { type, mode, uid, gid, size, modifiedMs };
+    },
+    chmod(path, mode) {
+      check(Number.isInteger(mode) && mode >= 0 && mode <= 0o7777, 'a mode', mode, 'from 0 to 0o7777');
+      const file = checkedPath(path);
+      return change((files) => files.change(file, { mode }));
+    },
+    mountOf(file) {
+      const { path, type, isReadOnly } = process.mountOf(checkedPath(file));
+      return { path, type, isReadOnly };
     },
     listFiles: () => process.listFiles(),
     syncFiles(note) {
@@ -226,7 +250,8 @@ function contentOf({ headers = {}, body = '' }: HttpResponse): Omit<Required<Htt
 
 function checkedPath(path: string): string {
   check(typeof path === 'string' && path.startsWith('/'), 'a path', path, 'absolute');
-  return posix.normalize(path);
+  check(!path.includes('\0'), 'a path', path, 'without NUL characters');
+  return posix.normalize(path).replace(/(.)\/$/, '$1');
 }
 
 function wrap(note: unknown): WrappedNote {

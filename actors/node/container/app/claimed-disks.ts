@@ -5,7 +5,7 @@ import type { ProgramWrite } from '../../../../protocol/container-program.ts';
 import type { VolumeMeasure, VolumeMeasured } from '../../../../protocol/messages/container.ts';
 import { folderPath, isInCloud } from '../../../../protocol/messages/volume-files.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
-import { filePaths } from './files.ts';
+import { fileKeys } from './files.ts';
 import { fileBytesAt, msUntilLarger } from './growth.ts';
 import { addDataFile, dataPath, savePeriodMs, sizeAt } from './sized-volumes.ts';
 import { type AppContainerSelf, addTask, type ClaimedDisk, dropTask } from './state.ts';
@@ -62,8 +62,8 @@ export function handleDiskSize(self: AppContainerSelf, { body: { volume, bytes }
     return;
   }
   if (disk.isFull) setWriting(self, disk, true);
-  const others = filePaths(state).filter(
-    (path) => !disk.writes.has(path) && volumePathOf(state.input.config, path)?.volume === volume,
+  const others = fileKeys(state).filter(
+    (path) => !path.endsWith('\0') && !disk.writes.has(path) && volumePathOf(state.input.config, path)?.volume === volume,
   );
   const roomBytes = others.reduce((left, path) => left - sizeAt(self, path), bytes);
   const files = [...disk.writes.keys()].flatMap((path) => state.dataFiles?.get(path) ?? []);

@@ -8,12 +8,12 @@ import type {
   VolumeWrite,
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
-import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
-import { sizeOfContent, zeros } from '../../../programs/shell/file-access.ts';
+import { attributesKey, foldersOf } from '../../../../protocol/messages/volume-files.ts';
+import { sizeOfContent, zeros } from '../../../programs/files/file-content.ts';
 import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/script-limits.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
-import { readContainerFile } from './files.ts';
+import { firstPathOf, readContainerFile } from './files.ts';
 import {
   type AppContainerSelf,
   addTask,
@@ -42,22 +42,26 @@ function filesOf({ state }: AppContainerSelf): ScriptFiles {
 }
 
 /** Writes or removes a file. Returns false if there is no room for its text, so that only its size is kept. */
-export function writeFile(self: AppContainerSelf, path: string, content: string | undefined): boolean {
+export function writeFile(self: AppContainerSelf, given: string, content: string | undefined, attributes?: string): boolean {
   const { state } = self;
   const files = filesOf(self);
-  if (content !== undefined && !files.sizes.has(path)) checkCount(files.sizes.size + 1, filesMax, 'files');
+  const path = firstPathOf(state.input.config, given);
+  const exists = (content ?? attributes) !== undefined;
+  if (exists && !files.sizes.has(path)) checkCount(files.sizes.size + 1, filesMax, 'files');
   files.bytes -= files.sizes.get(path) ?? 0;
   const fits = content === undefined || content.length <= smallText || files.bytes + content.length <= keptBytesMax;
   const kept = fits ? content : zeros(content.length);
-  if (kept === undefined) files.sizes.delete(path);
-  else files.sizes.set(path, kept.length);
+  if (exists) files.sizes.set(path, kept?.length ?? 0);
+  else files.sizes.delete(path);
   files.bytes += kept?.length ?? 0;
   files.changed.add(path);
   state.written ??= new Map();
-  state.written.delete(path);
-  // A removed file is remembered only if it would show through from the image or a volume.
-  if (kept !== undefined || files.sent.has(path) || readContainerFile(state, path) !== undefined)
-    state.written.set(path, kept);
+  for (const [key, text] of [[path, kept], [attributesKey(path), attributes]] as const) {
+    state.written.delete(key);
+    // A removed file is remembered only if it would show through from the image or a volume.
+    if (text !== undefined || files.sent.has(path) || readContainerFile(state, key) !== undefined)
+      state.written.set(key, text);
+  }
   return fits;
 }
 
@@ -81,7 +85,8 @@ export function saveFiles(self: AppContainerSelf, isFinal = false): void {
     countFile(self, path, sizeOfContent(content ?? ''));
     const volumePath = volumePathOf(input.config, path);
     if (volumePath === undefined) continue;
-    const body = content === undefined ? volumePath : { ...volumePath, content };
+    const attributes = written?.get(attributesKey(path));
+    const body = { ...volumePath, ...(content !== undefined && { content }), ...(attributes && { attributes }) };
     const number = ++scriptFiles.sendCount;
     // Only a user's program can wait for its writes.
     if (plan?.workload.program !== undefined) scriptFiles.unconfirmed ??= new Set();
@@ -156,8 +161,9 @@ export function storeVolumes(self: AppContainerSelf, { body, note }: VolumesList
     if (number > sendCount || files.changed.has(path)) continue;
     files.sent.delete(path);
     state.written?.delete(path);
+    state.written?.delete(attributesKey(path));
   }
   let bytes = 0;
-  for (const volume of Object.values(body)) for (const text of Object.values(volume)) bytes += text.length + smallText;
+  for (const volume of Object.values(body)) for (const [key, text] of Object.entries(volume)) if (!key.endsWith('\0')) bytes += text.length + smallText;
   files.listsAtMs = self.monotonic() + Math.max(refreshMs, pauseAfter(bytes));
 }

@@ -4,7 +4,10 @@ import { ownField } from '../../../../protocol/copy-object.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import { writeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { writeResolvConf } from '../../../network/resolver/resolv-conf.ts';
-import { programOf } from '../../../programs/process-plan.ts';
+import { mountAt, pathsInContainer } from '../../../programs/files/mounts.ts';
+import { accountFiles } from '../../../programs/files/users.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
+import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { dnsSettingsOf } from './name-lookups.ts';
 import type { AppContainerState } from './state.ts';
@@ -17,47 +20,61 @@ export function readContainerFile(
   { input, written, volumes, fileChanges }: ContainerFiles,
   path: string,
 ): string | undefined {
-  const { config, workload } = input;
-  if (written?.has(path)) return written.get(path);
+  const { config } = input;
+  const key = written === undefined ? path : firstPathOf(config, path);
+  if (written?.has(key)) return written.get(key);
   const change = fileChanges?.findLast((one) => one.path === path);
   const mounted = change === undefined ? config.files?.[path] : change.content;
   if (mounted !== undefined) return mounted;
   const volumePath = volumePathOf(config, path);
   if (volumePath !== undefined) return ownField(ownField(volumes, volumePath.volume), volumePath.path);
-  const system = path.startsWith('/etc/') ? systemFiles(input)[path] : undefined;
-  return system ?? programOf(config, workload).files?.[path];
+  const system = /^\/etc\/(host|resolv)/.test(path) ? systemFiles(input)[path] : undefined;
+  return system ?? imageFilesOf(input, path)?.[path] ?? (isHidden(config, path) ? undefined : accountFiles[path]);
 }
 
-/** Returns the paths of all files. */
-export function filePaths({ input, written, volumes, fileChanges = [] }: ContainerFiles): string[] {
-  const paths = new Set(
-    [systemFiles(input), programOf(input.config, input.workload).files ?? {}, input.config.files ?? {}].flatMap(
-      (files) => Object.keys(files),
-    ),
-  );
-  for (const { path, content } of fileChanges) {
-    if (content === undefined) paths.delete(path);
-    else paths.add(path);
-  }
-  for (const [mount, volume] of Object.entries(input.config.volumes ?? {})) {
-    for (const path of Object.keys(volumes[volume] ?? {})) paths.add(`${mount.replace(/\/$/, '')}/${path}`);
-  }
-  for (const [path, content] of written ?? []) {
-    if (content === undefined) paths.delete(path);
-    else paths.add(path);
-  }
-  return [...paths];
+/** Returns the files of the image, unless a mount hides them at a path. */
+export function imageFilesOf({ config, workload }: ContainerInput, path: string) {
+  return isHidden(config, path) ? undefined : (config.workload?.files ?? workload.files);
 }
 
-/** Returns the files that the kubelet and the runtime add to every container, and those that every image has. */
+function isHidden(config: ContainerConfig, path: string): boolean {
+  const { kind, volume } = mountAt(config, path);
+  return (kind ?? volume) !== undefined;
+}
+
+/** Returns the path under which `written` has a file. A container may see a file of a volume at several. */
+export function firstPathOf(config: ContainerConfig, key: string): string {
+  const isAttributes = key.endsWith('/\0');
+  const inVolume = volumePathOf(config, isAttributes ? key.slice(0, -2) : key);
+  const path = inVolume && pathsInContainer(config, inVolume.volume, inVolume.path)[0];
+  return path === undefined ? key : isAttributes ? attributesKey(path) : path;
+}
+
+/** Returns the paths of all files, and the keys of their attributes. */
+export function fileKeys({ input, written, volumes, fileChanges = [] }: ContainerFiles): string[] {
+  const { config } = input;
+  const own = Object.keys({ ...systemFiles(input), ...accountFiles, ...imageFilesOf(input, '/') });
+  const keys = new Set([...own.filter((path) => !isHidden(config, path)), ...Object.keys(config.files ?? {})]);
+  for (const volume of new Set(Object.values(config.volumes ?? {})))
+    for (const path of Object.keys(ownField(volumes, volume) ?? {}))
+      for (const key of pathsInContainer(config, volume, path)) keys.add(key);
+  for (const [path, content] of [...fileChanges.map((one) => [one.path, one.content] as const), ...(written ?? [])]) {
+    const inVolume = volumePathOf(config, path);
+    for (const key of inVolume === undefined ? [path] : pathsInContainer(config, inVolume.volume, inVolume.path)) {
+      if (content === undefined) keys.delete(key);
+      else keys.add(key);
+    }
+  }
+  return [...keys];
+}
+
+/** Returns the files that the kubelet and the runtime add to every container. */
 function systemFiles(identity: ContainerIdentity): Record<string, string> {
   const { hostname, ip, names } = identity;
   return {
     '/etc/hosts': writeHostsFile(hostname, ip, names),
     '/etc/hostname': `${hostname}\n`,
     '/etc/resolv.conf': writeResolvConf(dnsSettingsOf(identity)),
-    '/etc/passwd': 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n',
-    '/etc/group': 'root:x:0:\nnobody:x:65534:\n',
   };
 }
 

@@ -78,7 +78,7 @@ function knownNames(state: AppContainerState): KnownNames {
 
 /** Returns a file that somebody has mounted or written in place of the kubelet's. */
 function replacedFile({ input, written }: AppContainerState, path: string): string | undefined {
-  return written?.get(path) ?? input.config.files?.[path];
+  return written?.get(path) ?? input.config.files?.[path] ?? input.config.mounts?.[path]?.file;
 }
 
 /** Returns the DNS settings that the kubelet has given the pod of a container. */

@@ -16,17 +16,17 @@ import type {
 } from '../../../programs/built-in-program.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
-import type { HttpCall, HttpRequest, HttpResponse, Timer } from '../../../programs/program.ts';
+import type { FileStatus, HttpCall, HttpRequest, HttpResponse, Timer } from '../../../programs/program.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as writes from './file-writes.ts';
-import { filePaths, readContainerFile } from './files.ts';
+import { fileSystemOf } from './file-store.ts';
+import { containerUser } from '../../../programs/files/users.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
 import { listen } from './listeners.ts';
 import { logOutput, writeLogLine } from './log.ts';
 import { enforceMemoryLimit, memoryBytes, reportWorkMemory } from './memory.ts';
 import { dropCall, startCall } from './outgoing-calls.ts';
 import { failsProbe } from './probes.ts';
-import { readProcFile } from './proc-files.ts';
 import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
@@ -208,14 +208,29 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return enforceMemoryLimit(this);
   }
 
+  fileSystem() {
+    return fileSystemOf(this);
+  }
+  get user() {
+    return containerUser(this.input.config, this.input.workload);
+  }
   readFile(path: string) {
-    return readContainerFile(this.self.state, path) ?? readProcFile(this, path);
+    return this.fileSystem().read(path);
   }
   writeFile(path: string, text: string | undefined) {
-    return writes.writeFile(this.self, path, text);
+    return this.fileSystem().put(path, text);
+  }
+  stat(path: string) {
+    return this.fileSystem().find(path).inode as FileStatus | undefined;
+  }
+  chmod(path: string, mode: number) {
+    return this.fileSystem().change(path, { mode });
+  }
+  mountOf(path: string) {
+    return this.fileSystem().mountOf(path);
   }
   listFiles() {
-    return filePaths(this.self.state);
+    return this.fileSystem().paths();
   }
   saveFiles(isFinal?: boolean) {
     writes.saveFiles(this.self, isFinal);

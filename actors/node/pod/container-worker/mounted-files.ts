@@ -4,7 +4,7 @@ import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
 import type { ContainerBegin } from '../../../../protocol/messages/pod-worker.ts';
 import { clusterOf, containerAddress } from '../../../../protocol/subjects.ts';
 import { withChangingFiles } from '../volumes/changing-files.ts';
-import { mountsOf } from '../volumes/volumes.ts';
+import { mountsOf } from '../volumes/mounts.ts';
 import { type ContainerWorkerSelf, type ContainerWorkerState, specOf } from './state.ts';
 
 /** Stores the new contents of volumes, and writes the changed files into the container if it runs. */
@@ -28,7 +28,7 @@ function changingFilesOf(state: ContainerWorkerState): Record<string, string> {
   const spec = specOf(state);
   if (spec.volumeMounts === undefined) return {};
   const names = new Set(withChangingFiles(state.pod).spec.volumes?.map(({ name }) => name));
-  const volumeMounts = spec.volumeMounts.filter(({ name, subPath }) => !subPath && names.has(name));
+  const volumeMounts = spec.volumeMounts.filter(({ name, subPath, subPathExpr }) => !subPath && !subPathExpr && names.has(name));
   return mountsOf({ ...spec, volumeMounts }, state.volumes).files;
 }
 

@@ -22,7 +22,7 @@ import { clusterOf, pauseAddress } from '../../../../protocol/subjects.ts';
 import { getObject, isNotFound } from '../../../client-go/api-calls.ts';
 import { descriptionOf, rpcError } from '../rpc-error.ts';
 import { environmentSources, type SourceRef, sourceKey } from '../volumes/sources.ts';
-import { mountsOf } from '../volumes/volumes.ts';
+import { findSubPathError, mountsOf } from '../volumes/mounts.ts';
 import { backOffLeftMs, nextBackOff } from './backoff.ts';
 import { containerConfig } from './config/container-config.ts';
 import { makeEnvironment } from './config/environment.ts';
@@ -192,7 +192,7 @@ function makeVariables(state: ContainerWorkerState): string | undefined {
   const environment = makeEnvironment(facts);
   if ('error' in environment) return environment.error;
   state.variables = environment.variables;
-  return undefined;
+  return findSubPathError(facts.container, state.variables);
 }
 
 /** Returns the container's program from the pod's annotation, if there is one, or an error text if it is invalid. */
@@ -218,7 +218,7 @@ function attemptOf({ state }: ContainerWorkerSelf): number {
 export function requestCreate(self: ContainerWorkerSelf): void {
   const { state } = self;
   const spec = specOf(state);
-  const mounts = mountsOf(spec, state.volumes);
+  const mounts = mountsOf(spec, state.volumes, state.variables);
   const ports = listeningPorts(state.pod, spec);
   const { assigned, claimed } = state.devices ?? {};
   // The runtime adds the devices of claims last. The container's own variables replace those of device plugins.
@@ -255,6 +255,7 @@ export function recordCreated(self: ContainerWorkerSelf, event: ContainerCreated
     exitCode: 0,
     reason: '',
     message: '',
+    ...(event.body.user && { user: event.body.user }),
   });
   recordContainerEvent(self, 'Normal', 'Created', 'Container created');
 }
@@ -292,7 +293,10 @@ export function handleStartFailure(
     message = `Failed to inspect image "${specOf(state).image ?? ''}": ${error}`;
     recordContainerEvent(self, 'Warning', 'InspectFailed', message);
   }
-  state.waiting = { reason, message };
+  if (event.type === 'cri.refused' && event.body.code === 'CreateContainerConfigError') {
+    const place = `(pod: "${podTitle(state.pod)}", container: ${state.input.name})`;
+    state.waiting = { reason: event.body.code, message: `${message} ${place}` };
+  } else state.waiting = { reason, message };
   self.raise({ type: 'start.failed' });
 }
 

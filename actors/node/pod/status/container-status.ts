@@ -99,7 +99,7 @@ export function containerStatus(facts: ContainerFacts): ContainerStatus {
   addMounts(status, facts.container);
   if (known === undefined) return status;
   status.containerID = containerIdOf(known);
-  status.user = userOf(facts.pod, facts.container);
+  status.user = known.user === undefined ? userOf(facts.pod, facts.container) : { linux: known.user };
   status.resources = facts.resources ?? noResources;
   if (facts.allocated?.requests !== undefined) status.allocatedResources = facts.allocated.requests;
   return status;
@@ -145,7 +145,7 @@ const mountStatusesOf = memoizeByObject(
 
 /**
  * Returns the user and the groups of a container's first process: those of its security context and of its pod's.
- * Without any it is root, as which all our containers run.
+ * It is for a container whose runtime does not name its user.
  */
 export function userOf({ securityContext }: PodSpec, container: Container): User {
   return userInContext(container, securityContext ?? noContext);

@@ -1,6 +1,7 @@
 /** The ConfigMaps, Secrets and claims that a pod's environment and volumes are made from. */
 
-import { decodeBase64Text } from '../../../../protocol/kubernetes/base64.ts';
+import { decodeBytes } from '../../../../protocol/byte-text.ts';
+import { decodeBase64, decodeBase64Text } from '../../../../protocol/kubernetes/base64.ts';
 import { claimNamesOf } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { csiResources } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { ConfigMap, Container, KubernetesObject, Pod, Secret } from '../../../../protocol/objects.ts';
@@ -66,12 +67,21 @@ function unique(refs: SourceRef[]): SourceRef[] {
   return refs.length < 2 ? refs : [...new Map(refs.map((ref) => [sourceKey(ref), ref])).values()];
 }
 
-/** Returns the text entries of a ConfigMap or Secret. */
-export function entriesOf(ref: SourceRef, object: KubernetesObject): Record<string, string> {
-  if (ref.resource === 'configmaps') return { ...((object as ConfigMap).data ?? {}) };
-  const { data = {}, stringData = {} } = object as Secret;
-  const decoded = Object.entries(data).map(([key, value]) => [key, decodeBase64Text(value)]);
-  return { ...Object.fromEntries(decoded), ...stringData };
+/** Returns the entries of a ConfigMap or Secret. Files keep all bytes, and variables get only text. */
+export function entriesOf(ref: SourceRef, object: KubernetesObject, areFiles = false): Record<string, string> {
+  const decode = (encoded: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(
+      Object.entries(encoded).map(([key, value]) => {
+        const bytes = areFiles ? decodeBase64(value) : undefined;
+        return [key, bytes === undefined ? decodeBase64Text(value) : decodeBytes(bytes)];
+      }),
+    );
+  if (ref.resource === 'configmaps') {
+    const { data, binaryData } = object as ConfigMap;
+    return { ...data, ...(areFiles && binaryData && decode(binaryData)) };
+  }
+  const { data, stringData } = object as Secret;
+  return { ...decode(data), ...stringData };
 }
 
 /**

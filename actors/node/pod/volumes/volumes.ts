@@ -1,17 +1,19 @@
-/** The contents of a pod's volumes, and their mounts in a container. */
+/** The contents of a pod's volumes, with their modes and owners. */
 
 import { ownField, setField } from '../../../../protocol/copy-object.ts';
-import { sharedFilesOf } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
-import type { ImageMount } from '../../../../protocol/messages/cri.ts';
+import { csiSourceOf, isForManyNodes, sharedFilesOf } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
+import type { Mount } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent, WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
 import { cloudVolume, folderVolume } from '../../../../protocol/messages/volume-files.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import { isForOnePod, isUsedByAnother, podsOfNode } from '../exclusive-claims.ts';
 import { podField, resourceField } from './downward.ts';
+import { cleanPath } from './mounts.ts';
+import { writeNodeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { claimOf, entriesOf, type FetchedSources, findSource, type SourceRef, sourceKey } from './sources.ts';
 
 type Volume = NonNullable<Pod['spec']['volumes']>[number];
-type Items = readonly { key: string; path: string }[] | undefined;
+type Items = readonly { key: string; path: string; mode?: number }[] | undefined;
 type Files = Record<string, string>;
 
 /** A volume that cannot be mounted, with the message of its `FailedMount` event. */
@@ -42,19 +44,23 @@ function makeVolume(volume: Volume, pod: Pod, context: WorkerContext, sources: F
   const parts = volume.projected?.sources ?? [volume];
   const isFiles = volume.projected ?? volume.configMap ?? volume.secret ?? volume.downwardAPI;
   if (volume.image !== undefined) return { image: volume.image.reference ?? '' };
-  if (volume.hostPath !== undefined) return { writable: folderVolume(volume.hostPath.path) };
+  if (volume.hostPath !== undefined) return hostVolume(volume.hostPath, context);
   if (volume.persistentVolumeClaim ?? volume.ephemeral) return claimedVolume(volume, pod, sources);
   if (!isFiles) {
     // A volume of a CSI driver that a pod describes itself lives as long as the pod.
     const shared = volume.csi === undefined ? sharedFilesOf(volume as unknown as PersistentVolume['spec']) : undefined;
-    return { writable: shared === undefined ? volume.name : cloudVolume(shared) };
+    const writable = shared === undefined ? volume.name : cloudVolume(shared);
+    const fsGroup = pod.spec.securityContext?.fsGroup;
+    if (volume.emptyDir === undefined) return { writable, mount: { kind: 'shared' } };
+    return fsGroup === undefined ? { writable } : { writable, mount: { fsGroup } };
   }
   const files: Files = {};
   for (const part of parts) {
     const failure = addFileSource(files, part, pod, context, sources);
     if (failure !== undefined) return failure;
   }
-  return { files };
+  const mount = mountOfFiles(volume, parts, pod);
+  return mount === undefined ? { files } : { files, mount };
 }
 
 /** A bound claim is a folder of the node, as with the default storage class, or what all nodes can reach. */
@@ -70,9 +76,16 @@ function claimedVolume(volume: Volume, pod: Pod, sources: FetchedSources): Volum
   }
   const { volumeName } = (claim as PersistentVolumeClaim).spec ?? {};
   if (volumeName) {
-    const persistent = sources.get(sourceKey({ resource: 'persistentvolumes', name: volumeName }));
-    const shared = sharedFilesOf((persistent as PersistentVolume | null | undefined)?.spec);
-    return { writable: shared === undefined ? folderVolume(volumeName) : cloudVolume(shared) };
+    const found = sources.get(sourceKey({ resource: 'persistentvolumes', name: volumeName }));
+    const persistent = (found ?? {}) as PersistentVolume;
+    const shared = sharedFilesOf(persistent.spec);
+    // The kubelet applies fsGroup to a disk of one node, and neither to shared file systems nor to the node's folders.
+    const isDisk = csiSourceOf(persistent) !== undefined && !isForManyNodes(persistent);
+    const fsGroup = isDisk ? pod.spec.securityContext?.fsGroup : undefined;
+    const mount: Mount = shared === undefined ? {} : { kind: isDisk ? 'disk' : 'shared' };
+    if (fsGroup !== undefined) mount.fsGroup = fsGroup;
+    if (volume.persistentVolumeClaim?.readOnly) mount.isReadOnly = true;
+    return { writable: shared === undefined ? folderVolume(volumeName) : cloudVolume(shared), mount };
   }
   return `error processing PVC ${pod.metadata.namespace}/${claimName}: PVC is not bound`;
 }
@@ -103,7 +116,7 @@ function addFileSource(
     const value = fieldRef
       ? podField(pod, fieldRef.fieldPath, context, '')
       : resourceValue(pod, resourceFieldRef, context.allocatable);
-    setField(files, path, value ?? '');
+    setField(files, cleanPath(path), value ?? '');
   }
   return undefined;
 }
@@ -129,44 +142,56 @@ function addEntries(
 ): string | undefined {
   const object = findSource(sources, ref, optional);
   if (object === undefined || typeof object === 'string') return object;
-  const entries = entriesOf(ref, object);
+  const entries = entriesOf(ref, object, true);
   if (items === undefined || items.length === 0) {
     for (const [key, value] of Object.entries(entries)) setField(files, key, value);
     return undefined;
   }
   for (const { key, path } of items) {
     const value = ownField(entries, key);
-    if (value !== undefined) setField(files, path, value);
+    if (value !== undefined) setField(files, cleanPath(path), value);
     else if (!optional)
       return `${ref.resource === 'configmaps' ? 'configmap' : 'secret'} references non-existent config key: ${key} (${pod.metadata.namespace}/${ref.name})`;
   }
   return undefined;
 }
 
-/** The files and volumes that are mounted in a container. */
-export interface ContainerMounts {
-  /** Contents by absolute path. */
-  files: Record<string, string>;
-  /** Names of writable volumes by mount path. */
-  volumes: Record<string, string>;
-  /** Images by mount path. */
-  images: Record<string, ImageMount>;
+/** Returns the modes and owners of a volume that the kubelet writes, or undefined for a Secret with the defaults. */
+function mountOfFiles(volume: Volume, parts: readonly FileSource[], { spec }: Pod): Mount | undefined {
+  const { defaultMode = 0o644 } = volume.projected ?? volume.configMap ?? volume.secret ?? volume.downwardAPI ?? {};
+  const fsGroup = spec.securityContext?.fsGroup;
+  let items: Mount['items'];
+  for (const { configMap, secret, downwardAPI, serviceAccountToken } of parts) {
+    for (const { path, mode } of (configMap ?? secret ?? downwardAPI)?.items ?? [])
+      if (mode !== undefined) items = { ...items, [cleanPath(path)]: { mode } };
+    if (serviceAccountToken === undefined) continue;
+    // Only its owner and its group may read a token, if the kubelet knows who they are.
+    const uid = commonUser(spec);
+    if ((uid ?? fsGroup) !== undefined) items = { ...items, [serviceAccountToken.path]: { mode: 0o600, uid: uid ?? 0 } };
+  }
+  if (!volume.configMap && defaultMode === 0o644 && (fsGroup ?? items) === undefined) return undefined;
+  const kind = volume.configMap ? 'config' : 'secret';
+  return { kind, defaultMode, ...(items && { items }), ...(fsGroup !== undefined && { fsGroup }) };
 }
 
-/** Returns the mounts of a container. */
-export function mountsOf(container: Container, volumes: Readonly<Record<string, VolumeContent>>): ContainerMounts {
-  const mounts: ContainerMounts = { files: {}, volumes: {}, images: {} };
-  for (const { name, mountPath, subPath } of container.volumeMounts ?? []) {
-    const content = ownField(volumes, name);
-    if (content === undefined) continue;
-    if ('image' in content) mounts.images[mountPath] = { image: content.image, ...(subPath && { subPath }) };
-    else if ('writable' in content) mounts.volumes[mountPath] = content.writable;
-    else if (subPath && Object.hasOwn(content.files, subPath))
-      mounts.files[mountPath] = content.files[subPath] as string;
-    else {
-      for (const [path, text] of Object.entries(content.files))
-        mounts.files[`${mountPath.replace(/\/$/, '')}/${path}`] = text;
-    }
-  }
-  return mounts;
+/** Returns the `runAsUser` that all containers of a pod have, if they have the same. */
+function commonUser({ securityContext, containers, initContainers = [] }: Pod['spec']): number | undefined {
+  const userOf = (container?: Container) => container?.securityContext?.runAsUser ?? securityContext?.runAsUser;
+  const uid = userOf(containers[0]);
+  return uid === undefined || [...containers, ...initContainers].some((one) => userOf(one) !== uid) ? undefined : uid;
 }
+
+/** Returns a file or a directory of the node. Of its files only `/etc/hosts` is known, and the others are taken to exist. */
+function hostVolume({ path, type = '' }: NonNullable<Volume['hostPath']>, context: WorkerContext): VolumeContent | string {
+  const writable = folderVolume(path);
+  if (path !== '/etc/hosts') return { writable, mount: { kind: 'shared', ...(/^[^D]/.test(type) && { file: '' }) } };
+  if (/^[^F]/.test(type)) return `hostPath type check failed: ${path} is not a ${hostPathNouns[type.charAt(0)]}`;
+  return { writable, mount: { kind: 'shared', file: writeNodeHostsFile(context.node, context.nodeIP) } };
+}
+
+const hostPathNouns: Readonly<Record<string, string>> = {
+  D: 'directory',
+  S: 'socket file',
+  C: 'character device',
+  B: 'block device',
+};

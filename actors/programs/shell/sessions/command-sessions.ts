@@ -5,9 +5,7 @@
 
 import type { CallAddress } from '../../built-in-program.ts';
 import { findReply, programOf } from '../../process-plan.ts';
-import { volumePathOf } from '../../volume-paths.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
-import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
@@ -38,6 +36,7 @@ export function addSession(
     busyCores: 0,
     memoryBytes: 0,
   };
+  session.script.shell.cwd = process.input.config.workingDir ?? '/';
   process.state.sessions.set(number, session);
   return session;
 }
@@ -57,7 +56,9 @@ export function stepSession(
     process.fetchVolumes({ session: session.number });
     return undefined;
   }
-  const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
+  const environment = { ...environmentOf(process, session), ...overrides };
+  const outcome = stepScript(session.script, environment);
+  session.readsVolumes ||= environment.files.hasReadVolumes;
   reportNotRun(process, session, outcome.notRun);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
@@ -83,17 +84,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
   return {
     nowMs: process.monotonic(),
     dateMs: process.now(),
-    readFile: (path) => {
-      session.readsVolumes ||= volumePathOf(input.config, path) !== undefined;
-      return process.readFile(path);
-    },
-    writeFile: (path, content) => process.writeFile(path, content),
-    appendFile: (path, text) => process.writeFile(path, appendContent(process.readFile(path) ?? '', text)),
-    listFiles: () => {
-      session.readsVolumes ||= input.config.volumes !== undefined;
-      return process.listFiles();
-    },
-    pathInVolume: (path) => volumePathOf(input.config, path)?.path,
+    files: process.fileSystem(),
     memoryBytes: scriptRoomBytes(process, session),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),

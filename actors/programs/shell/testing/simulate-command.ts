@@ -1,12 +1,18 @@
 /** Runs a command for tests, step by step, with a core of its own and files in a table. */
 
 import type { CommandOutcome, NotRun, QueryResult, ShellEnvironment } from '../command-run.ts';
-import { appendContent } from '../file-access.ts';
+import { FileSystem } from '../../files/file-system.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
+import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
 import { makeScript, startCommand, stdinOf } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 
 /** What a command finds. */
 export interface TestSurroundings extends Partial<ShellEnvironment> {
+  /** The files of its image, and its mounts and security context. */
+  readonly readFile?: (path: string) => string | undefined;
+  readonly listFiles?: () => readonly string[];
+  readonly config?: Partial<ContainerConfig>;
   readonly env?: Readonly<Record<string, string>>;
   /** The results of its queries, in order. It stops at a query without one. */
   readonly answers?: readonly QueryResult[];
@@ -29,23 +35,29 @@ export function simulateCommand(argv: readonly string[], surroundings: TestSurro
   const files = new Map<string, string | undefined>();
   const effects: { atMs: number; path: string; content?: string }[] = [];
   const totals = { output: '', notRun: [] as NotRun[], atMs: 0, cpuMs: 0, work: 0, stepWorkMax: 0 };
-  const readFile = (path: string) => (files.has(path) ? files.get(path) : surroundings.readFile?.(path));
-  const writeFile = (path: string, content: string | undefined) => {
-    files.set(path, content);
-    effects.push({ atMs: totals.atMs, path, ...(content !== undefined && { content }) });
-    return true;
-  };
-  const fileSystem = {
-    readFile,
-    writeFile,
-    appendFile: (path: string, text: string) => writeFile(path, appendContent(readFile(path) ?? '', text)),
-    listFiles: () =>
-      [...new Set([...(surroundings.listFiles?.() ?? []), ...files.keys()])].filter(
-        (one) => readFile(one) !== undefined,
-      ),
-  };
+  const keys = () =>
+    [...new Set([...(surroundings.listFiles?.() ?? []), ...files.keys()])].filter((key) => read(key) !== undefined);
+  const read = (key: string) =>
+    files.has(key) ? files.get(key) : key.endsWith('\0') ? undefined : surroundings.readFile?.(key);
+  const given = surroundings.listFiles?.() ?? [];
+  const fileSystem = new FileSystem({
+    config: { name: 'main', attempt: 0, image: 'app', env, ports: [], resources: {}, ...surroundings.config },
+    image: {},
+    startedAt: 0,
+    now: () => totals.atMs,
+    read,
+    write(path, content, attributes) {
+      if (content !== undefined || read(path) !== undefined)
+        effects.push({ atMs: totals.atMs, path, ...(content !== undefined && { content }) });
+      files.set(path, content).set(attributesKey(path), attributes);
+      return true;
+    },
+    keys,
+    hasBelow: (path) => given.some((file) => file.startsWith(`${path}/`)),
+    versionOf: () => 0,
+  });
   for (let used = 0; ; ) {
-    const step = stepScript(script, { ...surroundings, ...fileSystem, nowMs: totals.atMs, dateMs: totals.atMs });
+    const step = stepScript(script, { ...surroundings, files: fileSystem, nowMs: totals.atMs, dateMs: totals.atMs });
     const { exitCode, busyCores, queries } = step;
     const result = (end: NonNullable<CommandOutcome['end']> | 'asks' | 'lasts') =>
       ({ ...totals, end, exitCode, busyCores, effects, inquiry: queries[0]?.query }) as const;

@@ -3,9 +3,10 @@
 import { byteCount, cpuMilli } from '../../../../../protocol/kubernetes/quantity.ts';
 import type { ContainerConfig, ContainerResources } from '../../../../../protocol/messages/cri.ts';
 import type { Container, ContainerPort, PodSpec } from '../../../../../protocol/objects.ts';
-import type { ContainerMounts } from '../../volumes/volumes.ts';
+import { type ContainerMounts, cleanPath } from '../../volumes/mounts.ts';
 import { withDefaultTag } from '../pull-policy.ts';
 import { expandVariables } from './expansion.ts';
+import { securityOf } from './security.ts';
 import { storageLimits } from './storage-limits.ts';
 
 /** Returns the configuration of a container, from its spec, its environment and its mounts. */
@@ -35,6 +36,10 @@ export function containerConfig(
   if (container.tty) config.tty = true;
   if (!isEmpty(mounts.files)) config.files = mounts.files;
   if (!isEmpty(mounts.volumes)) config.volumes = mounts.volumes;
+  if (mounts.options !== undefined) config.mounts = mounts.options;
+  const security = securityOf(pod, container);
+  if (security !== undefined) config.security = security;
+  if (container.workingDir) config.workingDir = `/${cleanPath(container.workingDir)}`;
   if (!isEmpty(mounts.images)) config.imageVolumes = mounts.images;
   return config;
 }

@@ -1,0 +1,61 @@
+/** Connects the file system that programs use with the files in the container's state. */
+
+import { ownField } from '../../../../protocol/copy-object.ts';
+import { memoizeByObject } from '../../../../protocol/memoize.ts';
+import { FileSystem } from '../../../programs/files/file-system.ts';
+import { mountTable } from '../../../programs/files/mounts.ts';
+import { volumePathOf } from '../../../programs/volume-paths.ts';
+import { writeFile } from './file-writes.ts';
+import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
+import type { Kernel } from './kernel.ts';
+import { readProcFile } from './proc-files.ts';
+import type { AppContainerState } from './state.ts';
+
+/** Returns the file system of a container. */
+export function fileSystemOf(kernel: Kernel): FileSystem {
+  const { self } = kernel;
+  const { state } = self;
+  const { config, workload } = state.input;
+  return new FileSystem({
+    config,
+    image: workload,
+    startedAt: state.startedAt,
+    now: () => self.now(),
+    read: (key) => readContainerFile(state, key) ?? (key.endsWith('\0') ? undefined : readKernelFile(kernel, key)),
+    write: (path, content, attributes) => writeFile(self, path, content, attributes),
+    keys: () => fileKeys(state),
+    hasBelow: (path) => hasBelow(state, path),
+    versionOf: (path) => versionOf(state, path),
+  });
+}
+
+function readKernelFile(kernel: Kernel, path: string): string | undefined {
+  const isTable = /^\/(proc\/((self|1)\/)?mounts|etc\/mtab)$/.test(path);
+  return isTable ? mountTable(kernel.self.state.input.config) : readProcFile(kernel, path);
+}
+
+/** Returns the directories of some files. */
+const directoriesOf = memoizeByObject((files: Readonly<Record<string, string>>) => {
+  const directories = new Set<string>();
+  for (const path of Object.keys(files).filter((key) => !key.endsWith('\0')))
+    for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) directories.add(path.slice(0, end));
+  return directories;
+});
+
+function hasBelow({ input, volumes, fileChanges }: AppContainerState, path: string): boolean {
+  const has = (files: Readonly<Record<string, string>> | undefined, directory = path) =>
+    files !== undefined && directoriesOf(files).has(directory);
+  if (has(input.config.files) || fileChanges?.some((change) => change.path.startsWith(`${path}/`))) return true;
+  const inVolume = volumePathOf(input.config, path);
+  return inVolume === undefined ? has(imageFilesOf(input, path)) : has(ownField(volumes, inVolume.volume), inVolume.path);
+}
+
+/** Returns a hash of the kubelet's changes below a path. */
+function versionOf({ fileChanges = [] }: AppContainerState, directory: string): number {
+  let hash = 0;
+  for (const { path, content } of fileChanges) {
+    if (!path.startsWith(`${directory}/`)) continue;
+    for (const character of path + content) hash = (hash * 31 + character.charCodeAt(0)) % 1_000_000_007;
+  }
+  return hash;
+}

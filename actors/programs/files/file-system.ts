@@ -1,0 +1,288 @@
+/** The system calls for files: they follow links, and check permissions and read-only mounts as Linux does. */
+
+import { isSystemImage } from './image-users.ts';
+import type { FileError } from '../program.ts';
+import { appendContent } from './file-content.ts';
+import { type FileStore, formatAttributes, type Inode, inodeAt, namesAt, removed, setgidBit, stickyBit } from './inodes.ts';
+import { joinPath, type MountPoint, mountAt } from './mounts.ts';
+import { type ContainerUser, containerUser } from './users.ts';
+
+/** Where a path leads. */
+interface Found {
+  /** The path without links. */
+  readonly path: string;
+  readonly inode?: Inode | undefined;
+  readonly error?: FileError;
+  /** If nothing is there: the last directory that exists on the way, and the names after it. */
+  readonly parent?: { readonly path: string; readonly inode: Inode; readonly names: readonly string[] };
+}
+
+const linksMax = 40;
+const accessBits = { r: 4, w: 2, x: 1 } as const;
+export const missing = 'No such file or directory';
+const [denied, notPermitted, readOnly] = ['Permission denied', 'Operation not permitted', 'Read-only file system'] as const;
+/** The directories in which an image of an operating system has more than is simulated. */
+const systemDirectory = /^\/(s?bin|boot|dev|etc|home|lib|lib64|media|mnt|opt|proc|run|srv|sys|usr|var)(\/|$)/;
+
+/** The files of a container as its user sees them. It has no state that outlasts a step. Paths are absolute. */
+export class FileSystem {
+  readonly store: FileStore;
+  /** What the calls have assumed since somebody emptied this list. */
+  readonly assumed: string[] = [];
+  /** Whether a result has depended on a volume, which other containers may change. */
+  hasReadVolumes = false;
+  /** Counts the files that calls have gone through to list directories. */
+  listedCount = 0;
+
+  constructor(store: FileStore) {
+    this.store = store;
+  }
+
+  get user(): ContainerUser {
+    return containerUser(this.store.config, this.store.image);
+  }
+
+  /** Follows a path. Only a link at its end is not followed, if `isLink`. */
+  find(path: string, isLink = false): Found {
+    const found = this.#walk(path, isLink);
+    this.hasReadVolumes ||= mountAt(this.store.config, found.path).volume !== undefined;
+    return found;
+  }
+
+  mountOf(path: string): MountPoint {
+    return mountAt(this.store.config, this.#walk(path).path);
+  }
+
+  /** Returns why the user cannot read, write or execute what is at a path. */
+  accessError(path: string, access: keyof typeof accessBits): FileError | undefined {
+    return this.#accessError(this.find(path), access);
+  }
+
+  /** Returns the content of a file, or undefined if there is none that the user may read. */
+  read(path: string): string | undefined {
+    const found = this.find(path);
+    return found.inode?.type === 'file' && !this.#accessError(found, 'r') ? this.#contentOf(found) : undefined;
+  }
+
+  /** Returns the names in a directory. */
+  names(path: string): string[] {
+    const found = this.find(path);
+    return found.inode?.type === 'directory' && !this.#accessError(found, 'r') ? this.#names(found.path) : [];
+  }
+
+  /** Returns the paths of all files, without the kubelet's links. */
+  paths(): string[] {
+    this.hasReadVolumes ||= this.store.config.volumes !== undefined;
+    return this.store.keys().filter((key) => !key.endsWith('\0'));
+  }
+
+  /** Writes a file, or adds to its end. A new one gets `mode`. */
+  write(path: string, text: string, mode: number, isAdded = false): FileError | undefined {
+    const found = this.#walk(path);
+    const { inode } = found;
+    if (inode === undefined) return this.#create(found, { type: 'file', mode }, text);
+    const error = inode.type === 'directory' ? 'Is a directory' : this.#accessError(found, 'w');
+    if (error !== undefined || inode.type === 'device') return error;
+    const content = isAdded ? appendContent(this.#contentOf(found) ?? '', text) : text;
+    return this.#store(found.path, { ...inode, modifiedMs: this.store.now() }, content);
+  }
+
+  /** Writes a file with the directories that it needs, or removes it, as a program's `writeFile` does. */
+  put(path: string, text: string | undefined): FileError | undefined {
+    const { parent, inode } = this.#walk(path, true);
+    if (text === undefined) return inode && this.remove(path);
+    let at = parent?.path;
+    for (const name of parent?.names.slice(0, -1) ?? []) {
+      at = joinPath(at, name);
+      const error = this.mayExist(at) ? undefined : this.make(at, 0o755);
+      if (error !== undefined) return error;
+    }
+    return this.write(path, text, 0o644);
+  }
+
+  /** Makes a directory, or a link to `target`. */
+  make(path: string, mode: number, target?: string): FileError | undefined {
+    const found = this.#walk(path, true);
+    if (found.inode !== undefined) return 'File exists';
+    return this.#create(found, target === undefined ? { type: 'directory', mode } : { type: 'link', mode, target });
+  }
+
+  /** Removes a file, a link or an empty directory. */
+  remove(path: string): FileError | undefined {
+    const found = this.find(path, true);
+    const error = this.#removalError(found);
+    if (error !== undefined) return error;
+    if (found.inode?.type === 'directory' && this.#names(found.path).length > 0) return 'Directory not empty';
+    this.#erase(found.path);
+    return undefined;
+  }
+
+  /** Moves anything within its mount. */
+  rename(from: string, to: string): FileError | undefined {
+    const [source, target] = [this.find(from, true), this.#walk(to, true)];
+    if (source.inode !== undefined && source.path === target.path) return undefined;
+    if (target.path.startsWith(`${source.path}/`)) return 'Invalid argument';
+    const error =
+      this.#removalError(source) ??
+      (target.inode === undefined ? this.#create(target, { type: 'file', mode: 0 }, '') : this.remove(to));
+    if (error === undefined) this.#move(source.path, target.path);
+    return error;
+  }
+
+  /** Changes a mode or an owner. */
+  change(path: string, change: Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'isAssumed'>>, isLink = false): FileError | undefined {
+    const found = this.find(path, isLink);
+    const { inode } = found;
+    if (inode === undefined) return found.error;
+    if (mountAt(this.store.config, found.path).isReadOnly) return readOnly;
+    const { uid = inode.uid, gid = inode.gid } = change;
+    const keepsOwner = uid === inode.uid && (gid === inode.gid || this.user.groups.includes(gid));
+    const isAllowed = (keepsOwner && this.#owns(inode)) || this.#can(change.mode === undefined ? 'CHOWN' : 'FOWNER');
+    if (!isAllowed && !this.#assumes(found.path, inode)) return notPermitted;
+    const { isAssumed = inode.isAssumed === true && change.uid === undefined } = change;
+    return this.#store(found.path, { ...inode, ...change, isAssumed }, this.#contentOf(found));
+  }
+
+  /** Returns whether a real container may have something at a path where this one has nothing. */
+  mayExist(path: string): boolean {
+    const { config } = this.store;
+    const { path: whole, parent } = this.#walk(path);
+    const { kind, volume, path: mountPath } = mountAt(config, whole);
+    if (parent === undefined || kind === 'config' || kind === 'secret' || mountPath === '/dev/shm') return false;
+    if (kind === 'shared' || !this.isSystemImage) return true;
+    return volume === undefined && systemDirectory.test(whole);
+  }
+
+  /** Whether the image is a plain operating system, in which root owns everything. */
+  get isSystemImage(): boolean {
+    const { config, image } = this.store;
+    return image.user !== undefined && config.workload === undefined && isSystemImage(config.image);
+  }
+
+  #walk(path: string, isLink = false): Found {
+    const names = path.split('/');
+    let at = '/';
+    let inode = inodeAt(this.store, at) as Inode;
+    for (let links = 0; names.length > 0; ) {
+      const name = names.shift() ?? '';
+      if (name === '' || name === '.') continue;
+      const next = name === '..' ? parentOf(at) : joinPath(at, name);
+      if (inode.type !== 'directory') return { path: next, error: 'Not a directory' };
+      if (!this.#permits(at, inode, 'x')) return { path: next, error: denied };
+      const found = inodeAt(this.store, next);
+      if (found === undefined) {
+        const whole = [next, ...names].join('/');
+        // The kernel's files have no directories here.
+        const known = names.length === 0 ? undefined : inodeAt(this.store, whole);
+        if (known !== undefined) return { path: whole, inode: known };
+        return { path: whole, error: missing, parent: { path: at, inode, names: [name, ...names] } };
+      }
+      if (found.target === undefined || (isLink && names.length === 0)) [at, inode] = [next, found];
+      else if (++links > linksMax) return { path: next, error: 'Too many levels of symbolic links' };
+      else {
+        names.unshift(...found.target.split('/'));
+        if (found.target.startsWith('/')) [at, inode] = ['/', inodeAt(this.store, '/') as Inode];
+      }
+    }
+    return { path: at, inode };
+  }
+
+  #names(directory: string): string[] {
+    const keys = this.store.keys();
+    this.listedCount += keys.length;
+    return namesAt(this.store, keys, directory);
+  }
+
+  #contentOf({ path, inode }: Found): string | undefined {
+    if (inode?.type !== 'file') return undefined;
+    return this.store.read(inode.key ?? path) ?? mountAt(this.store.config, path).file;
+  }
+
+  #can(capability: string): boolean {
+    return this.user.isAssumed || this.user.capabilities.includes(capability);
+  }
+
+  #owns({ uid }: Inode): boolean {
+    return uid === this.user.uid;
+  }
+
+  /** Returns whether a denial is waived, because the real permissions are not known. */
+  #assumes(path: string, { isAssumed = false }: Inode): boolean {
+    if (isAssumed) this.assumed.push(`the mode of ${path}`);
+    return isAssumed;
+  }
+
+  #permits(path: string, inode: Inode, access: keyof typeof accessBits): boolean {
+    const { mode, gid, type } = inode;
+    const shift = this.#owns(inode) ? 6 : this.user.groups.includes(gid) ? 3 : 0;
+    if ((mode >> shift) & accessBits[access]) return true;
+    const isRun = access === 'x' && type !== 'directory';
+    if (this.#can('DAC_OVERRIDE') && (!isRun || mode & 0o111)) return true;
+    return (access !== 'w' && !isRun && this.#can('DAC_READ_SEARCH')) || this.#assumes(path, inode);
+  }
+
+  #accessError({ path, inode, error }: Found, access: keyof typeof accessBits): FileError | undefined {
+    if (inode === undefined) return error;
+    if (access === 'w' && inode.type !== 'device' && mountAt(this.store.config, path).isReadOnly) return readOnly;
+    return this.#permits(path, inode, access) ? undefined : denied;
+  }
+
+  #removalError({ path, inode, error }: Found): FileError | undefined {
+    if (inode === undefined) return error;
+    const parent = this.#walk(parentOf(path));
+    const refusal = this.#accessError(parent, 'w');
+    if (refusal !== undefined || parent.inode === undefined) return refusal;
+    if (mountAt(this.store.config, path).path === path) return 'Device or resource busy';
+    const isOthers = !this.#owns(inode) && !this.#owns(parent.inode) && !this.#can('FOWNER');
+    return parent.inode.mode & stickyBit && isOthers && !this.#assumes(path, inode) ? notPermitted : undefined;
+  }
+
+  /** Makes what is not there yet. Directories on the way that a real container may have are taken to exist. */
+  #create({ path, error, parent }: Found, made: Pick<Inode, 'type' | 'mode' | 'target'>, content?: string) {
+    if (parent === undefined) return error;
+    const { uid, gid, isAssumed } = this.user;
+    const directories = parent.names.slice(0, -1);
+    const first = joinPath(parent.path, directories[0]);
+    if (directories.length > 0 && !this.mayExist(first)) {
+      this.hasReadVolumes ||= mountAt(this.store.config, path).volume !== undefined;
+      return error;
+    }
+    const isKnown = directories.length === 0 || this.isSystemImage;
+    const above = isKnown ? parent.inode : { ...parent.inode, isAssumed: true };
+    const refusal = this.#accessError({ path: parent.path, inode: above }, 'w');
+    if (refusal !== undefined) return refusal;
+    if (!this.user.isAssumed && directories.length > 0) this.assumed.push(`the directory ${parentOf(path)}`);
+    const inherited = parent.inode.mode & setgidBit;
+    const owner = { uid, gid: inherited ? parent.inode.gid : gid, size: 0, modifiedMs: this.store.now() };
+    let at = parent.path;
+    for (const name of directories) {
+      at = joinPath(at, name);
+      this.#store(at, { ...owner, type: 'directory', mode: 0o755 | inherited, isAssumed: true });
+    }
+    const mode = made.mode | (made.type === 'directory' ? inherited : 0);
+    return this.#store(path, { ...owner, ...made, mode, isAssumed }, content);
+  }
+
+  #store(path: string, inode: Inode, content?: string): undefined {
+    if (!this.store.write(path, content, formatAttributes(inode)))
+      this.assumed.push(`the content of the large file ${path}`);
+  }
+
+  #erase(path: string): void {
+    this.store.write(path, undefined, undefined);
+    if (inodeAt(this.store, path) !== undefined) this.store.write(path, undefined, removed);
+  }
+
+  #move(from: string, to: string): void {
+    const inode = inodeAt(this.store, from) as Inode;
+    const names = inode.type === 'directory' ? this.#names(from) : [];
+    this.#store(to, inode, this.#contentOf({ path: from, inode }));
+    for (const name of names) this.#move(joinPath(from, name), joinPath(to, name));
+    this.#erase(from);
+  }
+}
+
+/** Returns the directory of a path. */
+export function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/')) || '/';
+}

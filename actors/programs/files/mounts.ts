@@ -1,0 +1,87 @@
+/** The mounts of a container: its root file system, those of the runtime, and its volumes. */
+
+import { ownField } from '../../../protocol/copy-object.ts';
+import { memoizeByObject } from '../../../protocol/memoize.ts';
+import { type ContainerConfig, type Mount, tokenFolder } from '../../../protocol/messages/cri.ts';
+import type { MountStatus } from '../program.ts';
+
+/** A mount with all that the container knows of it. */
+export interface MountPoint extends MountStatus, Omit<Mount, 'isReadOnly'> {
+  /** The name of its volume, if programs can write to that. */
+  readonly volume?: string;
+  /** The size of a volume in memory. */
+  readonly sizeBytes?: number;
+}
+
+/** Returns the mounts of a container. One that is inside another comes after it. */
+export const mountPointsOf = memoizeByObject((config: ContainerConfig): readonly MountPoint[] => {
+  const { security = {}, volumes = {}, mounts = {} } = config;
+  const { isRootReadOnly = false, isPrivileged } = security;
+  const points = new Map<string, MountPoint>();
+  const add = (path: string, type: string, isReadOnly: boolean, more?: Partial<MountPoint>) =>
+    points.set(path, { ...more, path, type, isReadOnly });
+  add('/', 'overlay', isRootReadOnly);
+  add('/proc', 'proc', false);
+  if (!isPrivileged) add('/proc/sys', 'proc', true);
+  add('/dev', 'tmpfs', false, { sizeBytes: 2 ** 26 });
+  add('/dev/shm', 'tmpfs', false, { sizeBytes: 2 ** 26 });
+  add('/sys', 'sysfs', !isPrivileged);
+  add('/sys/fs/cgroup', 'cgroup2', !isPrivileged);
+  add('/dev/termination-log', 'ext4', false, { file: '' });
+  add('/etc/hosts', 'ext4', false);
+  add('/etc/hostname', 'ext4', isRootReadOnly);
+  add('/etc/resolv.conf', 'ext4', isRootReadOnly);
+  if (config.files?.[`${tokenFolder}/token`] !== undefined) add(tokenFolder, 'tmpfs', true, { kind: 'secret' });
+  for (const path of Object.keys({ ...volumes, ...mounts })) {
+    const [volume, mount = {}] = [volumes[path], mounts[path]];
+    const sizeBytes = ownField(config.storage?.memoryVolumes, volume ?? '');
+    const type = mount.kind === 'secret' || sizeBytes !== undefined ? 'tmpfs' : 'ext4';
+    const more = { ...mount, ...(volume !== undefined && { volume }), ...(sizeBytes !== undefined && { sizeBytes }) };
+    add(path.replace(/(.)\/$/, '$1'), type, mount.isReadOnly ?? volume === undefined, more);
+  }
+  return [...points.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
+});
+
+/** Returns the path below a directory, which is empty for the directory itself; undefined if it is elsewhere. */
+export function pathBelow(directory: string, path: string): string | undefined {
+  if (directory === '/' || directory === '') return path.replace(/^\//, '');
+  if (!path.startsWith(directory)) return undefined;
+  return path.length === directory.length || path[directory.length] === '/'
+    ? path.slice(directory.length + 1)
+    : undefined;
+}
+
+/** Joins two parts of a path, of which either may be empty. */
+export function joinPath(directory = '', name = ''): string {
+  return directory === '' || name === '' || directory === '/' ? directory + name : `${directory}/${name}`;
+}
+
+/** Returns the mount that has a path. */
+export function mountAt(config: ContainerConfig, path: string): MountPoint {
+  return mountPointsOf(config).findLast((mount) => pathBelow(mount.path, path) !== undefined) as MountPoint;
+}
+
+/** Returns the paths at which a container sees a path of a volume. It may mount the volume several times, or in part. */
+export function pathsInContainer(config: ContainerConfig, volume: string, path: string): string[] {
+  return mountPointsOf(config).flatMap((mount) => {
+    const rest = mount.volume === volume ? pathBelow(mount.subPath ?? '', path) : undefined;
+    const whole = joinPath(mount.path, rest);
+    return rest !== undefined && mountAt(config, whole) === mount ? whole : [];
+  });
+}
+
+/** Returns the device of a mount, as `mount` and `df` show it. */
+export function deviceOf({ type, kind }: MountPoint): string {
+  return type !== 'ext4' ? type : kind === 'disk' ? '/dev/sdb' : '/dev/sda1';
+}
+
+/** Returns the text of `/proc/mounts`. */
+export function mountTable(config: ContainerConfig): string {
+  return mountPointsOf(config)
+    .map((mount) => {
+      const { path, type, isReadOnly, sizeBytes = Number.MAX_SAFE_INTEGER } = mount;
+      const size = sizeBytes < Number.MAX_SAFE_INTEGER ? `,size=${Math.ceil(sizeBytes / 1024)}k` : '';
+      return `${deviceOf(mount)} ${path} ${type} ${isReadOnly ? 'ro' : 'rw'},relatime${size} 0 0\n`;
+    })
+    .join('');
+}

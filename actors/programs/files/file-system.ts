@@ -172,9 +172,6 @@ export class FileSystem {
       const found = inodeAt(this.store, next);
       if (found === undefined) {
         const whole = [next, ...names].join('/');
-        // The kernel's files have no directories here.
-        const known = names.length === 0 ? undefined : inodeAt(this.store, whole);
-        if (known !== undefined) return { path: whole, inode: known };
         return { path: whole, error: missing, parent: { path: at, inode, names: [name, ...names] } };
       }
       if (found.target === undefined || (isLink && names.length === 0)) [at, inode] = [next, found];
@@ -188,7 +185,7 @@ export class FileSystem {
   }
 
   #names(directory: string): string[] {
-    const keys = this.store.keys();
+    const keys = this.store.keys(directory);
     this.listedCount += keys.length;
     return namesAt(this.store, keys, directory);
   }

@@ -19,8 +19,8 @@ export interface FileStore {
   read(key: string): string | undefined;
   /** Stores or removes both. Returns false if only the size of the content is kept. */
   write(path: string, content: string | undefined, attributes: string | undefined): boolean;
-  /** Returns all keys that `read` knows. */
-  keys(): readonly string[];
+  /** Returns all keys that `read` knows. The kernel's files are among them only for a directory that has some. */
+  keys(directory?: string): readonly string[];
   /** Returns whether the image, the kubelet or a volume has put a file below a path. */
   hasBelow(path: string): boolean;
   /** Returns a number that changes when the kubelet updates a file below a path. */

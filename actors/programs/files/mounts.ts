@@ -27,7 +27,7 @@ export const mountPointsOf = memoizeByObject((config: ContainerConfig): readonly
   add('/dev/shm', 'tmpfs', false, { sizeBytes: 2 ** 26 });
   add('/sys', 'sysfs', !isPrivileged);
   add('/sys/fs/cgroup', 'cgroup2', !isPrivileged);
-  add('/dev/termination-log', 'ext4', false, { file: '' });
+  add(config.terminationMessagePath ?? '/dev/termination-log', 'ext4', false, { file: '' });
   add('/etc/hosts', 'ext4', false);
   add('/etc/hostname', 'ext4', isRootReadOnly);
   add('/etc/resolv.conf', 'ext4', isRootReadOnly);
@@ -72,7 +72,7 @@ export function pathsInContainer(config: ContainerConfig, volume: string, path: 
 
 /** Returns the device of a mount, as `mount` and `df` show it. */
 export function deviceOf({ type, kind }: MountPoint): string {
-  return type !== 'ext4' ? type : kind === 'disk' ? '/dev/sdb' : '/dev/sda1';
+  return type !== 'ext4' ? type.replace('2', '') : kind === 'disk' ? '/dev/sdb' : '/dev/sda1';
 }
 
 /** Returns the text of `/proc/mounts`. */

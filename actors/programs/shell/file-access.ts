@@ -119,7 +119,7 @@ function changeFile(
 
 /** Returns whether what is written to a path is lost. */
 export function isDevice(absolutePath: string): boolean {
-  return absolutePath.startsWith('/dev/') && !/^\/dev\/(termination-log$|shm\/)/.test(absolutePath);
+  return /^\/dev\/(null|zero|full|u?random|tty|console|kmsg|std|fd\/|pts\/|tcp\/|udp\/|x?[sv]d|nvme)/.test(absolutePath);
 }
 
 /** Returns the paths of all files, sorted. */

@@ -128,11 +128,28 @@ const readlink: ShellProgram = (run, args) => {
 /** Returns whether a file passes a test of `find`; undefined for a test that is not simulated. */
 function passes(run: CommandRun, test: string, value: string, path: string, inode: Inode): boolean | undefined {
   if (test === '-name' || test === '-path') return matchesPattern(value, test === '-name' ? baseName(path) : path);
+  if (/^-m..depth$/.test(test)) return true;
   if (test === '-type') return value === (inode.type === 'device' ? 'c' : inode.type.charAt(0));
   if (test !== '-mmin' && test !== '-mtime') return undefined;
   const age = (run.environment.dateMs - inode.modifiedMs) / (test === '-mmin' ? 60_000 : 86_400_000);
   const [whole, bound] = [Math.floor(age), Math.abs(Number(value))];
   return value.startsWith('+') ? whole > bound : value.startsWith('-') ? whole < bound : whole === bound;
+}
+
+/** Evaluates the tests of `find` up to their end or a closing parenthesis, and takes them out of the list. */
+function evaluate(run: CommandRun, tests: string[], path: string, inode: Inode): boolean {
+  let [isAny, isAll, isNegated] = [false, true, false];
+  for (let test = tests.shift(); test !== undefined && test !== ')'; test = tests.shift()) {
+    if (/^-or?$/.test(test)) [isAny, isAll] = [isAny || isAll, true];
+    else if (/^(!|-not)$/.test(test)) isNegated = true;
+    else {
+      const value = test === '(' || /^(-[a-z]|\))/.test(tests[0] ?? '') ? '' : (tests.shift() ?? '');
+      const result = test === '(' ? evaluate(run, tests, path, inode) : passes(run, test, value, path, inode);
+      if (result === undefined) noteNotRun(run, `find ${test}`, 'succeeds');
+      [isAll, isNegated] = [isAll && result !== isNegated, false];
+    }
+  }
+  return isAny || isAll;
 }
 
 const find: ShellProgram = (run, args) => {
@@ -144,15 +161,7 @@ const find: ShellProgram = (run, args) => {
   const depthOf = (flag: string) => (tests.includes(flag) ? Number(tests[tests.indexOf(flag) + 1]) : undefined);
   const found: string[] = [];
   const visit = (path: string, inode: Inode, depth: number) => {
-    let isMatch = depth >= (depthOf('-mindepth') ?? 0);
-    for (let i = 0; i < tests.length; i += 2) {
-      const isNegated = /^(!|-not)$/.test(tests[i] ?? '') && ++i > 0;
-      const [test = '', value = ''] = tests.slice(i);
-      const result = /^-m..depth$/.test(test) || passes(run, test, value, path, inode);
-      if (result === undefined) noteNotRun(run, `find ${test}`, 'succeeds');
-      isMatch &&= result !== isNegated;
-    }
-    if (isMatch) found.push(path);
+    if (depth >= (depthOf('-mindepth') ?? 0) && evaluate(run, [...tests], path, inode)) found.push(path);
     const error = inode.type === 'directory' && accessError(run, path, 'r');
     if (error) failWithMessage(run, `find: ${path}: ${error}`);
     return depth !== depthOf('-maxdepth');

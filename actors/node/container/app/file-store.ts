@@ -2,13 +2,14 @@
 
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
+import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { FileSystem } from '../../../programs/files/file-system.ts';
-import { mountTable } from '../../../programs/files/mounts.ts';
+import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
 import type { Kernel } from './kernel.ts';
-import { readProcFile } from './proc-files.ts';
+import { procFilePaths, readProcFile } from './proc-files.ts';
 import type { AppContainerState } from './state.ts';
 
 /** Returns the file system of a container. */
@@ -23,8 +24,8 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
     now: () => self.now(),
     read: (key) => readContainerFile(state, key) ?? (key.endsWith('\0') ? undefined : readKernelFile(kernel, key)),
     write: (path, content, attributes) => writeFile(self, path, content, attributes),
-    keys: () => fileKeys(state),
-    hasBelow: (path) => hasBelow(state, path),
+    keys: (directory = '/') => [...fileKeys(state), ...kernelPathsAt(kernel, directory)],
+    hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
   });
 }
@@ -32,6 +33,13 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
 function readKernelFile(kernel: Kernel, path: string): string | undefined {
   const isTable = /^\/(proc\/((self|1)\/)?mounts|etc\/mtab)$/.test(path);
   return isTable ? mountTable(kernel.self.state.input.config) : readProcFile(kernel, path);
+}
+
+/** Returns the paths of the kernel's files, if a directory can have any. */
+function kernelPathsAt(kernel: Kernel, directory: string): string[] {
+  const { type, volume = '' } = mountAt(kernel.self.state.input.config, directory);
+  const isKernels = /proc|sysfs|cgroup/.test(type) || /^\/(proc|sys)/.test(folderPath(volume) ?? '');
+  return isKernels ? [...procFilePaths(kernel), '/proc/mounts'] : [];
 }
 
 /** Returns the directories of some files. */

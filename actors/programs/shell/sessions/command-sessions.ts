@@ -9,6 +9,8 @@ import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
+import { waitsForCounters } from './counter-reads.ts';
+import { executablesOf, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
@@ -56,9 +58,11 @@ export function stepSession(
     process.fetchVolumes({ session: session.number });
     return undefined;
   }
+  if (waitsForCounters(process, session)) return undefined;
   const environment = { ...environmentOf(process, session), ...overrides };
   const outcome = stepScript(session.script, environment);
   session.readsVolumes ||= environment.files.hasReadVolumes;
+  killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
@@ -88,6 +92,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     memoryBytes: scriptRoomBytes(process, session),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),
+    executables: executablesOf(process, session),
     lacksProgram: (name) => lacksProgram(input, name),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
@@ -110,6 +115,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
   const { method, host, port, path, headerHost, dnsServer } = query;
   const target: CallAddress = { method, host, port, path, timeoutMs: queryTimeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
+  if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);
@@ -136,6 +142,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);
   process.state.sessions.delete(session.number);

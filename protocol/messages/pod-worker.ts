@@ -1,9 +1,8 @@
 /** Messages inside a kubelet's process: between the kubelet, the workers of pods, and the workers of containers. */
 
 import type { Message } from '../message.ts';
-import type { Mount } from './cri.ts';
 import type { ContainerStatus, KubernetesEvent, Pod, PodCondition, PodSpec } from '../objects.ts';
-import type { DnsSettings, RuntimeCondition, RuntimeContainerStatus, SandboxStatus } from './cri.ts';
+import type { DnsSettings, Mount, RuntimeCondition, RuntimeContainerStatus, SandboxStatus } from './cri.ts';
 import type { DeviceEdits } from './device-plugin.ts';
 
 /** The node of a worker, and the addresses of the components it uses. */

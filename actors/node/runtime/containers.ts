@@ -54,7 +54,7 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
     if (existing !== undefined) forgetContainer(self, existing);
     const { podUid } = sandbox.record.config;
     const status = newStatus(self, event.body, podUid, image.imageId);
-    if (config.security !== undefined || ((config.workload?.user ?? image.workload.user) ?? '0') !== '0') {
+    if (config.security !== undefined || (config.workload?.user ?? image.workload.user ?? '0') !== '0') {
       const { uid, gid, groups } = containerUser(config, image.workload);
       status.user = { uid, gid, supplementalGroups: [...groups] };
     }

@@ -32,7 +32,8 @@ export function findImage(images: readonly RegistryImage[], image: string): Regi
   // Bitnami's builds behave like the originals, but do not run as root.
   const isRebuilt = known !== undefined && repository !== originalRepository(image);
   return (
-    findEntry(images, image) ?? (isRebuilt ? { ...known, workload: { ...known.workload, user: '1001' } } : known) ?? { image }
+    findEntry(images, image) ??
+    (isRebuilt ? { ...known, workload: { ...known.workload, user: '1001' } } : known) ?? { image }
   );
 }
 

@@ -27,4 +27,3 @@ export function appendContent(content: string, text: string): string {
   const areZeros = text === zeroPiece && zeroPiece.startsWith(content);
   return areZeros || isSizeOnly(content) ? zeros(sizeOfContent(content) + text.length) : content + text;
 }
-

@@ -1,9 +1,18 @@
 /** The system calls for files: they follow links, and check permissions and read-only mounts as Linux does. */
 
-import { isSystemImage } from './image-users.ts';
 import type { FileError } from '../program.ts';
 import { appendContent } from './file-content.ts';
-import { type FileStore, formatAttributes, type Inode, inodeAt, namesAt, removed, setgidBit, stickyBit } from './inodes.ts';
+import { isSystemImage } from './image-users.ts';
+import {
+  type FileStore,
+  formatAttributes,
+  type Inode,
+  inodeAt,
+  namesAt,
+  removed,
+  setgidBit,
+  stickyBit,
+} from './inodes.ts';
 import { joinPath, type MountPoint, mountAt } from './mounts.ts';
 import { type ContainerUser, containerUser } from './users.ts';
 
@@ -20,7 +29,11 @@ interface Found {
 const linksMax = 40;
 const accessBits = { r: 4, w: 2, x: 1 } as const;
 export const missing = 'No such file or directory';
-const [denied, notPermitted, readOnly] = ['Permission denied', 'Operation not permitted', 'Read-only file system'] as const;
+const [denied, notPermitted, readOnly] = [
+  'Permission denied',
+  'Operation not permitted',
+  'Read-only file system',
+] as const;
 /** The directories in which an image of an operating system has more than is simulated. */
 const systemDirectory = /^\/(s?bin|boot|dev|etc|home|lib|lib64|media|mnt|opt|proc|run|srv|sys|usr|var)(\/|$)/;
 
@@ -130,7 +143,11 @@ export class FileSystem {
   }
 
   /** Changes a mode or an owner. */
-  change(path: string, change: Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'isAssumed'>>, isLink = false): FileError | undefined {
+  change(
+    path: string,
+    change: Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'isAssumed'>>,
+    isLink = false,
+  ): FileError | undefined {
     const found = this.find(path, isLink);
     const { inode } = found;
     if (inode === undefined) return found.error;
@@ -144,13 +161,13 @@ export class FileSystem {
   }
 
   /** Returns whether a real container may have something at a path where this one has nothing. */
-  mayExist(path: string): boolean {
+  mayExist(given: string): boolean {
     const { config } = this.store;
-    const { path: whole, parent } = this.#walk(path);
-    const { kind, volume, path: mountPath } = mountAt(config, whole);
-    if (parent === undefined || kind === 'config' || kind === 'secret' || mountPath === '/dev/shm') return false;
+    const { path, parent } = this.#walk(given);
+    const { kind, volume } = mountAt(config, path);
+    if (parent === undefined || kind === 'config' || kind === 'secret' || path.startsWith('/dev/shm/')) return false;
     if (kind === 'shared' || !this.isSystemImage) return true;
-    return volume === undefined && systemDirectory.test(whole);
+    return volume === undefined && systemDirectory.test(path);
   }
 
   /** Whether the image is a plain operating system, in which root owns everything. */

@@ -82,7 +82,6 @@ export function findRootError(config: ContainerConfig, image: ContainerProgram):
   if (runAsUser !== undefined) return runAsUser === 0 ? "container's runAsUser breaks non-root policy" : undefined;
   const name = (config.workload?.user ?? image.user)?.split(':')[0];
   if (name === undefined || /^[1-9]\d*$/.test(name)) return undefined;
-  const reason =
-    name === '0' ? 'will run as root' : `has non-numeric user (${name}), cannot verify user is non-root`;
+  const reason = name === '0' ? 'will run as root' : `has non-numeric user (${name}), cannot verify user is non-root`;
   return `container has runAsNonRoot and image ${reason}`;
 }

@@ -1,14 +1,14 @@
 /** Files as simulated programs see them: relative paths, the work of each access, and BusyBox's errors. */
 
-import { type FileSystem, missing } from '../files/file-system.ts';
 import { isSizeOnly, sizeOfContent } from '../files/file-content.ts';
+import { type FileSystem, missing } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
 import type { FileError } from '../program.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
-export { pieceBytes, sizeOfContent, zeroPiece, zeros } from '../files/file-content.ts';
+export { isSizeOnly, pieceBytes, sizeOfContent, zeroPiece, zeros } from '../files/file-content.ts';
 
 const pathBytesMax = 4096;
 
@@ -119,7 +119,9 @@ function changeFile(
 
 /** Returns whether what is written to a path is lost. */
 export function isDevice(absolutePath: string): boolean {
-  return /^\/dev\/(null|zero|full|u?random|tty|console|kmsg|std|fd\/|pts\/|tcp\/|udp\/|x?[sv]d|nvme)/.test(absolutePath);
+  return /^\/dev\/(null|zero|full|u?random|tty|console|kmsg|std|fd\/|pts\/|tcp\/|udp\/|x?[sv]d|nvme)/.test(
+    absolutePath,
+  );
 }
 
 /** Returns the paths of all files, sorted. */

@@ -91,7 +91,8 @@ const rm: ShellProgram = (run, args) => {
     const { inode, error } = callFiles(run, path, (files, whole) => files.find(whole, true));
     if (inode?.type === 'directory' && !has('rR')) failWithMessage(run, `rm: '${path}' is a directory`);
     else if (inode !== undefined) removeTree(run, path);
-    else if (error !== missing || !has('f')) failWithMessage(run, `rm: can't remove '${path}': ${readError(run, path)}`);
+    else if (error !== missing || !has('f'))
+      failWithMessage(run, `rm: can't remove '${path}': ${readError(run, path)}`);
   }
 };
 

@@ -71,8 +71,14 @@ const ls: ShellProgram = (run, args) => {
   }
 };
 
-const typeNames = { file: 'regular file', directory: 'directory', link: 'symbolic link', device: 'character special file' };
-const statFormat = '  File: %N\n  Size: %-10s\tBlocks: %-10b IO Block: 4096   %F\nAccess: (%04a/%A)  Uid: (%5u/%8U)   Gid: (%5g/%8G)\nModify: %y';
+const typeNames = {
+  file: 'regular file',
+  directory: 'directory',
+  link: 'symbolic link',
+  device: 'character special file',
+};
+const statFormat =
+  '  File: %N\n  Size: %-10s\tBlocks: %-10b IO Block: 4096   %F\nAccess: (%04a/%A)  Uid: (%5u/%8U)   Gid: (%5g/%8G)\nModify: %y';
 
 const stat: ShellProgram = (run, args) => {
   const { options, has, paths } = readOptions(args, 'c');
@@ -176,7 +182,8 @@ const find: ShellProgram = (run, args) => {
       const error = callFiles(run, path, (files, whole) => files.remove(whole));
       if (error !== undefined) failWithMessage(run, `find: ${path}: ${error}`);
     }
-  } else if (command.length === 0) writeOutput(run, found.map((path) => path + (words.includes('-print0') ? '\0' : '\n')).join(''));
+  } else if (command.length === 0)
+    writeOutput(run, found.map((path) => path + (words.includes('-print0') ? '\0' : '\n')).join(''));
   else
     for (const path of found.reverse())
       run.proc.frames.push(callFrame(command.map((word) => word.replaceAll('{}', () => path))));
@@ -233,9 +240,15 @@ const mount: ShellProgram = (run, args) => {
   const { options, paths } = readOptions(args, 'to');
   const { user, store } = run.environment.files;
   if (paths.length === 0) {
-    const rows = mountTable(store.config).split('\n').slice(0, -1).map((line) => line.split(' '));
+    const rows = mountTable(store.config)
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => line.split(' '));
     const shown = rows.filter(([, , type = '']) => options.t?.split(',').includes(type) ?? true);
-    writeLines(run, shown.map(([device, path, type, flags]) => `${device} on ${path} type ${type} (${flags})`));
+    writeLines(
+      run,
+      shown.map(([device, path, type, flags]) => `${device} on ${path} type ${type} (${flags})`),
+    );
   } else if (user.capabilities.includes('SYS_ADMIN')) noteNotRun(run, 'mount', 'succeeds');
   else failWithMessage(run, 'mount: permission denied (are you root?)');
 };

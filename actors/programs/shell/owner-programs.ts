@@ -43,7 +43,8 @@ const id: ShellProgram = (run, args) => {
   const all = (numbers: readonly number[]) => numbers.map((number) => show('group', number));
   if (has('u')) writeOutput(run, `${show('passwd', uid)}\n`);
   else if (has('gG')) writeOutput(run, `${all(has('g') ? [gid] : groups).join(' ')}\n`);
-  else writeOutput(run, `uid=${show('passwd', uid)} gid=${all([gid])} groups=${all(groups.toSorted((a, b) => a - b))}\n`);
+  else
+    writeOutput(run, `uid=${show('passwd', uid)} gid=${all([gid])} groups=${all(groups.toSorted((a, b) => a - b))}\n`);
 };
 
 const whoami: ShellProgram = (run) => {
@@ -100,7 +101,11 @@ function changeAll(run: CommandRun, args: readonly string[], changeOf: (inode: I
     const visit = (one: string, found: Inode, depth: number) => {
       const isLink = depth > 0 || has('h');
       const change = changeOf(isLink ? found : (inode as Inode));
-      if (change !== undefined) fail(one, callFiles(run, one, (_, whole) => files.change(whole, change, isLink)));
+      if (change !== undefined)
+        fail(
+          one,
+          callFiles(run, one, (_, whole) => files.change(whole, change, isLink)),
+        );
       return has('R');
     };
     if (inode !== undefined) walkFiles(run, path, visit);
@@ -113,7 +118,9 @@ const chmod: ShellProgram = (run, args) => {
   if (applyMode(text, 0, false) === undefined) failWithMessage(run, `chmod: invalid mode '${text}'`);
   else
     changeAll(run, args.toSpliced(at, 1), ({ type, mode }) =>
-      type === 'link' ? undefined : { mode: applyMode(text, mode, type === 'directory', run.proc.umask ?? 0o022) ?? mode },
+      type === 'link'
+        ? undefined
+        : { mode: applyMode(text, mode, type === 'directory', run.proc.umask ?? 0o022) ?? mode },
     );
 };
 
@@ -124,7 +131,9 @@ const chown: ShellProgram = (run, args) => {
   const gid = group ? idOf(accountsOf(run, 'group'), group) : undefined;
   const isUnknown = Number.isNaN(uid) || Number.isNaN(gid);
   if (isUnknown) unknownAccount(run, Number.isNaN(uid) ? `user ${user}` : `group ${group}`, 'succeeds');
-  const change = isUnknown ? { isAssumed: true } : { ...(uid !== undefined && { uid }), ...(gid !== undefined && { gid }) };
+  const change = isUnknown
+    ? { isAssumed: true }
+    : { ...(uid !== undefined && { uid }), ...(gid !== undefined && { gid }) };
   if (run.status === 0) changeAll(run, args.toSpliced(at, 1), () => change);
 };
 

@@ -9,15 +9,15 @@ import { archivePrograms } from './archive-programs.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { formatDate, plainFormat } from './date-format.ts';
-import { isDirectory, noSuchFile, pieceBytes, resolvePath, testFile } from './file-access.ts';
 import { dnsPrograms } from './dns-programs.ts';
+import { isDirectory, noSuchFile, pieceBytes, resolvePath, testFile } from './file-access.ts';
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { kernelPrograms } from './kernel-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { listingPrograms } from './listing-programs.ts';
-import { ownerPrograms } from './owner-programs.ts';
 import { networkPrograms } from './network-programs.ts';
+import { ownerPrograms } from './owner-programs.ts';
 import { formatText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
 import {

@@ -2,9 +2,16 @@
 
 import { posix } from 'node:path';
 import type { BuiltInProcess } from '../../../actors/programs/built-in-program.ts';
-import { userOf } from '../../../actors/programs/pod-access.ts';
 import type { FileSystem } from '../../../actors/programs/files/file-system.ts';
-import type { ApiRequest, FileError, HttpCall, HttpResponse, Process, Program } from '../../../actors/programs/program.ts';
+import { userOf } from '../../../actors/programs/pod-access.ts';
+import type {
+  ApiRequest,
+  FileError,
+  HttpCall,
+  HttpResponse,
+  Process,
+  Program,
+} from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';

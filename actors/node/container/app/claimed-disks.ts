@@ -63,7 +63,8 @@ export function handleDiskSize(self: AppContainerSelf, { body: { volume, bytes }
   }
   if (disk.isFull) setWriting(self, disk, true);
   const others = fileKeys(state).filter(
-    (path) => !path.endsWith('\0') && !disk.writes.has(path) && volumePathOf(state.input.config, path)?.volume === volume,
+    (path) =>
+      !path.endsWith('\0') && !disk.writes.has(path) && volumePathOf(state.input.config, path)?.volume === volume,
   );
   const roomBytes = others.reduce((left, path) => left - sizeAt(self, path), bytes);
   const files = [...disk.writes.keys()].flatMap((path) => state.dataFiles?.get(path) ?? []);

@@ -55,7 +55,9 @@ function hasBelow({ input, volumes, fileChanges }: AppContainerState, path: stri
     files !== undefined && directoriesOf(files).has(directory);
   if (has(input.config.files) || fileChanges?.some((change) => change.path.startsWith(`${path}/`))) return true;
   const inVolume = volumePathOf(input.config, path);
-  return inVolume === undefined ? has(imageFilesOf(input, path)) : has(ownField(volumes, inVolume.volume), inVolume.path);
+  return inVolume === undefined
+    ? has(imageFilesOf(input, path))
+    : has(ownField(volumes, inVolume.volume), inVolume.path);
 }
 
 /** Returns a hash of the kubelet's changes below a path. */

@@ -42,7 +42,12 @@ function filesOf({ state }: AppContainerSelf): ScriptFiles {
 }
 
 /** Writes or removes a file. Returns false if there is no room for its text, so that only its size is kept. */
-export function writeFile(self: AppContainerSelf, given: string, content: string | undefined, attributes?: string): boolean {
+export function writeFile(
+  self: AppContainerSelf,
+  given: string,
+  content: string | undefined,
+  attributes?: string,
+): boolean {
   const { state } = self;
   const files = filesOf(self);
   const path = firstPathOf(state.input.config, given);
@@ -56,7 +61,10 @@ export function writeFile(self: AppContainerSelf, given: string, content: string
   files.bytes += kept?.length ?? 0;
   files.changed.add(path);
   state.written ??= new Map();
-  for (const [key, text] of [[path, kept], [attributesKey(path), attributes]] as const) {
+  for (const [key, text] of [
+    [path, kept],
+    [attributesKey(path), attributes],
+  ] as const) {
     state.written.delete(key);
     // A removed file is remembered only if it would show through from the image or a volume.
     if (text !== undefined || files.sent.has(path) || readContainerFile(state, key) !== undefined)
@@ -164,6 +172,7 @@ export function storeVolumes(self: AppContainerSelf, { body, note }: VolumesList
     state.written?.delete(attributesKey(path));
   }
   let bytes = 0;
-  for (const volume of Object.values(body)) for (const [key, text] of Object.entries(volume)) if (!key.endsWith('\0')) bytes += text.length + smallText;
+  for (const volume of Object.values(body))
+    for (const [key, text] of Object.entries(volume)) if (!key.endsWith('\0')) bytes += text.length + smallText;
   files.listsAtMs = self.monotonic() + Math.max(refreshMs, pauseAfter(bytes));
 }

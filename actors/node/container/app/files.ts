@@ -2,12 +2,12 @@
 
 import { ownField } from '../../../../protocol/copy-object.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
+import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
 import { writeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { writeResolvConf } from '../../../network/resolver/resolv-conf.ts';
 import { mountAt, pathsInContainer } from '../../../programs/files/mounts.ts';
 import { accountFiles } from '../../../programs/files/users.ts';
-import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
-import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { dnsSettingsOf } from './name-lookups.ts';
 import type { AppContainerState } from './state.ts';

@@ -6,8 +6,8 @@
 import { ownField } from '../../../../protocol/copy-object.ts';
 import type { FileGrowth } from '../../../../protocol/messages/container.ts';
 import { isInCloud } from '../../../../protocol/messages/volume-files.ts';
-import { programOf } from '../../../programs/process-plan.ts';
 import { sizeOfContent, zeros } from '../../../programs/files/file-content.ts';
+import { programOf } from '../../../programs/process-plan.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { saveFiles, writeFile } from './file-writes.ts';
 import { readContainerFile } from './files.ts';

@@ -17,14 +17,14 @@ import type {
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
+import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
 import type { FileStatus, HttpCall, HttpRequest, HttpResponse, Timer } from '../../../programs/program.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';
-import * as writes from './file-writes.ts';
 import { fileSystemOf } from './file-store.ts';
-import { containerUser } from '../../../programs/files/users.ts';
+import * as writes from './file-writes.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
 import { fetchCounters } from './kernel-counters.ts';
 import { listen } from './listeners.ts';

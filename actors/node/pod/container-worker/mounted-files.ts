@@ -28,7 +28,9 @@ function changingFilesOf(state: ContainerWorkerState): Record<string, string> {
   const spec = specOf(state);
   if (spec.volumeMounts === undefined) return {};
   const names = new Set(withChangingFiles(state.pod).spec.volumes?.map(({ name }) => name));
-  const volumeMounts = spec.volumeMounts.filter(({ name, subPath, subPathExpr }) => !subPath && !subPathExpr && names.has(name));
+  const volumeMounts = spec.volumeMounts.filter(
+    ({ name, subPath, subPathExpr }) => !subPath && !subPathExpr && names.has(name),
+  );
   return mountsOf({ ...spec, volumeMounts }, state.volumes).files;
 }
 

@@ -1,15 +1,19 @@
 /** The contents of a pod's volumes, with their modes and owners. */
 
 import { ownField, setField } from '../../../../protocol/copy-object.ts';
-import { csiSourceOf, isForManyNodes, sharedFilesOf } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
+import {
+  csiSourceOf,
+  isForManyNodes,
+  sharedFilesOf,
+} from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { Mount } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent, WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
 import { cloudVolume, folderVolume } from '../../../../protocol/messages/volume-files.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
+import { writeNodeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { isForOnePod, isUsedByAnother, podsOfNode } from '../exclusive-claims.ts';
 import { podField, resourceField } from './downward.ts';
 import { cleanPath } from './mounts.ts';
-import { writeNodeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { claimOf, entriesOf, type FetchedSources, findSource, type SourceRef, sourceKey } from './sources.ts';
 
 type Volume = NonNullable<Pod['spec']['volumes']>[number];
@@ -167,7 +171,8 @@ function mountOfFiles(volume: Volume, parts: readonly FileSource[], { spec }: Po
     if (serviceAccountToken === undefined) continue;
     // Only its owner and its group may read a token, if the kubelet knows who they are.
     const uid = commonUser(spec);
-    if ((uid ?? fsGroup) !== undefined) items = { ...items, [serviceAccountToken.path]: { mode: 0o600, uid: uid ?? 0 } };
+    if ((uid ?? fsGroup) !== undefined)
+      items = { ...items, [serviceAccountToken.path]: { mode: 0o600, uid: uid ?? 0 } };
   }
   if (!volume.configMap && defaultMode === 0o644 && (fsGroup ?? items) === undefined) return undefined;
   const kind = volume.configMap ? 'config' : 'secret';
@@ -182,7 +187,10 @@ function commonUser({ securityContext, containers, initContainers = [] }: Pod['s
 }
 
 /** Returns a file or a directory of the node. Of its files only `/etc/hosts` is known, and the others are taken to exist. */
-function hostVolume({ path, type = '' }: NonNullable<Volume['hostPath']>, context: WorkerContext): VolumeContent | string {
+function hostVolume(
+  { path, type = '' }: NonNullable<Volume['hostPath']>,
+  context: WorkerContext,
+): VolumeContent | string {
   const writable = folderVolume(path);
   if (path !== '/etc/hosts') return { writable, mount: { kind: 'shared', ...(/^[^D]/.test(type) && { file: '' }) } };
   if (/^[^F]/.test(type)) return `hostPath type check failed: ${path} is not a ${hostPathNouns[type.charAt(0)]}`;

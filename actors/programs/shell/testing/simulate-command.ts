@@ -1,9 +1,9 @@
 /** Runs a command for tests, step by step, with a core of its own and files in a table. */
 
-import type { CommandOutcome, NotRun, QueryResult, ShellEnvironment } from '../command-run.ts';
-import { FileSystem } from '../../files/file-system.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
+import { FileSystem } from '../../files/file-system.ts';
+import type { CommandOutcome, NotRun, QueryResult, ShellEnvironment } from '../command-run.ts';
 import { makeScript, startCommand, stdinOf } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 

@@ -1,7 +1,7 @@
 /** What the runtime gets of the security contexts of a container and its pod. */
 
-import type { ContainerSecurity } from '../../../../../protocol/messages/cri.ts';
 import { memoizeByPair } from '../../../../../protocol/memoize.ts';
+import type { ContainerSecurity } from '../../../../../protocol/messages/cri.ts';
 import type { Container, PodSpec } from '../../../../../protocol/objects.ts';
 
 type PodContext = NonNullable<PodSpec['securityContext']>;

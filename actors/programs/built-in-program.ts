@@ -142,6 +142,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
 
   /** Returns the container's files with all system calls, for this step. A write may throw a ScriptLimitError. */
   fileSystem(): FileSystem;
+  /** Returns whether a file is a token that is still on its way. The first call requests it. */
+  awaitsFile(path: string): boolean;
   /** Sends written files to their volumes. A large one that was just sent waits, unless `isFinal`. */
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */

@@ -72,9 +72,10 @@ export class FileSystem {
   }
 
   /** Returns the content of a file, or undefined if there is none that the user may read. */
-  read(path: string): string | undefined {
-    const found = this.find(path);
-    return found.inode?.type === 'file' && !this.#accessError(found, 'r') ? this.#contentOf(found) : undefined;
+  read(path: string | Found): string | undefined {
+    const found = typeof path === 'string' ? this.find(path) : path;
+    if (found.inode?.type !== 'file' || this.#accessError(found, 'r')) return undefined;
+    return this.store.readToken?.(found.inode.key ?? found.path) ?? this.#contentOf(found);
   }
 
   /** Returns the names in a directory. */

@@ -17,6 +17,8 @@ export interface FileStore {
   now(): number;
   /** Returns the content of a file, or its attributes for an `attributesKey`. */
   read(key: string): string | undefined;
+  /** Returns the token for which a file stands, if it is one. */
+  readToken?(key: string): string | undefined;
   /** Stores or removes both. Returns false if only the size of the content is kept. */
   write(path: string, content: string | undefined, attributes: string | undefined): boolean;
   /** Returns all keys that `read` knows. The kernel's files are among them only for a directory that has some. */

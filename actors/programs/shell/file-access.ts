@@ -4,7 +4,7 @@ import { isSizeOnly, sizeOfContent } from '../files/file-content.ts';
 import { type FileSystem, missing } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
 import type { FileError } from '../program.ts';
-import { type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
+import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
@@ -44,9 +44,14 @@ export function callFiles<Result>(
   return result;
 }
 
-/** Returns a file's content, if the user may read it. */
+/** Returns a file's content, if the user may read it. A token that is read for the first time takes a moment. @throws blocked */
 export function readFile(run: PathContext, path: string): string | undefined {
-  return callFiles(run, path, (files, whole) => files.read(whole));
+  return callFiles(run, path, (files, whole) => {
+    const found = files.find(whole);
+    if (!run.environment.awaitsFile?.(found.inode?.key ?? whole)) return files.read(found);
+    run.proc.wait = { for: 'time', untilMs: run.environment.nowMs + 5 };
+    throw blocked;
+  });
 }
 
 /** Returns what is at a path. With `isLink`, a link is not followed. */

@@ -60,6 +60,7 @@ import { updateResources } from './resources.ts';
 import * as serving from './serve-requests.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { ContainerProcess } from './system-calls.ts';
+import { awaitsToken, hasTokens, storeToken, tokenPaths } from './tokens.ts';
 import { handleFullDisk, reportFiles } from './written-files.ts';
 
 /** The exit of a program that was stopped before it had finished its work. */
@@ -84,6 +85,10 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
           state.question = event;
         },
         requestVolumes: life.requestVolumes,
+        requestTokens: (self) => {
+          for (const path of tokenPaths(self)) awaitsToken(self, path);
+        },
+        storeToken,
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
@@ -200,6 +205,10 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
       guards: {
         isMine,
         needsVolumes: (self, event: ProcessStart) => isMine(self, event) && life.needsVolumes(self),
+        needsTokens: (self, event: ProcessStart) =>
+          isMine(self, event) && life.hasLoadedProgram(self) && !hasTokens(self),
+        hasTokens,
+        hasTokensOnly: (self) => hasTokens(self) && !life.needsVolumes(self),
         isKill: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGKILL',
         isHandledTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && !catchesTerm(kernel)),
         isCaughtTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && catchesTerm(kernel)),

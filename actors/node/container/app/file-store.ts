@@ -8,6 +8,7 @@ import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
+import { readToken } from './tokens.ts';
 import type { Kernel } from './kernel.ts';
 import { procFilePaths, readProcFile } from './proc-files.ts';
 import type { AppContainerState } from './state.ts';
@@ -23,6 +24,7 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
     startedAt: state.startedAt,
     now: () => self.now(),
     read: (key) => readContainerFile(state, key) ?? (key.endsWith('\0') ? undefined : readKernelFile(kernel, key)),
+    readToken: (key) => readToken(self, key),
     write: (path, content, attributes) => writeFile(self, path, content, attributes),
     keys: (directory = '/') => [...fileKeys(state), ...kernelPathsAt(kernel, directory)],
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),

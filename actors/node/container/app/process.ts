@@ -42,7 +42,7 @@ import { terminationMessage } from './termination-message.ts';
 import { planFiles, reportFiles } from './written-files.ts';
 
 /** Returns whether a user's program runs in the container, at once or after its command. */
-function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolean {
+export function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolean {
   const { program, executables } = programOf(input.config, input.workload);
   return (program ?? executables) !== undefined;
 }

@@ -36,6 +36,7 @@ import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
+import { awaitsToken } from './tokens.ts';
 
 /** One program's view of its container. It lasts for one step, and has no state of its own. */
 export class ContainerProcess implements BuiltInProcess, Kernel {
@@ -239,6 +240,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   readFile(path: string) {
     return this.fileSystem().read(path);
+  }
+  awaitsFile(path: string) {
+    return awaitsToken(this.self, path);
   }
   writeFile(path: string, text: string | undefined) {
     return this.fileSystem().put(path, text);

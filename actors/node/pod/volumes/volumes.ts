@@ -8,6 +8,7 @@ import {
 } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import type { Mount } from '../../../../protocol/messages/cri.ts';
 import type { VolumeContent, WorkerContext } from '../../../../protocol/messages/pod-worker.ts';
+import { type TokenProjection, tokenPlaceholder } from '../../../../protocol/messages/tokens.ts';
 import { cloudVolume, folderVolume } from '../../../../protocol/messages/volume-files.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import { writeNodeHostsFile } from '../../../network/resolver/hosts-file.ts';
@@ -99,7 +100,7 @@ interface FileSource {
   configMap?: { name?: string; items?: Items; optional?: boolean };
   secret?: { name?: string; secretName?: string; items?: Items; optional?: boolean };
   downwardAPI?: Volume['downwardAPI'];
-  serviceAccountToken?: { path: string };
+  serviceAccountToken?: { path: string } & Partial<TokenProjection>;
 }
 
 function addFileSource(
@@ -114,8 +115,7 @@ function addFileSource(
     const name = part.configMap?.name ?? part.secret?.secretName ?? part.secret?.name ?? '';
     return addEntries(files, { resource: part.configMap ? 'configmaps' : 'secrets', name }, named, pod, sources);
   }
-  // The token only names its service account, since nobody here verifies signatures.
-  if (part.serviceAccountToken) setField(files, part.serviceAccountToken.path, tokenOf(pod));
+  if (part.serviceAccountToken) setField(files, part.serviceAccountToken.path, tokenOf(pod, part.serviceAccountToken));
   for (const { path, fieldRef, resourceFieldRef } of part.downwardAPI?.items ?? []) {
     const value = fieldRef
       ? podField(pod, fieldRef.fieldPath, context, '')
@@ -125,8 +125,11 @@ function addFileSource(
   return undefined;
 }
 
-function tokenOf(pod: Pod): string {
-  return `system:serviceaccount:${pod.metadata.namespace ?? ''}:${pod.spec.serviceAccountName ?? 'default'}`;
+/** The container fetches the token itself when it is first read. */
+function tokenOf(pod: Pod, source: NonNullable<FileSource['serviceAccountToken']>): string {
+  const { path, expirationSeconds = 3600, audience = '' } = source;
+  const user = `system:serviceaccount:${pod.metadata.namespace ?? ''}:${pod.spec.serviceAccountName ?? 'default'}`;
+  return tokenPlaceholder(user, path, { expirationSeconds, audience });
 }
 
 type ResourceRef = { containerName?: string; resource: string; divisor?: string } | undefined;

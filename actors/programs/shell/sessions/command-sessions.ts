@@ -90,6 +90,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     dateMs: process.now(),
     files: process.fileSystem(),
     memoryBytes: scriptRoomBytes(process, session),
+    awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
     replyOf: (argv) => findReply(program, argv),
     executables: executablesOf(process, session),

@@ -8,10 +8,10 @@ import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
-import { readToken } from './tokens.ts';
 import type { Kernel } from './kernel.ts';
 import { procFilePaths, readProcFile } from './proc-files.ts';
 import type { AppContainerState } from './state.ts';
+import { readToken } from './tokens.ts';
 
 /** Returns the file system of a container. */
 export function fileSystemOf(kernel: Kernel): FileSystem {

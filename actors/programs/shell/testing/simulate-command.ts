@@ -47,8 +47,7 @@ export function simulateCommand(argv: readonly string[], surroundings: TestSurro
     now: () => totals.atMs,
     read,
     write(path, content, attributes) {
-      if (content !== read(path))
-        effects.push({ atMs: totals.atMs, path, ...(content !== undefined && { content }) });
+      if (content !== read(path)) effects.push({ atMs: totals.atMs, path, ...(content !== undefined && { content }) });
       files.set(path, content).set(attributesKey(path), attributes);
       return true;
     },

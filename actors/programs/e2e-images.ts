@@ -37,4 +37,11 @@ export const e2eImages: readonly RegistryImage[] = [
   updateDemo('kitten'),
   goImage('nonewprivs', 'prints its effective user', { cmd: ['nnp'], executables: { '/usr/local/bin/nnp': 'nnp' } }),
   goImage('nonroot', 'a Linux with the user 1234', { user: '1234', exitAfterMs: 10 }),
+  goImage('sample-apiserver', 'an aggregated API server', {
+    entrypoint: ['/sample-apiserver'],
+    executables: { '/sample-apiserver': 'sample-apiserver' },
+  }),
+  ...['glibc-dns-testing', 'jessie-dnsutils'].map((name) =>
+    goImage(name, 'a Debian with `dig`', { startupMs: 0, exitAfterMs: 10 }),
+  ),
 ];

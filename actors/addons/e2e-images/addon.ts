@@ -3,6 +3,7 @@
 import type { Program } from '../../programs/program.ts';
 import { agnhost } from './agnhost/agnhost.ts';
 import { nnp } from './agnhost/nonewprivs.ts';
+import { sampleApiserver } from './sample-apiserver.ts';
 
 /** The programs, by the names that `actors/programs/e2e-images.ts` gives to executables. */
-export const programs: Readonly<Record<string, Program>> = { agnhost, nnp };
+export const programs: Readonly<Record<string, Program>> = { 'sample-apiserver': sampleApiserver, agnhost, nnp };

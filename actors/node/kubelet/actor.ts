@@ -9,7 +9,7 @@ import { childAddress } from '../../../protocol/subjects.ts';
 import { recordEvent } from '../../client-go/event-recorder.ts';
 import { applyChanges, byIndex, byNamespace } from '../../client-go/store.ts';
 import { acceptDirectly } from '../../network/direct-server.ts';
-import { setNodeGroups } from './control-groups.ts';
+import { listCgroups, setNodeGroups } from './control-groups.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';
 import { recordExceeding } from './eviction/local-storage.ts';
@@ -110,6 +110,7 @@ export const kubelet = defineActor({
       handleMirrorFailure: mirrors.handleMirrorFailure,
       syncMirrors: mirrors.syncMirrors,
       findContainer: server.findContainer,
+      listCgroups,
       requestStats: server.requestStats,
       replyStats: server.replyStats,
       registerPlugin: plugins.registerPlugin,

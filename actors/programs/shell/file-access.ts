@@ -141,12 +141,12 @@ export function listFiles(run: ProcessTurn): readonly string[] {
 const unknownFolders = /^\/(proc|sys|dev|app|bin|etc|lib|lib64|opt|sbin|srv|usr)\//;
 
 /** Notes a file that was not found, if a real container may have it. */
-export function noteMissingFile(run: PathContext, path: string): void {
+export function noteMissingFile(run: PathContext, path: string, taken: 'fails' | 'succeeds' = 'fails'): void {
   const { hasUnknownFiles, files } = run.environment;
   const absolutePath = resolvePath(run, path);
   const { volume, kind } = files.mountOf(absolutePath);
   const isUnknown = kind === 'shared' || ((volume ?? kind) === undefined && unknownFolders.test(absolutePath));
-  if (isUnknown || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, 'fails');
+  if (isUnknown || hasUnknownFiles) noteNotRun(run, `the file ${absolutePath}`, taken);
 }
 
 /** Returns why a file cannot be read. */

@@ -49,7 +49,7 @@ import {
   tellAll,
   tellRunning,
 } from './kernel.ts';
-import { storeCounters } from './kernel-counters.ts';
+import { storeCgroups, storeCounters } from './kernel-counters.ts';
 import * as log from './log.ts';
 import { machine } from './machine.ts';
 import { reportMemoryGrowth, setMemoryGrowth } from './memory.ts';
@@ -92,6 +92,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
+        storeCgroups: inKernel(storeCgroups),
         storeCounters: inKernel(storeCounters),
         measureUsage: cpu.measureUsage,
         replyUsage: inKernel((kernel, event: WithNote<ProcessorMeasured, UsageDescribe | RequestAbandon>) => {
@@ -212,6 +213,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         isKill: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGKILL',
         isHandledTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && !catchesTerm(kernel)),
         isCaughtTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && catchesTerm(kernel)),
+        isScriptTerm: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGTERM',
         isAwaitedWrite: (_, { note }: VolumeWritten) => note !== undefined,
         isStartup: cpu.isStartup,
         isPlanned: ({ state }) => state.plan?.isWhole === true,

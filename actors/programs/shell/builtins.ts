@@ -1,9 +1,9 @@
 /** The builtins that change the shell itself: its variables, options, folder and traps. */
 
+import { missing } from '../files/file-system.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { compileScript, failShell, separatorOf } from './expansion.ts';
-import { missing } from '../files/file-system.ts';
 import { accessError, isDirectory, noteMissingFile, resolvePath, statFile } from './file-access.ts';
 import { type ShellProcess, unwind } from './script.ts';
 import { checkNesting } from './script-limits.ts';
@@ -163,7 +163,8 @@ export const builtins: Readonly<Record<string, ShellProgram>> = {
   },
   cd: (run, [path = run.proc.variables.get('HOME') ?? '/root']) => {
     const error = statFile(run, path) && !isDirectory(run, path) ? 'Not a directory' : accessError(run, path, 'x');
-    if (error === undefined || (error === missing && mayBeInImage(run, `${path}/*`))) run.proc.cwd = resolvePath(run, path);
+    if (error === undefined || (error === missing && mayBeInImage(run, `${path}/*`)))
+      run.proc.cwd = resolvePath(run, path);
     else failWithMessage(run, `sh: cd: can't cd to ${path}: ${error}`, 2);
   },
 };

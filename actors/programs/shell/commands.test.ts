@@ -126,7 +126,9 @@ describe('a simulated command', () => {
       '/shared/greeting',
     ]);
     expect(copy('/tool', '/volume').effects).toMatchObject([{ path: '/volume/tool' }]);
-    expect(simulateCommand(['sh', '-c', 'cp /etc/* /volume'], environment).effects).toMatchObject([{ path: '/volume/greeting', content: 'hello\n' }]);
+    expect(simulateCommand(['sh', '-c', 'cp /etc/* /volume'], environment).effects).toMatchObject([
+      { path: '/volume/greeting', content: 'hello\n' },
+    ]);
     expect(copy('-r', '/opt/plugins/.', '/volume')).toMatchObject({ exitCode: 0, effects: [] });
     expect(copy('/usr/share/data/none', '/shared/none')).toMatchObject({
       exitCode: 1,

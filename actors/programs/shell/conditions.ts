@@ -1,6 +1,6 @@
 /** The conditions of `test`, `[` and `[[`. */
 
-import { noteNotRun, type ProcessTurn, type ShellProgram, setVariable } from './command-run.ts';
+import { type ProcessTurn, type ShellProgram, setVariable } from './command-run.ts';
 import { testFile } from './file-access.ts';
 import { compilePattern, replaceMatches } from './regular-expressions.ts';
 import { checkNesting } from './script-limits.ts';

@@ -73,11 +73,14 @@ export function findPaths(turn: ProcessTurn, pattern: string): string[] {
   let found = [fixed];
   for (const [i, wanted] of names.slice(first).entries()) {
     // A pattern that ends with a slash matches only directories, and none matches a leading dot with a wildcard.
-    const isMatch = (name: string) => (!name.startsWith('.') || /^\\?\./.test(wanted)) && matchesWildcards(turn, wanted, name);
+    const isMatch = (name: string) =>
+      (!name.startsWith('.') || /^\\?\./.test(wanted)) && matchesWildcards(turn, wanted, name);
     found = found.flatMap((path) => {
       const folder = i === 0 ? path : `${path}/`;
       if (wanted === '') return isDirectory(turn, folder) ? folder : [];
-      return namesIn(turn, folder).filter(isMatch).map((name) => folder + name);
+      return namesIn(turn, folder)
+        .filter(isMatch)
+        .map((name) => folder + name);
     });
   }
   if (found.length === 0 && first > 0 && !fixed.includes(':')) noteMissingFile(turn, unescapePattern(pattern));

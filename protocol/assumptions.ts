@@ -21,6 +21,7 @@ export const assumptionNames = [
   'memory',
   'api-connections',
   'grpc',
+  'protocols',
   'proxies',
   'webhooks',
   'disks',

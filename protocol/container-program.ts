@@ -195,6 +195,11 @@ export interface ContainerProgram {
   dependencies?: readonly ProgramDependency[];
   /** What it answers on some paths. The first match counts. */
   replies?: readonly PathReply[];
+  /**
+   * What it answers to bytes that are not HTTP, over TCP or UDP. They must equal `onText`, apart from case and the space
+   * around them. With this list other bytes get no answer, and without it the status 400.
+   */
+  rawReplies?: readonly { onText: string; content: string }[];
   /** The answers of commands that are not simulated, or that the image has replaced. The first match counts. */
   commands?: readonly CommandReply[];
   /** The text files of the image, by absolute path. */

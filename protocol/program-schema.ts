@@ -172,6 +172,16 @@ const pathReply = object(
   'onPath',
 );
 
+const rawReply = object(
+  'What it answers to bytes that are not HTTP.',
+  {
+    onText: text('The bytes, in any case and without the space around them.', 'PING'),
+    content: { type: 'string', description: 'The answer.' },
+  },
+  'onText',
+  'content',
+);
+
 /** The schema of a program. */
 export const programSchema = object('What the program in an image does; everything has a default.', {
   startupMs: amount('Time from the start until it listens; 500 by default.'),
@@ -264,6 +274,7 @@ export const programSchema = object('What the program in an image does; everythi
   forward: text('The address of a real process that answers, in a live cluster.', '127.0.0.1:9443'),
   says: list(logLine, 'Lines of its log.'),
   replies: list(pathReply, 'What it answers on some paths. The first match counts.'),
+  rawReplies: list(rawReply, 'What it answers over TCP or UDP. With this list, other bytes get no answer.'),
   commands: list(reply, 'The results of commands that are run in the container.'),
   files: {
     type: 'object',

@@ -13,7 +13,7 @@ import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts
 import type { AttachRun, LogLine } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
 import type { ProcessPlan } from './process-plan.ts';
-import type { ApiRequest, CallResult, Handlers, HttpRequest, Process, Timer } from './program.ts';
+import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Timer } from './program.ts';
 
 /** A request in progress, with its start in ms on the monotonic clock. */
 export interface ServedRequest extends HttpRequest {
@@ -82,6 +82,10 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   readonly startedAt: number;
   readonly isDiskFull: boolean;
 
+  /** The sockets of the port get the note. */
+  listen(port: number, protocol?: PortProtocol, ip?: string, note?: Note): void;
+  /** Closes ports and sockets of the program. */
+  closeSockets(isMeant: (note: Note | undefined) => boolean): void;
   /** Hands a request to the other programs of the process. Returns false if none of them serves requests. */
   passOn(request: ServedRequest): boolean;
   /** Answers a request with any payload, such as a reset or the response of another server. */
@@ -154,6 +158,8 @@ export interface BuiltInProgram<State = unknown, Note = unknown, View = BuiltInP
   onExec?(process: View, question: ContainerExec, isHung: boolean): void;
   /** Somebody attaches to the container. Returns false if the program has no terminal for that. */
   onAttach?(process: View, event: AttachRun): boolean;
+  /** The port of a `listen` is in use. */
+  onPortRefused?(process: View, note: Note | undefined): void;
   onLookup?(process: View, lookup: Lookup): void;
   onObjects?(process: View, changed: InformerChanged['body']): void;
   /** An informer knows all objects of its resource. */

@@ -16,6 +16,7 @@ export interface HttpRequest {
   readonly body: string;
   readonly port: number;
   readonly clientIp: string;
+  readonly clientPort: number;
   /** Whether the kubelet sends it, as a probe or a lifecycle hook. */
   readonly isProbe: boolean;
 }
@@ -41,6 +42,33 @@ export interface HttpCall {
 export interface CallResult extends Required<HttpResponse> {
   readonly error: CommandAnswer['failure'] | undefined;
 }
+
+/** What a port is opened for: whole HTTP requests, or bytes. */
+export type PortProtocol = 'http' | 'tcp' | 'udp';
+
+/** A TCP connection, or the datagrams between two UDP ports. It is plain data. */
+export interface Socket {
+  /** Unique in the process. */
+  readonly id: string;
+  readonly protocol: 'tcp' | 'udp';
+  /** The local port. */
+  readonly port: number;
+  /** Empty until the name is resolved. */
+  readonly peerIp: string;
+  readonly peerPort: number;
+}
+
+/** The server to which a socket connects. By default it uses TCP and any local port, and waits 131 s as Linux does. */
+export interface SocketCall {
+  readonly host: string;
+  readonly port: number;
+  readonly protocol?: 'tcp' | 'udp';
+  readonly localPort?: number;
+  readonly timeoutMs?: number;
+}
+
+/** Why a socket could not connect, or has broken. */
+export type SocketError = 'unknown-name' | 'refused' | 'unreachable' | 'timeout' | 'reset';
 
 /** A request to the Kubernetes API. */
 export interface ApiRequest {
@@ -93,8 +121,19 @@ export interface Process<State = unknown, Note = unknown> {
   /** Writes a line to the container's log. */
   log(line: string, stream?: 'stdout' | 'stderr'): void;
 
-  /** Opens a port for HTTP, in addition to those of the image. If another container has it, the process exits with 1. */
-  listen(port: number): void;
+  /** Opens a port, by default for HTTP and at all addresses. If it is in use, the process exits with 1. */
+  listen(port: number, protocol?: PortProtocol, ip?: string): void;
+  /** Closes a port that `listen` has opened. Its TCP connections stay open. */
+  stopListening(port: number, protocol?: PortProtocol): void;
+  /** Opens a socket. `onConnection`, `onData` and `onClose` get the note. */
+  connect(call: SocketCall, note: Note): Socket;
+  /** Sends bytes, or one datagram. Before the socket is connected they wait, and after it is closed they are dropped. */
+  send(socket: Socket, text: string): void;
+  /** Tells the peer that nothing more is sent. Its data still arrives. */
+  end(socket: Socket): void;
+  /** Closes a socket. What was sent still arrives, and no handler hears of the socket again. */
+  close(socket: Socket): void;
+
   /** Answers a request, in `onRequest` or in any later handler. */
   respond(request: HttpRequest, response?: HttpResponse): void;
   /** Calls another server through the pod's network. `onResponse` gets the result. */
@@ -130,6 +169,12 @@ export interface Handlers<View, Note, Request = HttpRequest, Result = CallResult
   /** A request or an HTTP probe has arrived. Without this handler the image's `workload` answers. */
   onRequest?(process: View, request: Request): void;
   onResponse?(process: View, result: Result, note: Note): void;
+  /** A socket is connected, or a TCP port has accepted a client. The sockets of a port have no note. */
+  onConnection?(process: View, socket: Socket, note: Note | undefined): void;
+  /** Bytes or a datagram have arrived. */
+  onData?(process: View, socket: Socket, text: string, note: Note | undefined): void;
+  /** No more data will come. Without an error the program can still send, and must `close` the socket. */
+  onClose?(process: View, socket: Socket, error: SocketError | undefined, note: Note | undefined): void;
   onApiReply?(process: View, reply: ApiReply, note: Note): void;
   onTimer?(process: View, note: Note): void;
   onComputed?(process: View, note: Note): void;

@@ -3,7 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import type { StreamKey } from '../../protocol/actor.ts';
-import type { Message } from '../../protocol/message.ts';
+import type { Message, SendOptions } from '../../protocol/message.ts';
 import type { RequestExpired, StreamBroken, StreamClosed } from '../../protocol/messages/system.ts';
 
 /**
@@ -79,8 +79,8 @@ export class ClusterClient {
   }
 
   /** Sends a one-way message. */
-  send<M extends Message>(to: string, type: M['type'], body: M['body']): void {
-    this.#externalActor.send<M>(to, type, body);
+  send<M extends Message>(to: string, type: M['type'], body: M['body'], options?: SendOptions): void {
+    this.#externalActor.send<M>(to, type, body, options);
   }
 
   /**

@@ -2,6 +2,7 @@
 
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
 import { bytesOfContent, contentOf } from '../http/content.ts';
 import type { HttpRequest } from '../http/http.ts';
 import { SpdyConnection, type SpdyStream } from '../spdy/connection.ts';
@@ -15,7 +16,7 @@ import {
   tunnelProtocols,
 } from './channels.ts';
 import { RequestReader, type TunnelledRequest, writeResponse } from './http-parser.ts';
-import type { PacketClient } from './packets.ts';
+import type { ByteWriter, PacketClient, PacketRequest } from './packets.ts';
 import { KubeletError } from './route.ts';
 import { agreedSpdyProtocol, isSpdy, upgradeToSpdy } from './spdy-upgrade.ts';
 
@@ -34,6 +35,7 @@ interface Tunnel {
 }
 
 const spdyProtocols = ['portforward.k8s.io'];
+const connectRequest = { method: 'CONNECT', path: '', headers: {}, body: Buffer.alloc(0), isLast: false };
 
 /** Forwards ports over an upgraded connection. @throws KubeletRefusal */
 export function forwardPorts(
@@ -142,7 +144,7 @@ function forwardByChannels(
   };
 }
 
-/** A connection to a port of a pod. It sends requests one after the other. */
+/** A connection to a port of a pod. It passes bytes on to a server that reads them, and requests to all others. */
 class PortTunnel {
   readonly #packets: PacketClient;
   readonly #pod: Namespace;
@@ -151,6 +153,8 @@ class PortTunnel {
   readonly #reader = new RequestReader();
   readonly #aborter = new AbortController();
   #work: Promise<void>;
+  #write: ByteWriter | undefined;
+  #hasRequests = false;
 
   constructor(packets: PacketClient, pod: Namespace, port: number, tunnel: Tunnel) {
     this.#packets = packets;
@@ -162,13 +166,17 @@ class PortTunnel {
 
   /** Handles bytes from the client. */
   handleBytes(bytes: Buffer): void {
-    for (const request of this.#reader.push(bytes)) this.#enqueue(() => this.#forwardRequest(request));
-    if (this.#reader.isRefused) this.#enqueue(() => this.#respondWithError());
+    this.#enqueue(async () => {
+      if (this.#write !== undefined) return this.#write(decodeBytes(bytes), false);
+      for (const request of this.#reader.push(bytes))
+        if (!this.#aborter.signal.aborted) await this.#forwardRequest(request);
+      if (this.#reader.isRefused && !this.#aborter.signal.aborted) await this.#forwardOther(bytes);
+    });
   }
 
   /** Handles the end of the client's data. */
   handleEnd(): void {
-    this.#enqueue(async () => this.#tunnel.end());
+    this.#enqueue(async () => (this.#write === undefined ? this.#tunnel.end() : this.#write('', true)));
   }
 
   /** Handles the loss of the client. */
@@ -181,8 +189,18 @@ class PortTunnel {
   }
 
   async #connect(): Promise<void> {
-    const reply = await this.#send({ method: 'CONNECT', path: '', headers: {}, body: Buffer.alloc(0), isLast: false });
-    if (reply?.kind === 'reset') this.#fail();
+    const read = (text: string, isLast: boolean) => {
+      if (text !== '') this.#tunnel.write(Buffer.from(encodeBytes(text)));
+      if (isLast) this.#close();
+    };
+    const reply = await this.#packets.connect(this.#packetOf(connectRequest), read, this.#aborter.signal);
+    if (typeof reply === 'function') this.#write = reply;
+    else if (reply?.kind === 'reset') this.#fail();
+  }
+
+  #close(): void {
+    this.#tunnel.end();
+    this.#aborter.abort();
   }
 
   #fail(): void {
@@ -197,16 +215,25 @@ class PortTunnel {
     this.#aborter.abort();
   }
 
-  async #respondWithError(): Promise<void> {
+  /** Sends bytes that are not HTTP to a server that gets requests. Its description may answer them. */
+  async #forwardOther(bytes: Buffer): Promise<void> {
+    const { payload, ...route } = this.#packetOf(connectRequest);
+    const other = { ...route, payload: { ...payload, ping: {}, content: decodeBytes(bytes) } };
+    const reply = this.#hasRequests ? undefined : await this.#packets.send(other, this.#aborter.signal);
+    if (this.#aborter.signal.aborted) return;
+    if (reply?.kind === 'response' && reply.status === 200 && reply.content !== undefined) {
+      if (reply.content !== '') this.#tunnel.write(Buffer.from(encodeBytes(reply.content)));
+      return;
+    }
     this.#tunnel.write(
       writeResponse(400, { 'content-type': 'text/plain; charset=utf-8' }, '400 Bad Request', { isLast: true }),
     );
-    this.#tunnel.end();
-    this.#aborter.abort();
+    this.#close();
   }
 
   async #forwardRequest(request: TunnelledRequest): Promise<void> {
-    const reply = await this.#send(request);
+    this.#hasRequests = true;
+    const reply = await this.#packets.send(this.#packetOf(request), this.#aborter.signal);
     if (reply === undefined) return;
     if (reply.kind === 'reset') {
       this.#fail();
@@ -218,12 +245,10 @@ class PortTunnel {
     this.#tunnel.write(
       writeResponse(status, { date, ...headers }, bytesOfContent(reply), { isHead: request.method === 'HEAD', isLast }),
     );
-    if (!isLast) return;
-    this.#tunnel.end();
-    this.#aborter.abort();
+    if (isLast) this.#close();
   }
 
-  #send({ method, path, headers, body }: TunnelledRequest) {
+  #packetOf({ method, path, headers, body }: TunnelledRequest): PacketRequest {
     const payload = {
       kind: 'request',
       method,
@@ -234,6 +259,6 @@ class PortTunnel {
       ...contentOf(body),
     } as const;
     const dst = { ip: '127.0.0.1', port: this.#port };
-    return this.#packets.send({ to: this.#pod.address, src: '127.0.0.1', dst, payload }, this.#aborter.signal);
+    return { to: this.#pod.address, src: '127.0.0.1', dst, payload };
   }
 }

@@ -23,15 +23,22 @@ export interface TcpConnection {
   readonly wayBack: readonly string[];
   /** The server keeps track of its connections, so the client sends it `connection.release` too. */
   readonly isTracked?: true;
+  /** The server reads and writes bytes, and not whole requests and responses. */
+  readonly isRaw?: true;
 }
 
-/** What a packet carries: the opening of a TCP connection, or an HTTP-like exchange over it. */
+/** What a packet carries: the opening of a TCP connection, an HTTP-like exchange or bytes over it, or a datagram. */
 export type Payload =
   /**
    * Opens a connection (SYN). It passes all hops, as every packet without an open connection does. With `lookup` it has
-   * queries to a DNS server in a pod instead, over UDP. The server answers its client directly.
+   * queries to a DNS server in a pod instead, over UDP. The server answers its client directly. With `isRaw` the
+   * client can send bytes.
    */
-  | { kind: 'open'; bytes: number; lookup?: Lookup }
+  | { kind: 'open'; bytes: number; lookup?: Lookup; isRaw?: true }
+  /** Bytes on an open connection, as the text of `byte-text.ts`, or the reply to a datagram. `isLast` is TCP's FIN. */
+  | { kind: 'data'; bytes: number; text: string; isLast?: true }
+  /** A UDP datagram to a port on which somebody may listen. It passes all hops, and so does a reply. */
+  | { kind: 'datagram'; bytes: number; text: string }
   /** The kernel of the server's pod has opened it (SYN-ACK), whatever its program is doing. */
   | { kind: 'accepted'; bytes: number; connection: TcpConnection }
   /** A request on an open connection, or one that opens its own. */
@@ -58,9 +65,12 @@ export type Payload =
       callers?: readonly string[];
       /**
        * Makes a `CONNECT` an HTTP/2 ping, which the program answers and not its kernel: with 429 if it comes too early.
-       * `sinceMs` is the time since the last ping, if the server has sent no response since.
+       * `sinceMs` is the time since the last ping, if the server has sent no response since. With `content` it
+       * has bytes that are not HTTP: the answer is 400, or 200 with the bytes of the server.
        */
       ping?: { sinceMs?: number; hasCalls?: boolean };
+      /** Makes a `CONNECT` open a connection if the server reads bytes. */
+      isRaw?: true;
     }
   | {
       kind: 'response';
@@ -173,24 +183,37 @@ export type SubnetNoted = Message<'subnet.noted', undefined>;
  */
 export type PortListen = Message<
   'port.listen',
-  { port: number; container: string; containerId: string; hostPort?: number; tracksConnections?: true }
+  {
+    port: number;
+    container: string;
+    containerId: string;
+    hostPort?: HostPort;
+    moreHostPorts?: readonly HostPort[];
+    tracksConnections?: true;
+    /** Set if the program reads bytes, and not HTTP. */
+    protocol?: 'tcp' | 'udp';
+    /** The only address at which it listens. */
+    ip?: string;
+  }
 >;
+/** A port of a node: a number for TCP on all its addresses, and else `ADDRESS:PORT/PROTOCOL`. */
+export type HostPort = number | string;
 export type PortListening = Message<'port.listening', { port: number }>;
-/** Another container of the pod already listens on the port: EADDRINUSE. */
+/** Another container of the pod already listens on the port, which is negative for UDP: EADDRINUSE. */
 export type PortRefused = Message<'port.refused', { port: number; message: string }>;
 /**
  * Closes the ports of a container, and all their connections unless `connections` is `idle` or `none`. The container
- * sends it, or the runtime if the container has died.
+ * sends it, or the runtime if the container has died. With `port`, which is negative for UDP, it closes only that one.
  */
-export type PortClose = Message<'port.close', { container: string; connections?: 'idle' | 'none' }>;
+export type PortClose = Message<'port.close', { container: string; connections?: 'idle' | 'none'; port?: number }>;
 /**
  * Forwards `hostPort` on the node's address to a pod (the role of the portmap plug-in; also for host-network pods).
  * Reply: `host-port.opened`.
  */
-export type HostPortOpen = Message<'host-port.open', { sandboxId: string; hostPort: number; port: number }>;
-export type HostPortOpened = Message<'host-port.opened', { hostPort: number }>;
+export type HostPortOpen = Message<'host-port.open', { sandboxId: string; hostPort: HostPort; port: number }>;
+export type HostPortOpened = Message<'host-port.opened', { hostPort: HostPort }>;
 /** Stops forwarding these host ports to a pod. */
-export type HostPortClose = Message<'host-port.close', { sandboxId: string; hostPorts: readonly number[] }>;
+export type HostPortClose = Message<'host-port.close', { sandboxId: string; hostPorts: readonly HostPort[] }>;
 
 /** Sets the addresses that a pod on the host network adds to its node, as with `ip address add`. */
 export type AddressesBind = Message<'addresses.bind', { pause: string; addresses: readonly string[] }>;

@@ -330,7 +330,8 @@ function closeConnection(self: Self, pool: ConnectionPool, connection: ClientCon
   else releaseWay(self, accepted);
 }
 
-function releaseWay(self: Self, { flow, payload }: Packet): void {
+/** Tells those who keep track of a connection that its client has closed it. The packet is the one that accepted it. */
+export function releaseWay(self: Self, { flow, payload }: Packet): void {
   if (payload.kind !== 'accepted') return;
   const { way, server, isTracked } = payload.connection;
   if (isTracked)

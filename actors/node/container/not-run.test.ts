@@ -30,7 +30,7 @@ describe('a container reports what it did not run', () => {
   test.each([
     [['python', '-c', 'raise SystemExit(3)'], 'command serves python -c'],
     [sh('v=$(vault read x); sleep 9'), 'command succeeds vault'],
-    [sh('echo pong | nc -l -p 7300'), 'command succeeds nc -l'],
+    [sh('echo pong | nc -i 1 -l -p 7300'), 'command succeeds nc -i'],
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
     [sh('cat /sys/fs/cgroup/memory.max'), 'command fails the file /sys/fs/cgroup/memory.max'],

@@ -7,6 +7,7 @@ import type {
   AddressRefused,
   AddressRelease,
   AddressReleased,
+  HostPort,
   HostPortClose,
   HostPortOpen,
   HostPortOpened,
@@ -182,7 +183,7 @@ export function bindAddresses(self: NetworkSelf, { body: { pause, addresses } }:
 function changeHostPorts(
   self: NetworkSelf,
   sandboxId: string,
-  removed: readonly number[],
+  removed: readonly HostPort[],
   added: PodAttachment['hostPorts'],
 ): void {
   const attachment = self.state.attachments.get(sandboxId);

@@ -1,5 +1,6 @@
 /** The data path: routing and address translation of packets. */
 
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import type {
   ConnectionRelease,
   Packet,
@@ -9,7 +10,8 @@ import type {
   TcpConnection,
 } from '../../../protocol/messages/network.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
-import { closeConnection, findConnection, trackConnection, translateConnection } from './conntrack.ts';
+import { closeConnection, countEntries, findConnection, trackConnection, translateConnection } from './conntrack.ts';
+import { findHostPort } from './host-ports.ts';
 import { addressNumber, subnetContains } from './ipv4.ts';
 import {
   answerLookup,
@@ -28,6 +30,7 @@ import { needsReflector, reflectedAddress } from './route-reflectors.ts';
 import { routeTo } from './routes.ts';
 import { findService, nodePortKey, pickEndpoint, type ServicePort, staysOnNode } from './services.ts';
 import type { NetworkSelf, PodAttachment } from './state.ts';
+import { addFlow, emptyFlows, followFlow } from './udp-flows.ts';
 
 /** Handles a packet from a pod of this node, from the node itself, or from another node's network. */
 export function forwardPacket(self: NetworkSelf, event: PacketForward): void {
@@ -46,7 +49,7 @@ export function forwardPacket(self: NetworkSelf, event: PacketForward): void {
 
 /** Adds a new connection to the node's table. Returns false if the table is full: then its first packet is dropped. */
 function track(self: NetworkSelf, packet: Packet): boolean {
-  if (lookupOf(packet) !== undefined) return true;
+  if (packet.payload.kind === 'datagram' || lookupOf(packet) !== undefined) return true;
   const { flow, payload } = packet;
   const { connections, services } = self.state;
   return trackConnection(connections, services, flow, payload.kind === 'open', self.monotonic());
@@ -98,18 +101,17 @@ function sendRequest(self: NetworkSelf, packet: Packet): void {
 
 /** Handles a packet to the node itself: to a node port, a host port, or a pod on the host network. */
 function sendToNode(self: NetworkSelf, packet: Packet): void {
-  const { services, hostPorts, attachments } = self.state;
+  const { services } = self.state;
   const { port } = packet.dst;
   const nodePort = services.byNodePort.get(nodePortKey(port, packet.protocol));
   if (nodePort !== undefined) {
     translate(self, packet, nodePort, true);
     return;
   }
-  const hostPort = hostPorts.get(port);
-  const pod = hostPort && attachments.get(hostPort.sandboxId);
-  if (hostPort === undefined || pod === undefined) refuse(self, packet);
-  else if (pod.hostNetwork) sendToPod(self, pod, packet);
-  else routeRequest(self, packetWith(packet, { dst: { ip: pod.ip, port: hostPort.port }, originalDst: packet.dst }));
+  const host = findHostPort(self.state, packet);
+  if (host === undefined) refuse(self, packet);
+  else if (host.pod.hostNetwork) sendToPod(self, host.pod, packet);
+  else routeRequest(self, packetWith(packet, { dst: { ip: host.pod.ip, port: host.port }, originalDst: packet.dst }));
 }
 
 /** Reports that nobody listens at the address of a packet. */
@@ -149,12 +151,31 @@ function endpointFor(
   service: ServicePort,
   endpoints: readonly SocketAddress[],
 ): SocketAddress | undefined {
+  if (packet.payload.kind === 'datagram') return udpEndpointFor(self, packet, service, endpoints);
   const { connections, services } = self.state;
   const connection = findConnection(connections, packet.flow);
   if (connection?.endpoint !== undefined && connection.rule === service.rule.key) return connection.endpoint;
   const endpoint = pickEndpoint(service, endpoints, packet.src.ip, self.monotonic(), self);
   if (endpoint !== undefined && connection !== undefined)
     translateConnection(services, connection, service.rule.key, endpoint);
+  return endpoint;
+}
+
+/** Returns the endpoint that the kernel remembers for the port of a UDP client, or else any. A full table has none. */
+export function udpEndpointFor(
+  self: NetworkSelf,
+  { src, dst }: Packet,
+  service: ServicePort,
+  endpoints: readonly SocketAddress[],
+): SocketAddress | undefined {
+  const { connections } = self.state;
+  connections.flows ??= emptyFlows();
+  const key = `${src.ip}:${src.port}>${dst.ip}${dst.port === 53 ? '' : `:${dst.port}`}`;
+  const now = self.monotonic();
+  const known = followFlow(connections.flows, key, now);
+  if (known !== undefined || countEntries(connections) >= connections.limits.entries) return known;
+  const endpoint = pickEndpoint(service, endpoints, src.ip, now, self);
+  if (endpoint !== undefined) addFlow(connections.flows, key, service.rule.key, endpoint, now);
   return endpoint;
 }
 
@@ -192,14 +213,13 @@ export function routeRequest(self: NetworkSelf, translated: Packet): void {
   const packet = admitConnection(self, translated);
   if (packet === undefined) return;
   const { pods, input } = self.state;
-  const { ip, port } = packet.dst;
+  const { ip } = packet.dst;
   const pod = pods.get(ip);
   if (pod !== undefined) sendToPod(self, pod, packet);
   else if (isOutside(ip)) replyFromOutside(self, packet);
   else if (ip !== input.nodeIP) routeToOtherNode(self, packet);
   else {
-    const host = self.state.hostPorts.get(port);
-    const attachment = host && self.state.attachments.get(host.sandboxId);
+    const attachment = findHostPort(self.state, packet)?.pod;
     if (attachment?.hostNetwork) sendToPod(self, attachment, packet);
     else refuse(self, packet);
   }
@@ -210,6 +230,7 @@ function replyFromOutside(self: NetworkSelf, packet: Packet): void {
   if (packet.client?.egress !== undefined) return;
   if (lookupOf(packet) !== undefined) leaveCluster(self, packet);
   else if (packet.payload.kind === 'open') acceptOutside(self, packet);
+  else if (packet.payload.kind === 'datagram') reportBytes(self, packet);
   else transmitPacket(self, replyTo(packet, outsideResponse));
 }
 
@@ -225,7 +246,13 @@ function acceptOutside(self: NetworkSelf, packet: Packet): void {
 
 function answerOutside(self: NetworkSelf, request: Packet, { wayBack }: TcpConnection): void {
   const options = { via: wayBack, resends: 'data' } as const;
+  if (request.payload.kind === 'request' && request.payload.ping && request.payload.content) reportBytes(self, request);
   self.send<PacketForward>(request.origin, 'packet.forward', answerTo(request, outsideResponse), options);
+}
+
+function reportBytes(self: NetworkSelf, { dst: { port } }: Packet): void {
+  const text = `bytes that are not HTTP get no answer on port ${port} of a server outside of the cluster`;
+  reportOmission(self, { name: 'protocols', subject: `${port}`, text });
 }
 
 const outsideResponse: Payload = { kind: 'response', status: 200, bytes: 512, content: '' };

@@ -6,13 +6,13 @@
 import type { NameResolve, Packet, SocketAddress } from '../../../protocol/messages/network.ts';
 import { answerFromOutside } from '../../network/resolver/outside-names.ts';
 import { clusterDnsIp } from '../../network/resolver/pod-dns.ts';
-import { countEntries } from './conntrack.ts';
-import { routeRequest, transmitPacket } from './forwarding.ts';
+import { routeRequest, transmitPacket, udpEndpointFor } from './forwarding.ts';
+import { findHostPort } from './host-ports.ts';
 import { packetWith, refuseLookup } from './packet.ts';
 import { isLookupAllowed } from './policy/enforce.ts';
-import { findService, pickEndpoint, type ServicePort, staysOnNode } from './services.ts';
+import { findService, type ServicePort, staysOnNode } from './services.ts';
 import { type NetworkSelf, podOfContainer } from './state.ts';
-import { addFlow, emptyFlows, followFlow, randomPort } from './udp-flows.ts';
+import { randomPort } from './udp-flows.ts';
 
 const dnsPort = 53;
 const queryBytes = 64;
@@ -44,8 +44,9 @@ function askOthers(self: NetworkSelf, event: NameResolve): void {
 
 /** Returns whether a DNS server at an address can be a pod: one of this node, or one in the range of pod addresses. */
 function isInCluster({ state }: NetworkSelf, ip: string): boolean {
-  const { input, hostPorts, podCIDR } = state;
-  if (ip === input.nodeIP || ip.startsWith(linkLocal)) return hostPorts.has(dnsPort);
+  const { input, podCIDR } = state;
+  if (ip === input.nodeIP || ip.startsWith(linkLocal))
+    return findHostPort(state, { dst: { ip: input.nodeIP, port: dnsPort }, protocol: 'UDP' }) !== undefined;
   return ip.slice(0, ip.indexOf('.')) === podCIDR.slice(0, podCIDR.indexOf('.'));
 }
 
@@ -68,19 +69,14 @@ function lookupPacket(self: NetworkSelf, { from, request, body }: NameResolve, d
 
 /** Sends a look-up to the endpoint that the kernel remembers for the client's port, or else to any. */
 function sendToService(self: NetworkSelf, packet: Packet, service: ServicePort): void {
-  const { connections } = self.state;
-  const { src, dst } = packet;
-  connections.flows ??= emptyFlows();
-  const key = `${src.ip}:${src.port}>${dst.ip}`;
-  const now = self.monotonic();
-  let endpoint = followFlow(connections.flows, key, now);
-  if (endpoint === undefined) {
-    if (countEntries(connections) >= connections.limits.entries) return;
-    const { rule } = service;
-    const endpoints = (staysOnNode(rule, 'internal') && rule.localEndpoints) || rule.endpoints;
-    endpoint = pickEndpoint(service, endpoints, src.ip, now, self);
-    if (endpoint !== undefined) addFlow(connections.flows, key, service.rule.key, endpoint, now);
-  }
+  const { dst } = packet;
+  const { rule } = service;
+  const endpoint = udpEndpointFor(
+    self,
+    packet,
+    service,
+    (staysOnNode(rule, 'internal') && rule.localEndpoints) || rule.endpoints,
+  );
   if (endpoint !== undefined) routeRequest(self, packetWith(packet, { dst: endpoint, originalDst: dst }));
   else if (service.rule.endpoints.length === 0) refuseLookup(self, packet);
 }

@@ -18,7 +18,7 @@ export function isLoopback(ip: string): boolean {
 
 /** Returns whether a packet goes from a client to a server, and may open a connection. */
 export function isToServer({ payload }: Packet): boolean {
-  return payload.kind === 'request' || payload.kind === 'open';
+  return payload.kind === 'request' || payload.kind === 'open' || payload.kind === 'datagram';
 }
 
 /** Returns the look-up of a packet to a DNS server; undefined for all others. */
@@ -85,7 +85,7 @@ export function answerTo(request: Packet, payload: Payload): Packet {
 export function passPacket(self: Self, to: string, packet: Packet): void {
   const { kind } = packet.payload;
   // UDP sends nothing again.
-  if (lookupOf(packet) !== undefined) {
+  if (packet.protocol === 'UDP' || lookupOf(packet) !== undefined) {
     self.send<PacketForward>(to, 'packet.forward', packet);
     return;
   }

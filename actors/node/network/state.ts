@@ -2,7 +2,7 @@
 
 import type { Self } from '../../../protocol/actor.ts';
 import type { FlagValues } from '../../../protocol/flags.ts';
-import type { AddressAllocate, IptablesChains, Packet } from '../../../protocol/messages/network.ts';
+import type { AddressAllocate, HostPort, IptablesChains, Packet } from '../../../protocol/messages/network.ts';
 import { type Conntrack, emptyConntrack } from './conntrack.ts';
 import type { flags } from './flags.ts';
 import { parseSubnet, type Subnet } from './ipv4.ts';
@@ -30,7 +30,7 @@ export interface PodAttachment {
   readonly hostNetwork: boolean;
   readonly ip: string;
   /** The forwarded ports of the node, as pairs of the node's and the pod's port. */
-  readonly hostPorts: readonly (readonly [number, number])[];
+  readonly hostPorts: readonly (readonly [HostPort, number])[];
   /** The addresses that it has added to the node. */
   readonly addresses?: readonly string[];
   /** False after the pause container died, which has taken down the link. */
@@ -51,7 +51,7 @@ export interface NetworkState {
   pods: Map<string, PodAttachment>;
   /** The latest removed sandboxes. A late copy of their first request must not attach them again. */
   released: Set<string>;
-  hostPorts: Map<number, { sandboxId: string; port: number }>;
+  hostPorts: Map<HostPort, { sandboxId: string; port: number }>;
 
   routes: NodeRoutes;
   /** The networks behind IP addresses, learned from packets as a bridge does. */

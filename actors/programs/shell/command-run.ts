@@ -4,6 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
+import type { SessionSockets } from './sessions/session-sockets.ts';
 
 /**
  * A query to the cluster: open a port (`CONNECT`), get a page (`GET`), or resolve a name, by the DNS alone (`NAME`) or as
@@ -18,6 +19,7 @@ export interface ClusterQuery {
   headerHost?: string;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
+  timeoutMs?: number;
 }
 
 /** The result of a query, and how long it took. */
@@ -53,6 +55,7 @@ export interface ShellEnvironment {
   readonly lacksProgram?: (name: string) => boolean;
   /** Whether a program runs in the container that is not simulated, and may have written any file. */
   readonly hasUnknownFiles?: boolean;
+  readonly sockets?: () => SessionSockets;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;
 }

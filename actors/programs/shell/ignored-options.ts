@@ -18,7 +18,6 @@ const knownOptions: Readonly<Record<string, string>> = {
   jq: 'cre compact-output raw-output exit-status',
   ls: 'la1',
   mv: 'fnv',
-  nc: 'zvnw:i:q:',
   nslookup: '',
   ping: 'c:W:w:q',
   read: 'r',

@@ -76,22 +76,6 @@ const ping: ShellProgram = (run, args) => {
   if (answer.isGood) noteNotRun(run, 'the packets of ping', 'succeeds');
 };
 
-const nc: ShellProgram = (run, args) => {
-  // Listening is not simulated, so no client ever comes.
-  if (args.some((arg) => /^-[a-z]*l/.test(arg))) {
-    run.proc.wait = { for: 'ever' };
-    return;
-  }
-  const values = args.filter((arg, i) => !arg.startsWith('-') && !/^-[wiq]$/.test(args[i - 1] ?? ''));
-  const [name = '', port = '0'] = values;
-  const answer = queryCluster(run, { method: 'CONNECT', host: name, port: Number(port), path: '' });
-  if (!args.some((arg) => /^-[a-z]*v/.test(arg))) return;
-  const destination = `${name} (${answer.addresses?.[0] ?? name}:${port})`;
-  if (answer.isGood) writeOutput(run, `${destination} open\n`, 'stderr');
-  else if (answer.failure === 'unknown-name') failWithMessage(run, `nc: bad address '${name}'`);
-  else failWithMessage(run, `nc: ${destination}: ${describeFailure(answer)}`);
-};
-
 function describeFailure({ failure }: QueryResult): string {
   if (failure === 'timeout') return 'Connection timed out';
   return failure === 'unreachable' ? 'Host is unreachable' : 'Connection refused';
@@ -206,7 +190,6 @@ export const networkPrograms: Readonly<Record<string, ShellProgram>> = {
   host,
   getent,
   ping,
-  nc,
   wget,
   curl,
 };

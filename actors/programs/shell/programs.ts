@@ -13,6 +13,7 @@ import { isDirectory, noSuchFile, noteMissingFile, pieceBytes, readFile, resolve
 import { filePrograms } from './file-programs.ts';
 import { gpuPrograms } from './gpu-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
+import { nc } from './netcat.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
@@ -148,6 +149,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...filePrograms,
   ...textPrograms,
   ...networkPrograms,
+  nc,
+  netcat: nc,
   ...archivePrograms,
   ...checksumPrograms,
   ...largeFilePrograms,

@@ -16,7 +16,15 @@ import {
 import { pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
-import { endProcess, findProcess, killProcess, type RunningScript, type ShellProcess, stdinPipe } from './script.ts';
+import {
+  endProcess,
+  findProcess,
+  killProcess,
+  type Pipe,
+  type RunningScript,
+  type ShellProcess,
+  stdinPipe,
+} from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
 import { baseName } from './standard-streams.ts';
 
@@ -119,11 +127,13 @@ function runTurn(step: ProcessTurn, proc: ShellProcess): boolean {
 
 function canRun({ script, environment }: ProcessTurn, { wait }: ShellProcess): boolean {
   if (wait === undefined) return true;
+  const hasInput = (pipe?: Pipe) => pipe === undefined || pipe.text !== '' || !pipe.isOpen;
+  if (wait.for === 'socket' && wait.pipes.some((id) => hasInput(script.pipes.get(id)))) return true;
   if ('untilMs' in wait) return wait.untilMs <= environment.nowMs + toleranceMs;
   if (!('pipe' in wait)) return false;
   const pipe = script.pipes.get(wait.pipe);
   if (pipe === undefined) return true;
-  return wait.for === 'room' ? pipe.text.length < pieceBytes : pipe.text !== '' || !pipe.isOpen;
+  return wait.for === 'room' ? pipe.text.length < pieceBytes : hasInput(pipe);
 }
 
 /** Ends the program that could not go on. If it was the shell itself, that ends. */

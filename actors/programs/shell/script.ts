@@ -1,6 +1,7 @@
 /** A running script as plain data: its processes, what each of them does next, and the pipes between them. */
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
+import type { SocketNews } from './netcat.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 
@@ -59,6 +60,7 @@ export interface ShellProcess {
 export type ProcessWait =
   | { readonly for: 'time' | 'child'; readonly untilMs: number }
   | { readonly for: 'input' | 'room'; readonly pipe: number }
+  | { readonly for: 'socket'; readonly pipes: readonly number[]; readonly untilMs: number }
   | { readonly for: 'answer' | 'ever' | 'spin' };
 
 /** Where output goes: to the script's own streams, nowhere, into a pipe, or to the end of a file. */
@@ -127,6 +129,8 @@ export interface CallFrame {
   file: Pipe | undefined;
   readonly buffer: InputBuffer;
   answer: CommandAnswer | undefined;
+  /** What has happened to its sockets since its last call, if it has any. */
+  socketEvents?: SocketNews[];
 }
 
 /** Something that a process does. `join` waits for children, and `restore` ends redirections. */

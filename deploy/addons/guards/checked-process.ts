@@ -3,8 +3,17 @@
 import { posix } from 'node:path';
 import type { BuiltInProcess } from '../../../actors/programs/built-in-program.ts';
 import { userOf } from '../../../actors/programs/pod-access.ts';
-import type { ApiRequest, HttpCall, HttpResponse, Process, Program } from '../../../actors/programs/program.ts';
+import type {
+  ApiRequest,
+  HttpCall,
+  HttpResponse,
+  Process,
+  Program,
+  Socket,
+  SocketCall,
+} from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
+import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
 import { assertPlain } from './plain-values.ts';
@@ -32,6 +41,8 @@ const [timerMsMin, cpuMsMin] = [1, 0.01];
 const verbs: readonly ApiRequest['verb'][] = ['get', 'list', 'create', 'replace', 'patch', 'delete'];
 const responseFields: readonly (keyof HttpResponse)[] = ['status', 'headers', 'body'];
 const callFields: readonly (keyof HttpCall)[] = ['url', 'method', 'headers', 'body', 'timeoutMs'];
+const socketFields: readonly (keyof SocketCall)[] = ['host', 'port', 'protocol', 'localPort', 'timeoutMs'];
+const datagramBytesMax = 65_507;
 const apiFields: readonly (keyof ApiRequest)[] = [
   'verb',
   'resource',
@@ -79,9 +90,43 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       const text = typeof line === 'object' ? JSON.stringify(line) : String(line);
       perform(() => logLines(process, text, stream));
     },
-    listen(port) {
-      checkPort(port);
-      perform(() => process.listen(port));
+    listen(port, protocol = 'http', ip = '0.0.0.0') {
+      checkPort(port, protocol, ['http', 'tcp', 'udp']);
+      const addresses = ['0.0.0.0', '127.0.0.1', process.ip];
+      check(addresses.includes(ip), 'the address of a port', ip, `one of ${addresses.join(', ')}`);
+      perform(() => process.listen(port, protocol, ip));
+    },
+    stopListening(port, protocol = 'http') {
+      checkPort(port, protocol, ['http', 'tcp', 'udp']);
+      perform(() => process.stopListening(port, protocol));
+    },
+    connect(call, note) {
+      checkFields(call, 'the address of a socket', socketFields);
+      const { host, port, protocol = 'tcp', localPort = 1, timeoutMs = 0 } = call;
+      check(typeof host === 'string' && /^[\w.-]+$/.test(host), 'a host', host, 'a name or an IP address');
+      for (const one of [port, localPort]) checkPort(one, protocol, ['tcp', 'udp']);
+      checkMs(timeoutMs, 'timeoutMs');
+      const wrapped = wrap(note);
+      let socket: Socket = { id: '', protocol, port: 0, peerIp: '', peerPort: port };
+      perform(() => {
+        socket = process.connect(call, wrapped);
+      });
+      return socket;
+    },
+    send(socket, text) {
+      checkSocket(socket, 'send');
+      check(typeof text === 'string', 'the data of a socket', text, 'a string');
+      const fits = socket.protocol !== 'udp' || encodeBytes(text).length <= datagramBytesMax;
+      check(fits, 'a datagram', text, `at most ${datagramBytesMax} bytes`);
+      perform(() => process.send(socket, text));
+    },
+    end(socket) {
+      checkSocket(socket, 'end');
+      perform(() => process.end(socket));
+    },
+    close(socket) {
+      checkSocket(socket, 'close');
+      perform(() => process.close(socket));
     },
     respond(request, response = {}) {
       check(
@@ -181,7 +226,12 @@ function check(isRight: boolean, what: string, value: unknown, wanted: string): 
   throw new Error(`${what} must be ${wanted}, not ${shown.slice(0, 100)}`);
 }
 
-function checkPort(port: number): void {
+function checkSocket(socket: Socket, method: string): void {
+  check(typeof socket?.id === 'string', `the first argument of ${method}`, socket, 'a socket');
+}
+
+function checkPort(port: number, protocol: string, protocols: readonly string[]): void {
+  check(protocols.includes(protocol), 'a protocol', protocol, `one of ${protocols.join(', ')}`);
   check(Number.isInteger(port) && port >= 1 && port <= 65_535, 'a port', port, 'from 1 to 65535');
 }
 

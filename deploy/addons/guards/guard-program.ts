@@ -2,7 +2,7 @@
 
 import { dirname, sep } from 'node:path';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
-import type { Handlers, Process, Program } from '../../../actors/programs/program.ts';
+import type { Handlers, Process, Program, Socket } from '../../../actors/programs/program.ts';
 import { reportOmission } from '../../../protocol/assumptions.ts';
 import { checkedProcess, logLines, type ProcessAccount, type WrappedNote } from './checked-process.ts';
 import { assertPlain, ownCopy } from './plain-values.ts';
@@ -36,6 +36,9 @@ export function guardProgram(name: string, program: Program, files: AddonFiles):
     onStart: (process) => guard.start(process),
     onResponse: (process, { status, headers, body, error }, { note }) =>
       guard.call(process, 'onResponse', { status, headers: { ...headers }, body, error }, note),
+    onConnection: (process, socket, wrapped) => guard.call(process, 'onConnection', socket, wrapped?.note),
+    onData: (process, socket, text, wrapped) => guard.call(process, 'onData', socket, text, wrapped?.note),
+    onClose: (process, socket, error, wrapped) => guard.call(process, 'onClose', socket, error, wrapped?.note),
     // The API server's objects are shared with all its other clients.
     onApiReply: (process, reply, { note }) => guard.call(process, 'onApiReply', ownCopy(reply), note),
     onTimer: (process, { note, timer }) => guard.call(process, 'onTimer', note, timer),
@@ -123,6 +126,7 @@ class ProgramGuard {
     const program = this.#program;
     if (name === 'onTimer' && !state.timers.delete(args.pop() as number)) return;
     const view = checkedProcess(process, program);
+    if (name === 'onClose' && program.onClose === undefined) view.close(args[0] as Socket);
     (program[name] as ((view: Process, ...rest: unknown[]) => void) | undefined)?.(view, ...args);
     if (--state.callsUntilCheck <= 0) state.callsUntilCheck = assertPlain(state.own, 'state') / partsPerCall;
     const bytes = program.memoryBytes === undefined ? 0 : program.memoryBytes(view);

@@ -47,6 +47,8 @@ import * as life from './process.ts';
 import { continueAfterCall, continueAfterCalls, handleApiReply } from './program-calls.ts';
 import { updateResources } from './resources.ts';
 import * as serving from './serve-requests.ts';
+import { handleTakenPort } from './sockets/listeners.ts';
+import { endSockets, handleSocketPacket, loseSocketPacket, releaseSocket } from './sockets/socket-packets.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { ContainerProcess } from './system-calls.ts';
 import { handleFullDisk, reportFiles } from './written-files.ts';
@@ -63,6 +65,11 @@ export function containerWith(added: readonly BuiltInProgram[]) {
     <Event, Result>(work: (kernel: Kernel, event: Event) => Result) =>
     (self: AppContainerSelf, event: Event) =>
       work(new ContainerProcess(self, programs), event);
+  /** Returns an implementation for the packets that are not those of a socket. */
+  const besideSockets =
+    (work: (kernel: Kernel, event: PacketForward) => void) => (self: AppContainerSelf, event: PacketForward) => {
+      if (!handleSocketPacket(self, event.body)) work(new ContainerProcess(self, programs), event);
+    };
   return defineActor({
     kind: 'container',
     machine,
@@ -106,32 +113,38 @@ export function containerWith(added: readonly BuiltInProgram[]) {
         updateObjects: inKernel((kernel, { body }: InformerChanged) => tellRunning(kernel, 'onObjects', body)),
         handleSynced: inKernel((kernel, { body }: InformerSynced) => tellRunning(kernel, 'onListed', body.resource)),
         closePorts: inKernel(life.closePorts),
-        handlePacket: inKernel((kernel, event: PacketForward) => {
+        handlePacket: besideSockets((kernel, event: PacketForward) => {
           const { kind } = event.body.payload;
           if (kind === 'request') serving.handlePacket(kernel, event);
           else if (kind === 'open') serving.handleLookup(kernel, event.body);
           else handleReply(kernel, event);
         }),
-        handleReply: inKernel((kernel, event: PacketForward) => {
-          if (event.body.payload.kind === 'request') serving.refusePacket(kernel.self, event);
-          else handleReply(kernel, event);
+        handleReply: besideSockets((kernel, event: PacketForward) => {
+          const { payload, dst } = event.body;
+          if (payload.kind !== 'request') handleReply(kernel, event);
+          else if (kernel.self.state.listeners?.has(dst.port)) serving.handlePacket(kernel, event);
+          else serving.refusePacket(kernel.self, event);
         }),
-        refusePacket: serving.refusePacket,
-        queuePacket: inKernel((kernel, event: PacketForward) => {
+        refusePacket: besideSockets(({ self }, event) => serving.refusePacket(self, event)),
+        queuePacket: besideSockets((kernel, event: PacketForward) => {
           if (event.body.payload.kind === 'request') serving.queuePacket(kernel.self, event);
           else handleReply(kernel, event);
         }),
-        handleLatePacket: inKernel(handleLatePacket),
-        handleEndedConnections: inKernel((kernel, event: ConnectionsEnded) =>
-          continueAfterCalls(kernel, calling.handleEndedConnections(kernel.self, event)),
-        ),
-        handleRelease: inKernel((kernel, { body }: ConnectionRelease) =>
-          serving.startAll(kernel, forgetAccepted(kernel.self, body.flow)),
-        ),
+        handleLatePacket: besideSockets(handleLatePacket),
+        handleEndedConnections: inKernel((kernel, event: ConnectionsEnded) => {
+          endSockets(kernel.self, event.body);
+          continueAfterCalls(kernel, calling.handleEndedConnections(kernel.self, event));
+        }),
+        handleRelease: inKernel((kernel, { body }: ConnectionRelease) => {
+          releaseSocket(kernel.self, body.flow);
+          serving.startAll(kernel, forgetAccepted(kernel.self, body.flow));
+        }),
+        handleTakenPort: inKernel((kernel, { body }: PortRefused) => handleTakenPort(kernel, body.port, body.message)),
         schedulePool: work.schedulePool,
-        handleLostPacket: inKernel((kernel, event: SendFailed) =>
-          continueAfterCalls(kernel, calling.handleLostPacket(kernel.self, event)),
-        ),
+        handleLostPacket: inKernel((kernel, event: SendFailed) => {
+          if (!loseSocketPacket(kernel.self, event))
+            continueAfterCalls(kernel, calling.handleLostPacket(kernel.self, event));
+        }),
         handleDnsReply: inKernel((kernel, event: NameResolved | NameRefused) => {
           // A lookup without a call is a program's own.
           if (Object.hasOwn(event.note as object, 'call'))
@@ -193,6 +206,7 @@ export function containerWith(added: readonly BuiltInProgram[]) {
         isStartup: cpu.isStartup,
         isPlanned: ({ state }) => state.plan?.isWhole === true,
         isIdle: ({ state }) => state.active === 0,
+        isPlannedPort: ({ state }, { body }: PortRefused) => !state.listeners?.has(body.port),
         isNothingDue: ({ state }) => state.due.length === 0,
         isNumbered: inKernel((kernel) => life.exitAt(kernel) < Number.POSITIVE_INFINITY),
       },

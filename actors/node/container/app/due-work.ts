@@ -13,6 +13,8 @@ import { handleDnsSilence, retryCall, runConnections, timeOutCall } from './outg
 import { continueAfterCall, continueAfterCalls, handleApiReply } from './program-calls.ts';
 import { startAll } from './serve-requests.ts';
 import { saveDataFiles } from './sized-volumes.ts';
+import { refusePort } from './sockets/listeners.ts';
+import { runSocketEvent } from './sockets/socket-packets.ts';
 import {
   type AppContainerSelf,
   addTask,
@@ -76,6 +78,8 @@ function runTask(kernel: Kernel, task: ScheduledWork): void {
   else if (task.kind === 'timeout') continueAfterCall(kernel, timeOutCall(self, task.call));
   else if (task.kind === 'retry') continueAfterCall(kernel, retryCall(self, task.call));
   else if (task.kind === 'call-ended') continueAfterCall(kernel, task.end);
+  else if (task.kind === 'socket') runSocketEvent(kernel, task.socket, task.event);
+  else if (task.kind === 'port-refused') refusePort(kernel, task.owner, task.message);
   else if (task.kind === 'pool') continueAfterCalls(kernel, runConnections(self));
   else if (task.kind === 'accepted') startAll(kernel, expireAccepted(self, task.flow));
   else if (task.kind === 'save-files') saveFiles(self);

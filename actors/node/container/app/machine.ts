@@ -145,6 +145,7 @@ export const machine = setup({
     'recordKilled',
     'recordStopped',
     'recordPortRefused',
+    'handleTakenPort',
     'reportExit',
     'readLog',
     'attach',
@@ -163,6 +164,7 @@ export const machine = setup({
     'isAwaitedWrite',
     'isNothingDue',
     'isIdle',
+    'isPlannedPort',
     'isNumbered',
   ),
   delays: delays('shutdown', 'untilNextDue', 'untilFate'),
@@ -223,6 +225,7 @@ export const machine = setup({
         'probe.recover': { actions: 'recoverProbes' },
         'connections.ended': { actions: 'handleEndedConnections' },
         'connection.release': { actions: 'handleRelease' },
+        'port.refused': { actions: 'handleTakenPort' },
         'pool.hastened': { actions: 'schedulePool' },
         'send.failed': { actions: 'handleLostPacket' },
         'name.resolved': { actions: 'handleDnsReply' },
@@ -265,7 +268,7 @@ export const machine = setup({
               entry: ['openPorts', 'startPrograms'],
               initial: 'serving',
               on: {
-                'port.refused': { target: '#container.exited', actions: 'recordPortRefused' },
+                'port.refused': { guard: 'isPlannedPort', target: '#container.exited', actions: 'recordPortRefused' },
                 // A program with a handler for the signal decides itself when it shuts down.
                 'signal.send': { guard: 'isCaughtTerm', actions: ['acknowledge', 'deliverSignal'] },
                 'shutdown.begun': 'stopping',

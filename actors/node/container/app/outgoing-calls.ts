@@ -186,7 +186,8 @@ function openCall(self: AppContainerSelf, call: OutgoingCall, ip: string): CallE
   return endTry(self, call, { isGood: false, failure: 'no-port' });
 }
 
-function routeTo({ address, state: { input } }: AppContainerSelf, ip: string, port: number): ConnectionRoute {
+/** Returns where a packet to an address goes first, and its source. */
+export function routeTo({ address, state: { input } }: AppContainerSelf, ip: string, port: number): ConnectionRoute {
   const network = nodeAddress(clusterOf(address), nodeOf(address) ?? '', 'network');
   return { source: isLoopback(ip) ? '127.0.0.1' : input.ip, dst: { ip, port }, to: input.pause, network };
 }
@@ -228,7 +229,9 @@ function endLookup(self: AppContainerSelf, call: OutgoingCall): CallEnd | undefi
 
 /** Handles a packet from a server. Returns the calls that it ends. */
 export function handleReply(self: AppContainerSelf, packet: Packet): readonly CallEnd[] {
-  const { flow, payload, src } = packet;
+  const { flow, payload } = packet;
+  // The client knows the address that it has called, and not the one behind a Service.
+  const src = packet.originalDst ?? packet.src;
   const { outgoing } = self.state;
   const pool = poolOf(self);
   if (payload.kind === 'accepted') {

@@ -11,7 +11,7 @@ import type {
   VolumesListed,
   VolumesRead,
 } from '../../../../protocol/messages/container.ts';
-import type { PortClose, PortListen } from '../../../../protocol/messages/network.ts';
+import type { PortClose } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
 import {
@@ -25,7 +25,6 @@ import {
 } from '../../../programs/process-plan.ts';
 import { mentionsVolume } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
-import { trackConnections } from './accepted-connections.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { saveFiles } from './file-writes.ts';
@@ -35,6 +34,8 @@ import * as log from './log.ts';
 import { memoryBytes, reportMemoryGrowth } from './memory.ts';
 import * as serving from './serve-requests.ts';
 import { addMemoryVolumes, writeDataFiles, writesVolumeData } from './sized-volumes.ts';
+import { openPort } from './sockets/listeners.ts';
+import { closeSockets } from './sockets/socket-calls.ts';
 import { type AppContainerSelf, timerToleranceMs } from './state.ts';
 import { planFiles, reportFiles } from './written-files.ts';
 
@@ -172,17 +173,7 @@ export function openPorts(self: AppContainerSelf): void {
   const { plan } = self.state;
   if (plan !== undefined && plan.ports.length > 0)
     log.writeLogLine(self, `listening on ${plan.ports.map((port) => `:${port}`).join(', ')}`);
-  for (const port of plan?.ports ?? []) openPort(self, port);
-}
-
-/** Requests one port. */
-export function openPort(self: AppContainerSelf, port: number): void {
-  const { input } = self.state;
-  const hostPort = input.config.ports.find((one) => one.containerPort === port)?.hostPort;
-  const body: PortListen['body'] = { port, container: input.config.name, containerId: input.containerId };
-  if (hostPort !== undefined) body.hostPort = hostPort;
-  if (trackConnections(self)) body.tracksConnections = true;
-  self.request<PortListen>(input.pause, 'port.listen', body, systemCall);
+  for (const port of plan?.ports ?? []) if (!self.state.listeners?.get(port)?.owner) openPort(self, port);
 }
 
 /** Closes the program's ports, and ends its connections: all when the process has ended, else those without a request. */
@@ -262,6 +253,8 @@ export function reportExit(kernel: Kernel): void {
   const { self } = kernel;
   const { state } = self;
   tellRunning(kernel, 'onExit');
+  closeSockets(self, () => true);
+  state.sockets?.clear();
   serving.resetWork(kernel);
   log.endFollowing(self);
   tellRunning(kernel, 'afterExit', state.ended?.exitCode ?? 0);

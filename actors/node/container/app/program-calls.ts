@@ -5,13 +5,14 @@ import type { RequestRefused, RequestSucceeded } from '../../../../protocol/mess
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
 import type { Status } from '../../../../protocol/objects.ts';
 import { sendApiRequest } from '../../../client-go/rest.ts';
-import { clientOf } from '../../../network/http/http-client.ts';
+import { clientOf, singleRequest } from '../../../network/http/http-client.ts';
 import type { BuiltInProcess, WholeApiRequest, WholeCallResult } from '../../../programs/built-in-program.ts';
 import { apiserverOf, userOf } from '../../../programs/pod-access.ts';
 import type { ApiReply, HttpCall } from '../../../programs/program.ts';
 import { targetOf } from '../../../programs/workload/dependency.ts';
 import { type Kernel, ownerOf } from './kernel.ts';
 import { startCall } from './outgoing-calls.ts';
+import { dialSocket, socketLookup } from './sockets/socket-calls.ts';
 import { type ApiNote, type AppContainerSelf, addTask, type CallEnd, type Purpose } from './state.ts';
 
 const goClient = clientOf(undefined, 'go');
@@ -37,7 +38,7 @@ export function callUrl(self: AppContainerSelf, call: HttpCall, purpose: Purpose
     self,
     { ...address, method: 'GET', path, timeoutMs, request },
     { ...purpose, asked: undefined },
-    goClient,
+    headers.connection === 'close' ? singleRequest : goClient,
   );
   if (end !== undefined) addTask(self, { at: self.monotonic() + 1, kind: 'call-ended', end });
 }
@@ -52,6 +53,10 @@ export function resultOf({ answer, response, isUnsent = false }: CallEnd): Whole
 /** Hands the result of a call to its program. */
 export function continueAfterCall(kernel: Kernel, end: CallEnd | undefined): void {
   if (end === undefined) return;
+  if (end.purpose.program === socketLookup) {
+    dialSocket(kernel.self, end.purpose.note, end.answer);
+    return;
+  }
   const program = ownerOf(kernel, end.purpose);
   program.onResponse?.(kernel.processOf(program), resultOf(end), end.purpose.note);
 }

@@ -3,6 +3,7 @@
 import type { Packet, PacketForward, Payload } from '../../../../protocol/messages/network.ts';
 import { answerFromOutside } from '../../../network/resolver/outside-names.ts';
 import type { ServedRequest } from '../../../programs/built-in-program.ts';
+import { answerBytes } from '../../../programs/workload/raw-replies.ts';
 import { answerLookup, answerTo, lookupOf, refuseLookup, replyTo } from '../../network/packet.ts';
 import { admit, isEarlyPing, noteAnswered, setHung } from './accepted-connections.ts';
 import { stopRequests } from './cpu.ts';
@@ -53,6 +54,7 @@ export function readRequest(
     body: content,
     port: packet.dst.port,
     clientIp: packet.src.ip,
+    clientPort: packet.src.port,
     isProbe: isFromKubelet(state.input.pause, packet),
     packet,
     exchange: packet.exchange,
@@ -70,12 +72,14 @@ const connectionRefused: Payload = { kind: 'reset', reason: 'refused' };
 
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
 function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
-  if (connection === undefined) return state.plan?.ports.includes(dst.port) || state.listeners?.has(dst.port) === true;
+  const listener = state.listeners?.get(dst.port);
+  if (listener !== undefined && listener.owner === undefined && !state.plan?.ports.includes(dst.port)) return false;
+  if (connection === undefined) return listener !== undefined || state.plan?.ports.includes(dst.port) === true;
   return connection.process === state.input.containerId && !state.accepted?.closed.has(flow);
 }
 
 /** Answers a request: straight back on its connection, or from hop to hop. */
-function answer(self: AppContainerSelf, packet: Packet, payload: Payload): void {
+export function answer(self: AppContainerSelf, packet: Packet, payload: Payload): void {
   const { connection, origin } = packet;
   if (connection === undefined) sendPacket(self, replyTo(packet, payload));
   else {
@@ -113,11 +117,20 @@ export function queuePacket(self: AppContainerSelf, { body }: PacketForward): vo
   }
 }
 
-/** Accepts a connection without a request, as a TCP probe opens it, or answers a ping. */
+/** Accepts a connection without a request, as a TCP probe opens it, or answers a ping or bytes that are not HTTP. */
 function acceptConnection(self: AppContainerSelf, packet: Packet): void {
-  if (isForThisProcess(self, packet)) {
-    answer(self, packet, { kind: 'response', status: isEarlyPing(self, packet) ? 429 : 200, bytes: 0 });
-  } else answer(self, packet, connectionRefused);
+  const { payload, dst } = packet;
+  if (!isForThisProcess(self, packet)) answer(self, packet, connectionRefused);
+  else if (payload.kind === 'request' && payload.ping !== undefined && payload.content !== undefined) {
+    const { plan, input, listeners } = self.state;
+    // A program that has opened the port for HTTP is known to speak nothing else. A proxy may.
+    const isHttp = listeners?.has(dst.port) && plan?.workload.ingressController === undefined;
+    const text = isHttp
+      ? undefined
+      : answerBytes(self, plan?.workload ?? {}, input.config.image, dst.port, payload.content);
+    const content = text ?? '400 Bad Request';
+    answer(self, packet, { kind: 'response', status: text === undefined ? 400 : 200, bytes: content.length, content });
+  } else answer(self, packet, { kind: 'response', status: isEarlyPing(self, packet) ? 429 : 200, bytes: 0 });
 }
 
 /** Refuses a packet while the program does not serve, since its ports are closed. */
@@ -136,9 +149,11 @@ function startRequest(kernel: Kernel, request: ServedRequest): void {
   else front.onRequest?.(kernel.processOf(front), request);
 }
 
-/** Hands a request to the program behind the first one. Returns false if the process has none. */
+/** Hands a request to the program that has opened its port, or else to the one behind the first. Returns false if the process has none. */
 export function passOn(kernel: Kernel, request: ServedRequest): boolean {
-  const next = runningWith(kernel, 'onRequest')[0];
+  const programs = runningWith(kernel, 'onRequest');
+  const owner = kernel.self.state.listeners?.get(request.port)?.owner?.program;
+  const next = (owner && programs.find(({ name }) => name === owner)) || programs[0];
   next?.onRequest?.(kernel.processOf(next), request);
   return next !== undefined;
 }

@@ -22,6 +22,7 @@ import type { Resolver } from '../../../network/resolver/resolv-conf.ts';
 import type { CallAddress, MessageNote, ServedRequest } from '../../../programs/built-in-program.ts';
 import type { ProcessPlan } from '../../../programs/process-plan.ts';
 import type { RequestLine } from './request-line.ts';
+import type { Listener, OpenSocket, SocketEvent } from './sockets/socket-state.ts';
 
 /** Which program waits for something, and the note that it gets back. */
 export interface Purpose {
@@ -114,6 +115,8 @@ export type ScheduledWork = { at: number } & (
   | { kind: 'retry'; call: number }
   | { kind: 'call-ended'; end: CallEnd }
   | ({ kind: 'timer' } & Purpose)
+  | { kind: 'socket'; socket: OpenSocket; event: SocketEvent }
+  | { kind: 'port-refused'; owner: Purpose; message: string }
   | { kind: 'pool' }
   | { kind: 'accepted'; flow: string }
   | { kind: 'save-files' }
@@ -184,8 +187,10 @@ export interface AppContainerState {
   reportedWorkBytes: number;
   queue: ServedRequest[];
   requestCount: number;
-  /** The ports that programs have opened by themselves. */
-  listeners?: Map<number, { program: string }>;
+  /** The ports that programs have opened by themselves, by their keys. */
+  listeners?: Map<number, Listener>;
+  /** The sockets of its programs, by ID. */
+  sockets?: Map<string, OpenSocket>;
   /** The requests that a program holds, by their numbers. */
   held?: Map<number, ServedRequest>;
   /** Its calls to others, by the number of their present try. */

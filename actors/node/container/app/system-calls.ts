@@ -16,12 +16,20 @@ import type {
 } from '../../../programs/built-in-program.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
-import type { HttpCall, HttpRequest, HttpResponse, Timer } from '../../../programs/program.ts';
+import type {
+  HttpCall,
+  HttpRequest,
+  HttpResponse,
+  PortProtocol,
+  Socket,
+  SocketCall,
+  Timer,
+} from '../../../programs/program.ts';
+import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as writes from './file-writes.ts';
 import { filePaths, readContainerFile } from './files.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
-import { listen } from './listeners.ts';
 import { logOutput, writeLogLine } from './log.ts';
 import { enforceMemoryLimit, memoryBytes, reportWorkMemory } from './memory.ts';
 import { dropCall, startCall } from './outgoing-calls.ts';
@@ -30,6 +38,8 @@ import { readProcFile } from './proc-files.ts';
 import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
+import { listen, stopListening } from './sockets/listeners.ts';
+import * as sockets from './sockets/socket-calls.ts';
 import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
 
 /** One program's view of its container. It lasts for one step, and has no state of its own. */
@@ -120,13 +130,33 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
       headers,
       content: body,
     };
+    if (headers.connection === 'close') payload.closes = true;
     sendResponse(this, request as ServedRequest, status, payload);
   }
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
     sendResponse(this, request, status, payload);
   }
-  listen(port: number) {
-    listen(this.self, port, this.program.name);
+  listen(port: number, protocol: PortProtocol = 'http', ip = '0.0.0.0', note?: unknown) {
+    listen(this.self, port, protocol, ip, this.purposeOf(note));
+  }
+  stopListening(port: number, protocol?: PortProtocol) {
+    const key = portKey(port, protocol === 'udp');
+    stopListening(this.self, ({ program }, one) => program === this.program.name && one === key);
+  }
+  connect(call: SocketCall, note: unknown) {
+    return sockets.connect(this.self, call, this.purposeOf(note));
+  }
+  send({ id }: Socket, text: string) {
+    sockets.send(this.self, id, text);
+  }
+  end({ id }: Socket) {
+    sockets.send(this.self, id, '', true);
+  }
+  close({ id }: Socket) {
+    sockets.close(this.self, this.self.state.sockets?.get(id));
+  }
+  closeSockets(isMeant: (note: unknown) => boolean) {
+    sockets.closeSockets(this.self, ({ program, note }) => program === this.program.name && isMeant(note));
   }
   passOn(request: ServedRequest) {
     return passOn(this, request);

@@ -17,6 +17,7 @@ import type {
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
 import type {
+  HostPort,
   HostPortClose,
   HostPortOpen,
   Packet,
@@ -28,9 +29,17 @@ import type {
 } from '../../../../protocol/messages/network.ts';
 import { applyWrite, copyVolumes, isFolder, readVolumes } from '../../../../protocol/messages/volume-files.ts';
 import { childAddress } from '../../../../protocol/subjects.ts';
-import { passPacket, refuseLookup, resetOf } from '../../network/packet.ts';
+import { hostPortKey, portKey } from '../../network/host-ports.ts';
+import { isToServer, lookupOf, passPacket, refuseLookup, resetOf } from '../../network/packet.ts';
 import { systemCall } from '../system-call.ts';
-import { acceptConnection, endConnections, type PauseContainerSelf, type PauseContainerState } from './connections.ts';
+import {
+  acceptConnection,
+  endConnections,
+  type PauseContainerSelf,
+  type PauseContainerState,
+  passConnection,
+  socketsOf,
+} from './connections.ts';
 import { machine } from './machine.ts';
 import { connectionRefused, crossesPod, leavesPod, routePacket } from './route.ts';
 
@@ -120,43 +129,57 @@ function replyInspected(self: PauseContainerSelf, event: ProcessInspect): void {
 
 function listen(self: PauseContainerSelf, event: PortListen): void {
   const { state } = self;
-  const { port } = event.body;
-  const owner = state.listeners.get(port);
+  const { port, protocol, ip } = event.body;
+  const key = portKey(port, protocol === 'udp');
+  const owner = state.listeners.get(key);
   if (owner !== undefined && owner !== event.from) {
-    const message = `listen tcp :${port}: bind: address already in use`;
-    self.reply<PortRefused>(event, 'port.refused', { port, message });
+    const message = `listen ${protocol ?? 'tcp'} :${port}: bind: address already in use`;
+    self.reply<PortRefused>(event, 'port.refused', { port: key, message });
     return;
   }
-  state.listeners.set(port, event.from);
+  state.listeners.set(key, event.from);
+  if ((protocol ?? ip) !== undefined) {
+    state.sockets ??= new Map();
+    state.sockets.set(key, event.body);
+  }
   state.processes.set(event.from, event.body.containerId);
   if (event.body.tracksConnections) {
     state.tracking ??= new Map();
     state.tracking.set(event.from, event.body.containerId);
   }
-  openHostPort(self, port, event.body.hostPort);
+  openHostPorts(self, key, event.body);
   self.reply<PortListening>(event, 'port.listening', { port });
 }
 
-function openHostPort(self: PauseContainerSelf, port: number, declared: number | undefined): void {
+function openHostPorts(self: PauseContainerSelf, key: number, listener: PortListen['body']): void {
   const { input } = self.state;
-  const hostPort = input.hostNetwork ? port : declared;
-  if (hostPort === undefined) return;
+  const { port, ip, moreHostPorts = [] } = listener;
+  const first = input.hostNetwork ? hostPortKey(port, key < 0 ? 'UDP' : 'TCP', ip) : listener.hostPort;
+  if (first === undefined) return;
+  const hostPorts = input.hostNetwork ? [first] : [first, ...moreHostPorts];
   self.state.hostPorts ??= new Map();
-  self.state.hostPorts.set(port, hostPort);
-  const body = { sandboxId: input.sandboxId, hostPort, port };
-  self.request<HostPortOpen>(input.network, 'host-port.open', body, systemCall);
+  self.state.hostPorts.set(key, hostPorts);
+  for (const hostPort of hostPorts)
+    self.request<HostPortOpen>(
+      input.network,
+      'host-port.open',
+      { sandboxId: input.sandboxId, hostPort, port },
+      systemCall,
+    );
 }
 
 function closePorts(self: PauseContainerSelf, event: PortClose): void {
   const { input, listeners, hostPorts } = self.state;
-  const closed: number[] = [];
+  const closed: HostPort[] = [];
   const container = childAddress(podOf(self), 'container', event.body.container);
   if (event.body.connections !== 'none') endConnections(self, container, event.body.connections === 'idle');
+  if (event.from !== container) endConnections(self, socketsOf(container), false);
   for (const [port, owner] of listeners) {
-    if (owner !== container) continue;
+    if (owner !== container || port !== (event.body.port ?? port)) continue;
     listeners.delete(port);
-    const hostPort = hostPorts?.get(port);
-    if (hostPort !== undefined) closed.push(hostPort);
+    self.state.sockets?.delete(port);
+    // A state of 0.2.0 has one port here, and no list.
+    closed.push(...[hostPorts?.get(port) ?? []].flat());
     hostPorts?.delete(port);
   }
   if (closed.length === 0) return;
@@ -177,8 +200,21 @@ function sendPacket(self: PauseContainerSelf, packet: Packet): void {
   const destination = routePacket(input, listeners, packet);
   if (destination === connectionRefused) refusePacket(self, packet);
   else if (destination === leavesPod) passPacket(self, input.network, packet);
+  else if (self.state.sockets !== undefined && sendToSocket(self, packet, destination)) return;
   else if (packet.payload.kind === 'open' && packet.payload.lookup === undefined) acceptConnection(self, packet);
   else self.send<PacketForward>(destination, 'packet.forward', packet);
+}
+
+/** Refuses a packet to a listener at another address, or opens a connection to one that reads bytes. Else returns false. */
+function sendToSocket(self: PauseContainerSelf, packet: Packet, server: string): boolean {
+  const { payload, dst } = packet;
+  if (!isToServer(packet)) return false;
+  const { protocol, ip = dst.ip } = self.state.sockets?.get(portKey(dst.port, payload.kind === 'datagram')) ?? {};
+  const opens = payload.kind === 'open' || (payload.kind === 'request' && payload.isRaw === true);
+  if (ip !== dst.ip || (protocol === 'tcp' && lookupOf(packet) !== undefined)) refusePacket(self, packet);
+  else if (protocol === 'tcp' && opens) passConnection(self, packet, server);
+  else return false;
+  return true;
 }
 
 function refusePacket(self: PauseContainerSelf, packet: Packet): void {

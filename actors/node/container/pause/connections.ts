@@ -2,14 +2,21 @@
 
 import type { Self } from '../../../../protocol/actor.ts';
 import type { PauseInput, ProcessStart, VolumesRead } from '../../../../protocol/messages/container.ts';
-import type { ConnectionsEnded, Packet, PacketForward, TcpConnection } from '../../../../protocol/messages/network.ts';
+import type {
+  ConnectionsEnded,
+  HostPort,
+  Packet,
+  PacketForward,
+  PortListen,
+  TcpConnection,
+} from '../../../../protocol/messages/network.ts';
 import type { VolumeFiles } from '../../../../protocol/messages/volume-files.ts';
 import { replyTo } from '../../network/packet.ts';
 
 /** The state of a pause container. */
 export interface PauseContainerState extends VolumeFiles {
   input: PauseInput;
-  /** The addresses of listening containers, by port, and their IDs by address. */
+  /** The addresses of listening containers, by the key of the port, and their IDs by address. */
   listeners: Map<number, string>;
   processes: Map<string, string>;
   /** The IDs of the containers that keep track of their connections, by address. */
@@ -17,7 +24,9 @@ export interface PauseContainerState extends VolumeFiles {
   /** The clients with open connections to the pod's programs, if there were any. */
   clients: ConnectedClients | undefined;
   /** The node's forwarded ports by the pod's port. Most pods have none. */
-  hostPorts: Map<number, number> | undefined;
+  hostPorts: Map<number, readonly HostPort[]> | undefined;
+  /** The ports on which programs read bytes, or listen at only one address. Most pods have none. */
+  sockets?: Map<number, Pick<PortListen['body'], 'protocol' | 'ip'>>;
   /** In a mesh: the port that gets the pod's connections, and the address of the proxy. */
   redirect?: { readonly port: number; readonly proxy: string };
   startedAt: number;
@@ -51,6 +60,22 @@ export function acceptConnection(self: PauseContainerSelf, packet: Packet, port 
     via: [server, ...connection.wayBack],
     resends: 'opening',
   });
+}
+
+/** Hands a new connection to a program that reads bytes. Its container accepts it, before it sends any. */
+export function passConnection(self: PauseContainerSelf, packet: Packet, server: string): void {
+  const { payload, origin } = packet;
+  const process = self.state.processes.get(server) ?? '';
+  const way = [...(packet.way ?? []), self.address];
+  const connection = { server, process, way, wayBack: way.toReversed(), isTracked: true, isRaw: true } as const;
+  clientsOf(self, socketsOf(server), process).set(origin, connection);
+  const open = payload.kind === 'open' ? payload : ({ kind: 'open', bytes: 0, isRaw: true } as const);
+  self.send<PacketForward>(server, 'packet.forward', { ...packet, connection, payload: open });
+}
+
+/** Returns the name under which the clients of a container's sockets are kept. It ends these itself, unless it has died. */
+export function socketsOf(container: string): string {
+  return `${container} sockets`;
 }
 
 function clientsOf({ state }: PauseContainerSelf, container: string, process: string): Map<string, TcpConnection> {

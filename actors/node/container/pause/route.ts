@@ -1,6 +1,7 @@
 /** The routing of packets in a pod's network namespace, to one of its containers or out to the node. */
 
 import type { Packet } from '../../../../protocol/messages/network.ts';
+import { portKey } from '../../network/host-ports.ts';
 import { isLoopback, isToServer } from '../../network/packet.ts';
 
 /** The part of a pod's network settings that its routing needs. */
@@ -20,7 +21,9 @@ export function routePacket(pod: PodNetwork, listeners: ReadonlyMap<number, stri
   // A packet that was translated by the node's network must be translated back there.
   if (!isToServer(packet)) return packet.originalDst === undefined ? packet.origin : leavesPod;
   // All pods on the host network share the node's addresses, including loopback.
-  return listeners.get(packet.dst.port) ?? (pod.hostNetwork ? leavesPod : connectionRefused);
+  const { port } = packet.dst;
+  const udp = packet.payload.kind === 'datagram' ? listeners.get(portKey(port, true)) : undefined;
+  return udp ?? listeners.get(port) ?? (pod.hostNetwork ? leavesPod : connectionRefused);
 }
 
 /** Returns whether a packet opens a TCP connection into the pod with this address, or out of it. */

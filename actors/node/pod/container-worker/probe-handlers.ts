@@ -58,6 +58,8 @@ export function packetOf(call: ProbeCall, flow: string, origin: string, nodeIP: 
 
 /** Returns the result of a call, with the messages of kubelet's prober. */
 export function readAnswer(call: ProbeCall, payload: Payload): ProbeOutcome {
+  if (payload.kind === 'reset' && payload.message && call.url)
+    return { ok: false, message: `Get "${call.url}": ${payload.message}` };
   if (payload.kind === 'reset') return { ok: false, message: describeFailure(call, describeReset(payload.reason)) };
   if (payload.kind !== 'response' || call.url === '') return { ok: true };
   if (payload.status >= 200 && payload.status < 400) return { ok: true };

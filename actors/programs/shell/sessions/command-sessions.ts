@@ -13,6 +13,7 @@ import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
+import { closeLeftSockets, socketsOf } from './session-sockets.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
 
 /** The timeout of `nslookup`, `nc` and `wget` in ms. */
@@ -59,6 +60,7 @@ export function stepSession(
   }
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
   reportNotRun(process, session, outcome.notRun);
+  closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
   if (outcome.end === 'out-of-memory') {
@@ -96,6 +98,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     pathInVolume: (path) => volumePathOf(input.config, path)?.path,
     memoryBytes: scriptRoomBytes(process, session),
     ip: input.ip,
+    sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
@@ -117,7 +120,14 @@ function setUsage(
 /** Sends a query to the cluster. Returns true if its result was known at once. */
 function sendQuery(process: ShellHost, session: CommandSession, pid: number, query: ClusterQuery): boolean {
   const { method, host, port, path, headerHost, dnsServer } = query;
-  const target: CallAddress = { method, host, port, path, timeoutMs: queryTimeoutMs, waitsForResolver: true };
+  const target: CallAddress = {
+    method,
+    host,
+    port,
+    path,
+    timeoutMs: query.timeoutMs ?? queryTimeoutMs,
+    waitsForResolver: true,
+  };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   const end = process.startCall(target, { session: session.number, pid });
@@ -145,6 +155,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  closeLeftSockets(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);
   process.state.sessions.delete(session.number);

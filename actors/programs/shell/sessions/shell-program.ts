@@ -7,6 +7,7 @@ import { addSession, removeIfDone, stepSession } from './command-sessions.ts';
 import * as execs from './exec.ts';
 import * as lives from './interactive-sessions.ts';
 import { scriptBytes } from './script-memory.ts';
+import { passNews } from './session-sockets.ts';
 import {
   type CommandSession,
   mainSessionNumber,
@@ -30,6 +31,12 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
     if (note.timedOut === undefined) continueSession(process, sessionOf(process, note));
     else execs.timeOutExec(process, note.timedOut, sessionOf(process, note));
   },
+  onConnection: (process, socket, note) => continueSession(process, passNews(process, note, { is: 'open', socket })),
+  onData: (process, socket, text, note) =>
+    continueSession(process, passNews(process, note, { is: 'data', socket, text })),
+  onClose: (process, socket, error, note) =>
+    continueSession(process, passNews(process, note, { is: 'close', socket, error })),
+  onPortRefused: (process, note) => continueSession(process, passNews(process, note, { is: 'in-use' })),
   onComputed: releaseSession,
   onSynced: (process, note) =>
     note.exec === undefined ? releaseSession(process, note) : execs.runExec(process, note.exec),

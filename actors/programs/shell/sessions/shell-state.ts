@@ -20,6 +20,7 @@ export interface CommandSession {
   wake: Timer | undefined;
   /** Whether it has looked into a volume since their contents came. */
   readsVolumes: boolean;
+  hasSockets?: boolean;
   busyCores: number;
   memoryBytes: number;
 }

@@ -1,0 +1,142 @@
+/** The system calls for sockets: connect, send, end and close. */
+
+import type { CommandAnswer } from '../../../../../protocol/messages/container.ts';
+import type { Packet, PacketForward } from '../../../../../protocol/messages/network.ts';
+import { releaseWay } from '../../../../network/http/connection-pool.ts';
+import { localPort } from '../../../../network/http/local-ports.ts';
+import type { Socket, SocketCall, SocketError } from '../../../../programs/program.ts';
+import { replyTo } from '../../../network/packet.ts';
+import { randomPort } from '../../../network/udp-flows.ts';
+import { routeTo, sendPacket, startCall } from '../outgoing-calls.ts';
+import type { AppContainerSelf, Purpose } from '../state.ts';
+import { passRequests, passResponse, sendOnSocket } from './http-peers.ts';
+import { stopListening } from './listeners.ts';
+import { notify, type OpenSocket, stopTimer, viewOf } from './socket-state.ts';
+
+/** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
+const connectTimeoutMs = 131_000;
+/** The program of the look-ups that the kernel makes for sockets. */
+export const socketLookup = 'socket';
+
+/** Opens a socket to a server. Its program gets `onConnection`, or `onClose` with an error. */
+export function connect(self: AppContainerSelf, call: SocketCall, owner: Purpose): Socket {
+  const { state } = self;
+  const { host, port, protocol = 'tcp', timeoutMs = connectTimeoutMs } = call;
+  const socket: OpenSocket = {
+    id: `${self.address}#${self.incarnation}.s${++state.callCount}`,
+    protocol,
+    isServer: false,
+    port: call.localPort ?? (protocol === 'udp' ? randomPort(self) : localPort(state.callCount)),
+    peer: { ip: '', port },
+    owner,
+    unsent: [],
+  };
+  state.sockets ??= new Map();
+  state.sockets.set(socket.id, socket);
+  const purpose = { program: socketLookup, note: { id: socket.id, timeoutMs }, asked: undefined };
+  const end = startCall(
+    self,
+    { host, port: 0, method: 'HOST', path: '', timeoutMs: Number.POSITIVE_INFINITY },
+    purpose,
+  );
+  if (end !== undefined) dialSocket(self, purpose.note, end.answer);
+  return viewOf(socket);
+}
+
+/** Goes on with a socket whose name is resolved. UDP has no handshake. */
+export function dialSocket(self: AppContainerSelf, note: unknown, { addresses: [ip] = [] }: CommandAnswer): void {
+  const { id, timeoutMs } = note as { id: string; timeoutMs: number };
+  const socket = self.state.sockets?.get(id);
+  if (socket === undefined) return;
+  if (ip === undefined) {
+    failSocket(self, socket, 'unknown-name');
+    return;
+  }
+  const { source, dst, to } = routeTo(self, ip, socket.peer.port);
+  const isUdp = socket.protocol === 'udp';
+  const packet: Packet = {
+    flow: id,
+    protocol: isUdp ? 'UDP' : 'TCP',
+    src: { ip: source, port: socket.port },
+    dst,
+    origin: self.address,
+    hops: 0,
+    payload: { kind: 'open', bytes: 0, isRaw: true },
+  };
+  socket.peer = dst;
+  if (isUdp) establish(self, socket, packet);
+  else {
+    socket.timer = notify(self, socket, { is: 'timeout' }, timeoutMs);
+    self.send<PacketForward>(to, 'packet.forward', packet, { resends: 'opening' });
+  }
+}
+
+/** Marks the socket of a client as connected, and sends what has waited for that. */
+export function establish(self: AppContainerSelf, socket: OpenSocket, packet: Packet): void {
+  stopTimer(self, socket);
+  socket.packet = packet;
+  notify(self, socket, { is: 'open' });
+  for (const text of socket.unsent?.splice(0) ?? []) transmit(self, socket, text);
+  if (socket.hasEnded) transmit(self, socket, '', true);
+}
+
+/** Sends data, or with `isLast` the end of all data. A socket that is closed takes nothing. */
+export function send(self: AppContainerSelf, id: string, text: string, isLast = false): void {
+  const socket = self.state.sockets?.get(id);
+  if (socket === undefined || socket.hasEnded || (text === '' && !isLast)) return;
+  socket.hasEnded = isLast;
+  if (socket.isPeerGone) {
+    if (!isLast) failSocket(self, socket, 'reset');
+  } else if (socket.packet !== undefined) transmit(self, socket, text, isLast);
+  else if (!isLast) socket.unsent?.push(text);
+}
+
+function transmit(self: AppContainerSelf, socket: OpenSocket, text: string, isLast = false): void {
+  const { http, isServer } = socket;
+  const packet = socket.packet as Packet;
+  const bytes = text.length;
+  if (http !== undefined) {
+    http.text += text;
+    (isServer ? passResponse : passRequests)(self, socket);
+  } else if (socket.protocol === 'tcp')
+    sendOnSocket(self, socket, { kind: 'data', bytes, text, ...(isLast && { isLast }) });
+  else if (isLast) return;
+  else if (isServer) sendPacket(self, replyTo(packet, { kind: 'data', bytes, text }));
+  else sendPacket(self, { ...packet, payload: { kind: 'datagram', bytes, text } });
+}
+
+/** Closes a socket. Its program gets no more events from it. */
+export function close(self: AppContainerSelf, socket: OpenSocket | undefined): void {
+  if (socket === undefined) return;
+  send(self, socket.id, '', true);
+  socket.owner = undefined;
+  // The request of an HTTP client may still be on its way to a response that is written already.
+  if (!(socket.isServer && socket.http !== undefined) || socket.isPeerGone) removeSocket(self, socket);
+}
+
+/** Ends a socket with an error. */
+export function failSocket(self: AppContainerSelf, socket: OpenSocket, error: SocketError): void {
+  removeSocket(self, socket);
+  notify(self, socket, { is: 'close', error });
+}
+
+/** Forgets a socket. The networks on the way of a client's connection are told, since they keep track of it. */
+export function removeSocket(self: AppContainerSelf, socket: OpenSocket): void {
+  const { id: flow, packet, peer } = socket;
+  stopTimer(self, socket);
+  self.state.sockets?.delete(flow);
+  if (socket.isServer || socket.protocol === 'udp' || peer.ip === '') return;
+  if (packet !== undefined) releaseWay(self, packet);
+  else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow });
+}
+
+/** Closes the ports and sockets of the programs that are meant. */
+export function closeSockets(self: AppContainerSelf, isMeant: (owner: Purpose) => boolean): void {
+  const { sockets, due } = self.state;
+  stopListening(self, isMeant);
+  for (const socket of sockets?.values() ?? []) if (socket.owner && isMeant(socket.owner)) close(self, socket);
+  if (sockets === undefined) return;
+  // One that has failed is only left in its last event.
+  for (const task of due)
+    if (task.kind === 'socket' && task.socket.owner && isMeant(task.socket.owner)) task.socket.owner = undefined;
+}

@@ -1,0 +1,134 @@
+/** What the network brings to the sockets of a process: connections, data, ends and losses. */
+
+import type { ConnectionsEnded, Packet, PacketForward } from '../../../../../protocol/messages/network.ts';
+import type { SendFailed } from '../../../../../protocol/messages/system.ts';
+import { answerBytes } from '../../../../programs/workload/raw-replies.ts';
+import { portKey } from '../../../network/host-ports.ts';
+import { isToServer, replyTo, resetOf } from '../../../network/packet.ts';
+import type { Kernel } from '../kernel.ts';
+import { sendPacket } from '../outgoing-calls.ts';
+import { answer } from '../serve-requests.ts';
+import type { AppContainerSelf, Purpose } from '../state.ts';
+import { losePeer, takeRequest, takeResponse } from './http-peers.ts';
+import { establish, failSocket } from './socket-calls.ts';
+import { deliver, notify, notifyEnd, type OpenSocket, type SocketEvent, serverId } from './socket-state.ts';
+
+/** The most clients of UDP that a process can still answer. */
+const udpClientsMax = 1024;
+const reset = { kind: 'reset', reason: 'refused' } as const;
+
+function isFromClient(packet: Packet): boolean {
+  return packet.connection !== undefined || isToServer(packet);
+}
+
+/** Handles a packet if it is for a socket or needs one. Returns false if it is for HTTP or DNS. */
+export function handleSocketPacket(self: AppContainerSelf, packet: Packet): boolean {
+  const { sockets, listeners } = self.state;
+  const { payload, flow, connection } = packet;
+  const isRaw = connection?.isRaw === true || payload.kind === 'datagram';
+  if (sockets === undefined && listeners === undefined && !isRaw) return false;
+  const isServer = isFromClient(packet);
+  const socket = sockets?.get(isServer ? serverId(flow) : flow);
+  if (socket !== undefined) {
+    receive(self, socket, packet);
+    return true;
+  }
+  if (!isServer) return payload.kind === 'data' || packet.protocol === 'UDP';
+  const listener = listeners?.get(portKey(packet.dst.port, payload.kind === 'datagram'));
+  if (!isRaw && !(listener?.protocol === 'tcp' && payload.kind === 'request' && connection === undefined)) return false;
+  const isNew = connection === undefined || payload.kind === 'open';
+  if (isNew && listener?.owner !== undefined && listener.protocol !== 'http') accept(self, packet, listener.owner);
+  else if (payload.kind === 'datagram') answerDatagram(self, packet, payload.text);
+  else if (payload.kind !== 'data' || payload.text !== '') answer(self, packet, reset);
+  return true;
+}
+
+/** Answers a datagram that no program reads: as the workload is described, if the pod declares the port. */
+function answerDatagram(self: AppContainerSelf, packet: Packet, datagram: string): void {
+  const { plan, input, ended } = self.state;
+  const { port } = packet.dst;
+  const protocols = input.config.ports.filter((one) => one.containerPort === port).map((one) => one.protocol);
+  const isOpen = ended === undefined && plan?.ports.includes(port) && plan.workload.program === undefined;
+  if (!isOpen || !(protocols.includes('UDP') || protocols.length === 0)) sendPacket(self, resetOf(packet, 'refused'));
+  else {
+    const text = answerBytes(self, { rawReplies: [], ...plan?.workload }, input.config.image, port, datagram);
+    if (text) sendPacket(self, replyTo(packet, { kind: 'data', bytes: text.length, text }));
+  }
+}
+
+function accept(self: AppContainerSelf, packet: Packet, owner: Purpose): void {
+  const { flow, src, dst, payload, connection, origin } = packet;
+  const protocol = payload.kind === 'datagram' ? 'udp' : 'tcp';
+  const socket: OpenSocket = { id: serverId(flow), protocol, isServer: true, port: dst.port, peer: src, owner, packet };
+  self.state.sockets ??= new Map();
+  const { sockets } = self.state;
+  sockets.set(socket.id, socket);
+  if (protocol === 'tcp') {
+    if (payload.kind !== 'open' || !payload.isRaw) socket.http = { text: '' };
+    notify(self, socket, { is: 'open' });
+  } else if (sockets.size > udpClientsMax) {
+    for (const old of sockets.values()) if (old.isServer && old.protocol === 'udp' && sockets.delete(old.id)) break;
+  }
+  if (connection === undefined) receive(self, socket, packet);
+  else {
+    const accepted = replyTo({ ...packet, connection: undefined }, { kind: 'accepted', bytes: 0, connection });
+    const options = { via: connection.wayBack, resends: 'opening', connection: flow } as const;
+    self.send<PacketForward>(origin, 'packet.forward', accepted, options);
+  }
+}
+
+function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): void {
+  const { payload } = packet;
+  const isUdp = socket.protocol === 'udp';
+  if (payload.kind === 'datagram' && self.state.listeners?.get(portKey(socket.port, true))?.owner !== socket.owner) {
+    // The port was closed since its last datagram.
+    self.state.sockets?.delete(socket.id);
+    handleSocketPacket(self, packet);
+  } else if (payload.kind === 'data' || payload.kind === 'datagram') {
+    if (payload.text !== '') notify(self, socket, { is: 'data', text: payload.text });
+    if (payload.kind === 'data' && payload.isLast) notifyEnd(self, socket);
+  } else if (payload.kind === 'request') takeRequest(self, socket, packet);
+  else if (payload.kind === 'response') takeResponse(self, socket, payload);
+  else if (payload.kind === 'reset') {
+    // Of the ICMP errors, a socket of UDP only hears of a closed port.
+    if (socket.packet !== undefined && !isUdp) failSocket(self, socket, 'reset');
+    else if (!isUdp || payload.reason === 'refused') failSocket(self, socket, payload.reason);
+  } else if (payload.kind === 'accepted' && socket.packet === undefined) {
+    const { connection } = payload;
+    if (!connection.isRaw) socket.http = { text: '' };
+    establish(self, socket, { ...replyTo(packet, payload), connection });
+  }
+}
+
+/** Runs the task of a socket. */
+export function runSocketEvent(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
+  if (event.is !== 'timeout') deliver(kernel, socket, event);
+  else if (socket.isServer) losePeer(kernel.self, socket);
+  else failSocket(kernel.self, socket, 'timeout');
+}
+
+/** Handles a client that has closed its connection to a socket. */
+export function releaseSocket(self: AppContainerSelf, flow: string): void {
+  const socket = self.state.sockets?.get(serverId(flow));
+  if (socket !== undefined) losePeer(self, socket);
+}
+
+/** Handles the end of a server's connections. */
+export function endSockets(self: AppContainerSelf, { process, flow, isIdleOnly }: ConnectionsEnded['body']): void {
+  for (const socket of self.state.sockets?.values() ?? []) {
+    const { isServer, packet, http, id } = socket;
+    if (isServer || (flow === undefined ? packet?.connection?.process !== process : id !== flow)) continue;
+    if (isIdleOnly && http?.request !== undefined) http.isLast = true;
+    else if (http !== undefined || !isIdleOnly) losePeer(self, socket);
+  }
+}
+
+/** Handles a packet that the kernel could not deliver. Returns false if it is not that of a socket. */
+export function loseSocketPacket(self: AppContainerSelf, { body }: SendFailed): boolean {
+  if (self.state.sockets === undefined || body.type !== 'packet.forward') return false;
+  const packet = body.body as Packet;
+  const socket = self.state.sockets.get(isFromClient(packet) ? packet.flow : serverId(packet.flow));
+  if (socket !== undefined)
+    failSocket(self, socket, body.reason === 'refused' && socket.packet ? 'reset' : body.reason);
+  return socket !== undefined;
+}

@@ -46,6 +46,7 @@ export {
   type HttpRequest,
   type Process,
   type Program,
+  type Socket,
   type Timer,
 } from '../../actors/programs/program.ts';
 export type { ActorTestKit } from '../../engine/actor-test-kit.ts';

@@ -3,8 +3,8 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
+import type { HttpRequest } from '../../protocol/rest/http.ts';
 import { bytesOfContent, contentOf } from '../http/content.ts';
-import type { HttpRequest } from '../http/http.ts';
 import { SpdyConnection, type SpdyStream } from '../spdy/connection.ts';
 import {
   acceptWebSocket,

@@ -7,6 +7,7 @@ import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
 import type { ContainerConfig, PodNames, RuntimeContainerState } from './cri.ts';
+import type { DnsResponse } from './dns-records.ts';
 import type { LogLine } from './streaming.ts';
 
 /** The input of a pause container. */
@@ -43,7 +44,22 @@ export interface ContainerInput {
   logMaxBytes: number;
   /** The egress of its host. By default the cluster has only one. */
   egress?: string;
+  machine?: NodeSize;
 }
+
+/** The size of a node's machine. */
+export interface NodeSize {
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+/** Asks the runtime for the counters that a container reads in `/proc` and `/sys/fs/cgroup`. Reply: `node.measured`. */
+export type NodeMeasure = Message<'node.measure', { containerId: string }>;
+/** What the container and its node use. */
+export type NodeMeasured = Message<
+  'node.measured',
+  { cpu: ProcessorUsage; processes: number; nodeCpu: ProcessorUsage; nodeProcesses: number; nodeMemoryBytes: number }
+>;
 
 /**
  * Starts the process of a container; with a sandbox ID, that of the pause container. A duplicate has no effect. Reply:
@@ -86,6 +102,8 @@ export interface CommandAnswer {
   /** The whole name that was found, its addresses, the status and text of a page, or the error; of DNS with its code. */
   name?: string;
   addresses?: readonly string[];
+  /** The response to a DNS question. */
+  dns?: DnsResponse;
   status?: number;
   text?: string;
   failure?: 'unknown-name' | 'refused' | 'unreachable' | 'timeout' | 'no-port';

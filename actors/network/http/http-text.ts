@@ -98,7 +98,7 @@ export function writeResponse(
   isLast: boolean,
   nowMs: number,
 ): string {
-  const { status, headers, body: pod = '', content = `${pod}\n`, isBase64 } = response;
+  const { status, headers, content = `${response.body ?? ''}\n`, isBase64 } = response;
   const [body, length] = bodyOf(content, isBase64);
   const all = { date: new Date(nowMs).toUTCString(), ...headers, ...length, ...(isLast && { connection: 'close' }) };
   return writeHead(`HTTP/1.1 ${statusLine(status)}`, all) + (method === 'HEAD' ? '' : body);

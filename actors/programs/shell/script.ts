@@ -2,6 +2,7 @@
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { SocketNews } from './netcat.ts';
+import type { RunningExecutable } from '../built-in-program.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 
@@ -131,6 +132,8 @@ export interface CallFrame {
   answer: CommandAnswer | undefined;
   /** What has happened to its sockets since its last call, if it has any. */
   socketEvents?: SocketNews[];
+  /** The executable of the image that it waits for. */
+  executable?: RunningExecutable;
 }
 
 /** Something that a process does. `join` waits for children, and `restore` ends redirections. */

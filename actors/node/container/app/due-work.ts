@@ -18,6 +18,7 @@ import { runSocketEvent } from './sockets/socket-packets.ts';
 import {
   type AppContainerSelf,
   addTask,
+  type CountersNote,
   type LookupNote,
   type ScheduledWork,
   timerToleranceMs,
@@ -28,7 +29,7 @@ import { stopVolume } from './written-files.ts';
 
 /** Handles a request without a reply. */
 export function handleTimeout(kernel: Kernel, event: RequestExpired): void {
-  const { call, volumes } = (event.note ?? {}) as Partial<LookupNote & VolumesNote>;
+  const { call, counters, volumes = counters } = (event.note ?? {}) as Partial<LookupNote & VolumesNote & CountersNote>;
   if (call !== undefined) continueAfterCall(kernel, handleDnsSilence(kernel.self, event));
   else if (volumes !== undefined) continueProgram(kernel, 'onSynced', volumes);
   else {

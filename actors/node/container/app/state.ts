@@ -7,6 +7,7 @@ import type {
   ContainerInput,
   FileGrowth,
   MemoryGrowth,
+  NodeMeasured,
   ProcessStart,
   ProcessStatus,
   UsageDescribe,
@@ -19,7 +20,7 @@ import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import type { HttpClient } from '../../../network/http/http-client.ts';
 import type { ConnectionPool, PooledRequest } from '../../../network/http/pool-state.ts';
 import type { Resolver } from '../../../network/resolver/resolv-conf.ts';
-import type { CallAddress, MessageNote, ServedRequest } from '../../../programs/built-in-program.ts';
+import type { CallAddress, MessageNote, RunningExecutable, ServedRequest } from '../../../programs/built-in-program.ts';
 import type { ProcessPlan } from '../../../programs/process-plan.ts';
 import type { RequestLine } from './request-line.ts';
 import type { Listener, OpenSocket, SocketEvent } from './sockets/socket-state.ts';
@@ -142,6 +143,14 @@ export interface VolumesNote {
   readonly sendCount: number | undefined;
 }
 
+/** The note of a request for the kernel's counters. */
+export interface CountersNote {
+  readonly counters: Purpose | undefined;
+}
+
+/** The kernel's counters, when they came, and the node's load averages. */
+export type KernelCounters = NodeMeasured['body'] & { readonly atMs: number; readonly loads: readonly number[] };
+
 /** The note of a request to the API. */
 export interface ApiNote {
   readonly api: Purpose;
@@ -152,6 +161,7 @@ export type ContainerNote =
   | WorkPurpose
   | LookupNote
   | VolumesNote
+  | CountersNote
   | ApiNote
   | MessageNote
   | number
@@ -191,6 +201,9 @@ export interface AppContainerState {
   listeners?: Map<number, Listener>;
   /** The sockets of its programs, by ID. */
   sockets?: Map<string, OpenSocket>;
+  /** The executables of the image that run, by name, and how many have been started. */
+  executables?: Map<string, RunningExecutable>;
+  executableCount?: number;
   /** The requests that a program holds, by their numbers. */
   held?: Map<number, ServedRequest>;
   /** Its calls to others, by the number of their present try. */
@@ -209,6 +222,8 @@ export interface AppContainerState {
   usage: { atMs: number; usedMs: number } | undefined;
   /** What its requests have waited for when it was last asked, with the measured pressure; see `explain-wait.ts`. */
   delay: { atMs: number; waitedMs: number; throttledMs: number; waitsFor: string } | undefined;
+  counters?: KernelCounters;
+  countersAskedMs?: number;
   growth: MemoryGrowth;
   /** The files that the program writes, and whether the disk is too full for them. */
   files: WrittenFiles[] | undefined;

@@ -11,6 +11,8 @@ import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { lacksProgram } from './busybox.ts';
+import { waitsForCounters } from './counter-reads.ts';
+import { executablesOf, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
 import { closeLeftSockets, socketsOf } from './session-sockets.ts';
@@ -58,7 +60,9 @@ export function stepSession(
     process.fetchVolumes({ session: session.number });
     return undefined;
   }
+  if (waitsForCounters(process, session)) return undefined;
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
+  killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
   closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
@@ -100,6 +104,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     ip: input.ip,
     sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
+    executables: executablesOf(process, session),
     lacksProgram: (name) => lacksProgram(input, name),
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
@@ -129,6 +134,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
     waitsForResolver: true,
   };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
+  if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);
@@ -156,6 +162,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWork(process, session);
   cancelQueries(process, session, true);
   closeLeftSockets(process, session, true);
+  killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);
   process.state.sessions.delete(session.number);

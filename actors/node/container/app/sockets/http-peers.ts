@@ -38,7 +38,7 @@ export function passRequests(self: AppContainerSelf, socket: OpenSocket): void {
     http.text = rest;
   } else if (http.text.trim() === '') notifyEnd(self, socket);
   else {
-    const { text: content } = http;
+    const content = http.text;
     const other = { kind: 'request', method: 'CONNECT', path: '', host: '', bytes: content.length, ping: {} } as const;
     http.request = sendOnSocket(self, socket, { ...other, content });
     http.text = '';

@@ -62,6 +62,8 @@ export function handleTakenPort(kernel: Kernel, key: number, message: string): v
 
 /** Tells a program that its port is in use. Without a handler it fails, as most servers do. */
 export function refusePort(kernel: Kernel, owner: Purpose, message: string): void {
+  // It may have ended since.
+  if (kernel.self.state.programs?.[owner.program] === undefined) return;
   const program = ownerOf(kernel, owner);
   const process = kernel.processOf(program);
   if (program.onPortRefused !== undefined) program.onPortRefused(process, owner.note);

@@ -122,12 +122,12 @@ export function failSocket(self: AppContainerSelf, socket: OpenSocket, error: So
 
 /** Forgets a socket. The networks on the way of a client's connection are told, since they keep track of it. */
 export function removeSocket(self: AppContainerSelf, socket: OpenSocket): void {
-  const { id: flow, packet, peer } = socket;
+  const { id, packet, peer } = socket;
   stopTimer(self, socket);
-  self.state.sockets?.delete(flow);
+  self.state.sockets?.delete(id);
   if (socket.isServer || socket.protocol === 'udp' || peer.ip === '') return;
   if (packet !== undefined) releaseWay(self, packet);
-  else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow });
+  else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow: id });
 }
 
 /** Closes the ports and sockets of the programs that are meant. */

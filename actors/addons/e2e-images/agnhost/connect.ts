@@ -13,7 +13,12 @@ interface Target {
 export const connect = defineProgram<{ timeoutMs: number }, Target>({
   initialState: () => ({ timeoutMs: 0 }),
   onStart(process) {
-    const flags = readFlags(process, { timeout: duration(0), protocol: 'tcp', 'udp-data': 'hostname', 'sctp-data': 'hostname' });
+    const flags = readFlags(process, {
+      timeout: duration(0),
+      protocol: 'tcp',
+      'udp-data': 'hostname',
+      'sctp-data': 'hostname',
+    });
     if (flags === undefined) return;
     const { operands, timeout } = flags;
     const protocol = flags.protocol || 'tcp';
@@ -21,7 +26,8 @@ export const connect = defineProgram<{ timeoutMs: number }, Target>({
     if (protocol === 'sctp') process.notSimulated('SCTP');
     if (operands.length !== 1) return fail(process, `Error: accepts 1 arg(s), received ${operands.length}`);
     if (protocol !== 'tcp' && protocol !== 'udp') return fail(process, 'Unsupported protocol');
-    if (!(Number(port) > 0 && Number(port) < 65_536)) return fail(process, `UNKNOWN: address ${operands[0]}: missing port in address`);
+    if (!(Number(port) > 0 && Number(port) < 65_536))
+      return fail(process, `UNKNOWN: address ${operands[0]}: missing port in address`);
     const target: Target = { host: host || 'localhost', port: Number(port), protocol };
     process.state.timeoutMs = timeout;
     const socket = process.connect({ ...target, ...(timeout > 0 && { timeoutMs: timeout }) }, target);

@@ -25,7 +25,11 @@ type Dialer = Pick<
 const timeoutMs = 5000;
 
 /** Starts the first try. Returns the response if the parameters are wrong. */
-export function startDial(process: Dialer, request: HttpRequest, value: (name: string) => string): HttpResponse | undefined {
+export function startDial(
+  process: Dialer,
+  request: HttpRequest,
+  value: (name: string) => string,
+): HttpResponse | undefined {
   const [host, port, text] = [value('host') || 'localhost', Number(value('port')), value('request')];
   const [protocol, tries] = [value('protocol').toLowerCase() || 'http', value('tries') || '1'];
   if (!/^-?\d+$/.test(tries)) return httpError(`tries parameter is invalid. parsing "${tries}": invalid syntax`, 400);
@@ -35,7 +39,17 @@ export function startDial(process: Dialer, request: HttpRequest, value: (name: s
   if (!/^[\w.-]+$/.test(host) || !(Number.isInteger(port) && port > 0 && port < 65_536))
     return httpError(`host and/or port param are invalid. address ${host}:${value('port')}`, 400);
   const isUdp = protocol === 'udp';
-  const dial = { request, host, port, text, isUdp, triesLeft: Number(tries), responses: [], errors: [], lastResponse: '' };
+  const dial = {
+    request,
+    host,
+    port,
+    text,
+    isUdp,
+    triesLeft: Number(tries),
+    responses: [],
+    errors: [],
+    lastResponse: '',
+  };
   process.state.dials.set(request.id, dial);
   tryNext(process, dial);
   return undefined;
@@ -48,7 +62,10 @@ function tryNext(process: Dialer, dial: Dial): void {
     const output = { ...(errors.length > 0 && { errors }), ...(lastResponse !== '' && { responses }) };
     finish(process, dial, { body: JSON.stringify(output) });
   } else if (dial.isUdp) {
-    dial.udp = { socket: process.connect({ host, port, protocol: 'udp' }, note), timer: process.setTimer(timeoutMs, note) };
+    dial.udp = {
+      socket: process.connect({ host, port, protocol: 'udp' }, note),
+      timer: process.setTimer(timeoutMs, note),
+    };
     process.send(dial.udp.socket, text);
   } else process.call({ url: `http://${host}:${port}/${text}`, headers: { connection: 'close' }, timeoutMs }, note);
 }
@@ -79,6 +96,7 @@ function endTry(process: Dialer, note: object | undefined, response: string, err
 export const dialHandlers = {
   onResponse: (process: Dialer, { body, error }: CallResult, note: object) => endTry(process, note, body, error),
   onData: (process: Dialer, _socket: Socket, text: string, note: object | undefined) => endTry(process, note, text),
-  onClose: (process: Dialer, _socket: Socket, error: string | undefined, note: object | undefined) => endTry(process, note, '', error),
+  onClose: (process: Dialer, _socket: Socket, error: string | undefined, note: object | undefined) =>
+    endTry(process, note, '', error),
   onTimer: (process: Dialer, note: object) => endTry(process, note, '', 'timeout'),
 };

@@ -37,14 +37,18 @@ export const guestbook = defineProgram<State, Note>({
   onRequest(process, request) {
     const { store, replicas } = process.state;
     const { path, query } = urlOf(request);
-    const [key, command] = [query.get('key') ?? '', path === '/guestbook' ? query.get('cmd')?.toLowerCase() : path.slice(1)];
+    const [key, command] = [
+      query.get('key') ?? '',
+      path === '/guestbook' ? query.get('cmd')?.toLowerCase() : path.slice(1),
+    ];
     const answer = (data: unknown) => process.respond(request, { body: JSON.stringify({ data }) });
     if (!/^\/(register|get|set|guestbook)$/.test(path)) return process.respond(request, notFound);
     goLog(process, `GET ${request.path}`);
     if (path === '/register') {
       replicas.push(query.get('host') ?? '');
       answer(Object.fromEntries(store));
-    } else if (command !== 'get' && command !== 'set') process.respond(request, httpError(`unsupported cmd: '${command ?? ''}'`, 400));
+    } else if (command !== 'get' && command !== 'set')
+      process.respond(request, httpError(`unsupported cmd: '${command ?? ''}'`, 400));
     else if (command === 'set' && key === '') process.respond(request, httpError('cannot set with empty key.', 400));
     else if (path === '/guestbook') {
       const host = command === 'get' ? 'agnhost-replica' : 'agnhost-primary';

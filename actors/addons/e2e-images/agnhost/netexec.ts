@@ -74,7 +74,8 @@ export const netexec = defineProgram<State, Note>({
       process.send(socket, answer);
     };
     if (command === 'hostname') reply(process.hostname, 'Sending udp hostName response');
-    else if (command.startsWith('echo ')) reply(command.slice(5), `Echoing ${command.slice(5)} to UDP client ${client}`);
+    else if (command.startsWith('echo '))
+      reply(command.slice(5), `Echoing ${command.slice(5)} to UDP client ${client}`);
     else if (command === 'clientip') reply(client, `Sending clientip back to UDP client ${client}`);
     else if (command === 'serverport') reply(`${socket.port}`, `Sending server port to UDP client ${socket.port}`);
     else if (command !== '') goLog(process, `Unknown UDP command received from ${client}: ${command}`);
@@ -98,7 +99,11 @@ export const netexec = defineProgram<State, Note>({
 });
 
 /** Returns the response or its body, or undefined if it answers later. */
-type Endpoint = (process: Netexec, request: HttpRequest, value: (name: string) => string) => HttpResponse | string | undefined;
+type Endpoint = (
+  process: Netexec,
+  request: HttpRequest,
+  value: (name: string) => string,
+) => HttpResponse | string | undefined;
 
 /** Returns an endpoint that first logs its path with these parameters. */
 function logged(path: string, names: readonly string[], endpoint: Endpoint): Endpoint {
@@ -144,7 +149,9 @@ const endpoints: Readonly<Record<string, Endpoint>> = {
   '/serverport': logged('/serverport', [], ({ state }) => `${state.httpPort}`),
   '/hostname': logged('/hostname', [], ({ hostname }) => hostname),
   '/hostName': logged('/hostName', [], ({ hostname }) => hostname),
-  '/echo': logged('/echo', ['msg', 'code'], (_process, _request, value) => withCode(value('code'), 200, { body: value('msg') })),
+  '/echo': logged('/echo', ['msg', 'code'], (_process, _request, value) =>
+    withCode(value('code'), 200, { body: value('msg') }),
+  ),
   '/dial': logged('/dial', ['host', 'protocol', 'port', 'request', 'tries'], startDial),
   '/exit': logged('/exit', ['code', 'timeout', 'wait'], exit),
   '/shutdown': logged('/shutdown', [], (process) => void process.exit(0)),
@@ -158,7 +165,9 @@ const endpoints: Readonly<Record<string, Endpoint>> = {
     goLog(process, `GET /header${key && `?key=${key}`}`);
     if (key !== '') return headers[key.toLowerCase()] ?? '';
     const names = Object.keys(headers).filter((name) => name !== 'host');
-    const fields = names.sort().map((name) => [name.replace(/\b[a-z]/g, (first) => first.toUpperCase()), [headers[name]]]);
+    const fields = names
+      .sort()
+      .map((name) => [name.replace(/\b[a-z]/g, (first) => first.toUpperCase()), [headers[name]]]);
     return JSON.stringify(Object.fromEntries(fields));
   },
   '/redirect': (process, { method }, value) => {

@@ -68,13 +68,17 @@ export const nettest = defineProgram<State, Note>({
   onApiReply(process, { object, error }) {
     const { state } = process;
     const { namespace, service, peers } = state.flags;
-    if (error !== undefined) remember(process, `Unable to read the endpoints for ${namespace}/${service}: ${error.message}.`);
+    if (error !== undefined)
+      remember(process, `Unable to read the endpoints for ${namespace}/${service}: ${error.message}.`);
     const urls = ((object as Endpoints | undefined)?.subsets ?? []).flatMap(({ addresses = [], ports = [] }) =>
       addresses.flatMap(({ ip }) => ports.map(({ port }) => `http://${ip}:${port}`)),
     );
     process.setTimer(pauseMs, 'round');
     if (state.rounds === 0 && urls.length < peers && process.monotonic() < state.waitsUntilMs)
-      return remember(process, `${namespace}/${service} has ${urls.length} endpoints, which is less than ${peers} as expected.`);
+      return remember(
+        process,
+        `${namespace}/${service} has ${urls.length} endpoints, which is less than ${peers} as expected.`,
+      );
     state.rounds += 1;
     for (const url of urls) {
       remember(process, `Attempting to contact ${url}`);

@@ -36,7 +36,11 @@ function check(process: Tester, { id }: Socket, text: string, error: string): vo
   const expected = process.env.EXPECTED_CLIENT_DATA ?? '';
   const read = text.slice(0, expected.length);
   if (read.length < expected.length)
-    end(process, `Expected to read ${expected.length} bytes from client, but got ${read.length} instead. err=${error}`, 2);
+    end(
+      process,
+      `Expected to read ${expected.length} bytes from client, but got ${read.length} instead. err=${error}`,
+      2,
+    );
   else if (read !== expected) end(process, `Expect to read "${expected}", but got "${read}". err=${error}`, 3);
   else {
     process.log('Received expected client data');

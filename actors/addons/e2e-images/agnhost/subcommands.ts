@@ -2,19 +2,19 @@
 
 import type { Program } from '../../../programs/program.ts';
 import { connect } from './connect.ts';
-import { guestbook } from './guestbook.ts';
-import { netexec } from './netexec.ts';
-import { nettest } from './nettest.ts';
-import { portForwardTester } from './port-forward-tester.ts';
-import { serveHostname } from './serve-hostname.ts';
 import { crdConversionWebhook } from './crd-conversion-webhook.ts';
 import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
 import { grpcHealthChecking } from './grpc-health-checking.ts';
+import { guestbook } from './guestbook.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
+import { netexec } from './netexec.ts';
+import { nettest } from './nettest.ts';
 import { pause } from './pause.ts';
+import { portForwardTester } from './port-forward-tester.ts';
 import { porter } from './porter.ts';
+import { serveHostname } from './serve-hostname.ts';
 import { testWebserver } from './test-webserver.ts';
 import { webhook } from './webhook.ts';
 

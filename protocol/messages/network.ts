@@ -58,7 +58,7 @@ export type Payload =
       isBase64?: boolean;
       /** Whether the client can read the content of the response as a stream. Only real servers send one. */
       isStreamed?: boolean;
-      /** Set for a request over TLS. Only real servers have certificates; simulated programs accept any client. */
+      /** Set for a request over TLS. Only real servers and programs in TypeScript can have a certificate. */
       tls?: TlsExpectation;
       /** The ms that are left of the client's deadline (`grpc-timeout`). */
       timeoutMs?: number;
@@ -200,6 +200,9 @@ export type PortListen = Message<
 /** A port of a node: a number for TCP on all its addresses, and else `ADDRESS:PORT/PROTOCOL`. */
 export type HostPort = number | string;
 export type PortListening = Message<'port.listening', { port: number }>;
+/** Asks a pause container for the pod's open ports. Reply: `ports.listed`, with entries such as `tcp 0.0.0.0:80`. */
+export type PortsList = Message<'ports.list', undefined>;
+export type PortsListed = Message<'ports.listed', { ports: readonly string[] }>;
 /** Another container of the pod already listens on the port, which is negative for UDP: EADDRINUSE. */
 export type PortRefused = Message<'port.refused', { port: number; message: string }>;
 /**

@@ -9,9 +9,11 @@ import type {
   SocketAddress,
   TcpConnection,
 } from '../../../protocol/messages/network.ts';
+import type { SendFailed } from '../../../protocol/messages/system.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
 import { closeConnection, countEntries, findConnection, trackConnection, translateConnection } from './conntrack.ts';
 import { findHostPort } from './host-ports.ts';
+import { directServerOf } from './api-route.ts';
 import { addressNumber, subnetContains } from './ipv4.ts';
 import {
   answerLookup,
@@ -109,9 +111,23 @@ function sendToNode(self: NetworkSelf, packet: Packet): void {
     return;
   }
   const host = findHostPort(self.state, packet);
-  if (host === undefined) refuse(self, packet);
+  if (host === undefined) sendToServer(self, packet, refuse);
   else if (host.pod.hostNetwork) sendToPod(self, host.pod, packet);
   else routeRequest(self, packetWith(packet, { dst: { ip: host.pod.ip, port: host.port }, originalDst: packet.dst }));
+}
+
+/** Hands a packet to the API server or kubelet that it is for, if there is one. */
+function sendToServer(self: NetworkSelf, packet: Packet, otherwise: typeof refuse): void {
+  const server = directServerOf(self, packet);
+  if (server === undefined) otherwise(self, packet);
+  else passPacket(self, server, packet);
+}
+
+/** Refuses the connection to an API server or kubelet that does not run. */
+export function handleLostPacket(self: NetworkSelf, { body }: SendFailed): void {
+  const packet = body.body as Packet;
+  if (body.type === 'packet.forward' && body.reason === 'refused' && body.to === directServerOf(self, packet))
+    refuse(self, packet);
 }
 
 /** Reports that nobody listens at the address of a packet. */
@@ -217,11 +233,11 @@ export function routeRequest(self: NetworkSelf, translated: Packet): void {
   const pod = pods.get(ip);
   if (pod !== undefined) sendToPod(self, pod, packet);
   else if (isOutside(ip)) replyFromOutside(self, packet);
-  else if (ip !== input.nodeIP) routeToOtherNode(self, packet);
+  else if (ip !== input.nodeIP) sendToServer(self, packet, routeToOtherNode);
   else {
     const attachment = findHostPort(self.state, packet)?.pod;
     if (attachment?.hostNetwork) sendToPod(self, attachment, packet);
-    else refuse(self, packet);
+    else sendToServer(self, packet, refuse);
   }
 }
 

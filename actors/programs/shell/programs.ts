@@ -16,6 +16,7 @@ import { gpuPrograms } from './gpu-programs.ts';
 import { kernelPrograms } from './kernel-programs.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { nc } from './netcat.ts';
+import { netstat, ss } from './netstat.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
@@ -153,6 +154,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...networkPrograms,
   nc,
   netcat: nc,
+  netstat,
+  ss,
   ...archivePrograms,
   ...checksumPrograms,
   ...largeFilePrograms,

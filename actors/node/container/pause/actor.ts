@@ -26,6 +26,8 @@ import type {
   PortListen,
   PortListening,
   PortRefused,
+  PortsList,
+  PortsListed,
 } from '../../../../protocol/messages/network.ts';
 import { applyWrite, copyVolumes, isFolder, readVolumes } from '../../../../protocol/messages/volume-files.ts';
 import { childAddress } from '../../../../protocol/subjects.ts';
@@ -82,6 +84,11 @@ export const pause = defineActor({
       },
       listen,
       closePorts,
+      listPorts: (self, event: PortsList) => {
+        const { listeners, sockets } = self.state;
+        const ports = [...listeners.keys()].map((key) => `${key < 0 ? 'udp' : 'tcp'} ${sockets?.get(key)?.ip ?? '0.0.0.0'}:${Math.abs(key)}`);
+        self.reply<PortsListed>(event, 'ports.listed', { ports });
+      },
       redirect: (self, { body }: PortRedirect) => {
         self.state.redirect = { port: body.port, proxy: childAddress(podOf(self), 'container', body.container) };
       },

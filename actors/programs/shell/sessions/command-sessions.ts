@@ -101,6 +101,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     },
     pathInVolume: (path) => volumePathOf(input.config, path)?.path,
     memoryBytes: scriptRoomBytes(process, session),
+    awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
     sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),

@@ -1,5 +1,6 @@
 /** The sockets of a script's programs: how their events reach them, and their end with the program. */
 
+import type { PortsList } from '../../../../protocol/messages/network.ts';
 import type { SocketNews } from '../netcat.ts';
 import { findProcess, type RunningScript } from '../script.ts';
 import type { CommandSession, ShellHost, ShellNote } from './shell-state.ts';
@@ -12,12 +13,20 @@ export interface SessionSockets {
   >;
   readonly session: number;
   readonly isBusyBox: boolean;
+  /** Asks for the pod's open ports, which a process gets as the addresses of an answer. */
+  listPorts(pid: number): void;
 }
 
 /** Returns the access of a session's programs to sockets. */
 export function socketsOf(process: ShellHost, session: CommandSession): SessionSockets {
   session.hasSockets = true;
-  return { process, session: session.number, isBusyBox: /busybox|alpine/.test(process.input.config.image) };
+  const { actor, input } = process;
+  return {
+    process,
+    session: session.number,
+    isBusyBox: /busybox|alpine/.test(input.config.image),
+    listPorts: (pid) => actor.request<PortsList>(input.pause, 'ports.list', undefined, { deadlineMs: 600_000, retries: 120, note: { session: session.number, pid } }),
+  };
 }
 
 function eventsOf(script: RunningScript, pid = 0): SocketNews[] | undefined {

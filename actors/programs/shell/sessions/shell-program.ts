@@ -1,5 +1,7 @@
 /** The shell as a program: it runs the container's command, probes, hooks, and the commands of `kubectl exec`. */
 
+import type { WithNote } from '../../../../protocol/message.ts';
+import type { PortsListed } from '../../../../protocol/messages/network.ts';
 import { defineBuiltIn } from '../../built-in-program.ts';
 import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
@@ -48,6 +50,11 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
       if (note.timedOut !== undefined) execs.replyCommandResult(process, note.timedOut, 137, '');
   },
   on: {
+    'ports.listed'(process, { body, note }: WithNote<PortsListed, ShellNote>) {
+      const session = sessionOf(process, note);
+      if (session) answerQuery(session.script, note.pid ?? 0, { isGood: true, tookMs: 0, addresses: body.ports });
+      continueSession(process, session);
+    },
     'exec.run': lives.startExec,
     'input.typed': lives.handleInput,
     'stream.broken': lives.closeInput,

@@ -123,7 +123,7 @@ describe('bytes and HTTP', () => {
   test('an HTTP probe fails on a listener that writes something else', () => {
     start('odd', { ...script('nc -lk -p 80 -e echo pong'), readinessProbe: { httpGet: { port: 80 } } });
     cluster.advance(11_000);
-    expect(cluster.events('pod/odd').join()).toContain('malformed HTTP response "pong"');
+    expect(cluster.events('odd').join()).toContain('malformed HTTP response "pong"');
   });
 });
 

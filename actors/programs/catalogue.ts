@@ -84,14 +84,30 @@ const mysqlCommands = [reply('admin ping', 'mysqld is alive')];
 const databases: readonly RegistryImage[] = [
   server('redis', 'a key-value store', [6379], { rawReplies: redisReplies, commands: redisCommands }),
   server('valkey/valkey', 'a key-value store', [6379], { rawReplies: redisReplies, commands: redisCommands }),
-  server('postgres', 'a database', [5432], { memoryBytes: 50 * mega, startupMs: 2000, rawReplies: [], commands: postgresCommands }),
+  server('postgres', 'a database', [5432], {
+    memoryBytes: 50 * mega,
+    startupMs: 2000,
+    rawReplies: [],
+    commands: postgresCommands,
+  }),
   server('ghcr.io/cloudnative-pg/postgresql', 'a database, as CloudNativePG runs it', [5432, 9187, 8000], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
-    rawReplies: [], commands: postgresCommands,
+    rawReplies: [],
+    commands: postgresCommands,
   }),
-  server('mysql', 'a database', [3306], { startupMs: 10_000, memoryBytes: 400 * mega, rawReplies: [], commands: mysqlCommands }),
-  server('mariadb', 'a database', [3306], { memoryBytes: 100 * mega, startupMs: 4000, rawReplies: [], commands: mysqlCommands }),
+  server('mysql', 'a database', [3306], {
+    startupMs: 10_000,
+    memoryBytes: 400 * mega,
+    rawReplies: [],
+    commands: mysqlCommands,
+  }),
+  server('mariadb', 'a database', [3306], {
+    memoryBytes: 100 * mega,
+    startupMs: 4000,
+    rawReplies: [],
+    commands: mysqlCommands,
+  }),
   server('mongo', 'a document database', [27_017], {
     memoryBytes: 150 * mega,
     startupMs: 2000,

@@ -132,11 +132,15 @@ describe('UDP', () => {
     for (const name of ['udp-a', 'udp-b']) start(name, agnhost('netexec'), {}, 'udp');
     const { spec } = expose('udp', { port: 90, targetPort: 8081, protocol: 'UDP' }, { type: 'NodePort' });
     const ask = (options: string) =>
-      new Set(sh(`for i in $(seq 12); do echo hostname | nc -u -w 0.05 ${options} udp 90; echo; done`).output.split('\n'));
+      new Set(
+        sh(`for i in $(seq 12); do echo hostname | nc -u -w 0.05 ${options} udp 90; echo; done`).output.split('\n'),
+      );
     expect(ask('')).toEqual(new Set(['udp-a', 'udp-b', '']));
     expect(ask('-p 4000').size).toBe(2);
     const nodeIp = cluster.get<Node>('nodes', 'node-1').status?.addresses?.[0]?.address;
-    expect(sh(`echo clientip | nc -u -w 1 -p 4001 ${nodeIp} ${spec?.ports?.[0]?.nodePort}`).output).toBe(`${nodeIp}:4001`);
+    expect(sh(`echo clientip | nc -u -w 1 -p 4001 ${nodeIp} ${spec?.ports?.[0]?.nodePort}`).output).toBe(
+      `${nodeIp}:4001`,
+    );
   });
 
   test('a closed port refuses, and a policy drops', () => {
@@ -158,11 +162,15 @@ describe('UDP', () => {
 
 test('pods share a host port on different addresses and with different protocols', () => {
   const nodeIp = cluster.get<Node>('nodes', 'node-2').status?.addresses?.[0]?.address;
-  const ports = (more: object) => ({ ...agnhost('netexec'), ports: [{ containerPort: 8080, hostPort: 7070, ...more }] });
+  const ports = (more: object) => ({
+    ...agnhost('netexec'),
+    ports: [{ containerPort: 8080, hostPort: 7070, ...more }],
+  });
   start('on-loopback', ports({ hostIP: '127.0.0.1' }));
   start('on-node', ports({ hostIP: nodeIp }));
   start('on-udp', ports({ containerPort: 8081, protocol: 'UDP' }));
   start('host', script('sleep 999'), { hostNetwork: true });
-  const ask = (ip = '') => sh(`wget -qO- ${ip}:7070/hostname; echo; echo hostname | nc -u -w 1 ${ip} 7070`, 'host').output;
+  const ask = (ip = '') =>
+    sh(`wget -qO- ${ip}:7070/hostname; echo; echo hostname | nc -u -w 1 ${ip} 7070`, 'host').output;
   expect([ask('127.0.0.1'), ask(nodeIp)]).toEqual(['on-loopback\non-udp', 'on-node\non-udp']);
 });

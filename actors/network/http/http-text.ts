@@ -101,7 +101,7 @@ export function writeResponse(
   const { status, headers, content = `${response.body ?? ''}\n`, isBase64 } = response;
   const [body, length] = bodyOf(content, isBase64);
   const all = { date: new Date(nowMs).toUTCString(), ...headers, ...length, ...(isLast && { connection: 'close' }) };
-  return writeHead(`HTTP/1.1 ${statusLine(status)}`, all) + (method === 'HEAD' ? '' : body);
+  return writeHead(statusLine(status), all) + (method === 'HEAD' ? '' : body);
 }
 
 const statusTexts: Readonly<Record<number, string>> = {
@@ -114,11 +114,13 @@ const statusTexts: Readonly<Record<number, string>> = {
   401: 'Unauthorized',
   403: 'Forbidden',
   404: 'Not Found',
+  405: 'Method Not Allowed',
   500: 'Internal Server Error',
   502: 'Bad Gateway',
   503: 'Service Unavailable',
 };
 
-function statusLine(status: number): string {
-  return `${status} ${statusTexts[status] ?? ''}`;
+/** Returns the first line of a response. */
+export function statusLine(status: number): string {
+  return `HTTP/1.1 ${status} ${statusTexts[status] ?? ''}`;
 }

@@ -11,9 +11,9 @@ import type {
 } from '../../../protocol/messages/network.ts';
 import type { SendFailed } from '../../../protocol/messages/system.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
+import { directServerOf } from './api-route.ts';
 import { closeConnection, countEntries, findConnection, trackConnection, translateConnection } from './conntrack.ts';
 import { findHostPort } from './host-ports.ts';
-import { directServerOf } from './api-route.ts';
 import { addressNumber, subnetContains } from './ipv4.ts';
 import {
   answerLookup,

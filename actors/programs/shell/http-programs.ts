@@ -1,6 +1,7 @@
 /** `wget`, as BusyBox has it, and `curl`. */
 
 import { textBefore } from '../../../protocol/cut-text.ts';
+import { statusLine } from '../../network/http/http-text.ts';
 import { targetOf } from '../workload/dependency.ts';
 import {
   type ClusterQuery,
@@ -57,25 +58,10 @@ function queryOf(line: CommandLine, agent: string, method: string | undefined, b
   return { ...query, request: { method: method ?? (body === undefined ? 'GET' : 'POST'), headers, body: body ?? '' } };
 }
 
-const statusTexts: Readonly<Record<number, string>> = {
-  200: 'OK',
-  201: 'Created',
-  301: 'Moved Permanently',
-  302: 'Found',
-  400: 'Bad Request',
-  401: 'Unauthorized',
-  403: 'Forbidden',
-  404: 'Not Found',
-  405: 'Method Not Allowed',
-  500: 'Internal Server Error',
-  502: 'Bad Gateway',
-  503: 'Service Unavailable',
-};
-
 /** Returns the status line and the headers of a response. */
 function headOf({ status = 200, text = '', headers }: QueryResult): string[] {
   const all = Object.entries({ ...headers, 'content-length': text.length });
-  return [`HTTP/1.1 ${status} ${statusTexts[status] ?? ''}`, ...all.map((one) => one.join(': '))];
+  return [statusLine(status), ...all.map((one) => one.join(': '))];
 }
 
 const reasonOf = ({ failure }: QueryResult) =>

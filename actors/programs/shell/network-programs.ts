@@ -1,7 +1,7 @@
 /** The simulated programs that open connections. */
 
 import { isAddress } from '../workload/dependency.ts';
-import { noteNotRun, operands, type QueryResult, queryCluster, type ShellProgram } from './command-run.ts';
+import { noteNotRun, operands, queryCluster, type ShellProgram } from './command-run.ts';
 import { nc } from './netcat.ts';
 import { netstat, ss } from './netstat.ts';
 import { failWithMessage, writeOutput } from './standard-streams.ts';

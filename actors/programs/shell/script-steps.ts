@@ -19,10 +19,10 @@ import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
 import {
   endProcess,
+  type Frame,
   findProcess,
   killProcess,
   type Pipe,
-  type Frame,
   type RunningScript,
   type ShellProcess,
   stdinPipe,

@@ -90,13 +90,13 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       perform(() => logLines(process, text, stream));
     },
     listen(port, protocol = 'http', ip = '0.0.0.0') {
-      checkPort(port, protocol, ['http', 'tcp', 'udp']);
+      checkPort(port, protocol);
       const addresses = ['0.0.0.0', '127.0.0.1', process.ip];
       check(addresses.includes(ip), 'the address of a port', ip, `one of ${addresses.join(', ')}`);
       perform(() => process.listen(port, protocol, ip));
     },
     stopListening(port, protocol = 'http') {
-      checkPort(port, protocol, ['http', 'tcp', 'udp']);
+      checkPort(port, protocol);
       perform(() => process.stopListening(port, protocol));
     },
     connect(call, note) {
@@ -242,7 +242,7 @@ function checkSocket(socket: Socket, method: string): void {
   check(typeof socket?.id === 'string', `the first argument of ${method}`, socket, 'a socket');
 }
 
-function checkPort(port: number, protocol: string, protocols: readonly string[]): void {
+function checkPort(port: number, protocol = 'http', protocols = ['http', 'tcp', 'udp']): void {
   check(protocols.includes(protocol), 'a protocol', protocol, `one of ${protocols.join(', ')}`);
   check(Number.isInteger(port) && port >= 1 && port <= 65_535, 'a port', port, 'from 1 to 65535');
 }

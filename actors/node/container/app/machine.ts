@@ -82,12 +82,18 @@ export const machine = setup({
       | SendFailed
       | PortRefused
       | WithNote<NameResolved | NameRefused, LookupNote>
-      | WithNote<RequestExpired, LookupNote | VolumesNote | CountersNote | TokenNote | ApiNote | MessageNote | undefined>
+      | WithNote<
+          RequestExpired,
+          LookupNote | VolumesNote | CountersNote | TokenNote | ApiNote | MessageNote | undefined
+        >
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
       | WithNote<RequestSucceeded | RequestRefused, ApiNote>
-      | WithNote<ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed, MessageNote>
+      | WithNote<
+          ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed,
+          MessageNote
+        >
       | WithNote<TokenProjected, TokenNote>
       | LogRead
       | ExecRun

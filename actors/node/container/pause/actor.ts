@@ -86,7 +86,9 @@ export const pause = defineActor({
       closePorts,
       listPorts: (self, event: PortsList) => {
         const { listeners, sockets } = self.state;
-        const ports = [...listeners.keys()].map((key) => `${key < 0 ? 'udp' : 'tcp'} ${sockets?.get(key)?.ip ?? '0.0.0.0'}:${Math.abs(key)}`);
+        const ports = [...listeners.keys()].map(
+          (key) => `${key < 0 ? 'udp' : 'tcp'} ${sockets?.get(key)?.ip ?? '0.0.0.0'}:${Math.abs(key)}`,
+        );
         self.reply<PortsListed>(event, 'ports.listed', { ports });
       },
       redirect: (self, { body }: PortRedirect) => {

@@ -25,7 +25,12 @@ export function socketsOf(process: ShellHost, session: CommandSession): SessionS
     process,
     session: session.number,
     isBusyBox: /busybox|alpine/.test(input.config.image),
-    listPorts: (pid) => actor.request<PortsList>(input.pause, 'ports.list', undefined, { deadlineMs: 600_000, retries: 120, note: { session: session.number, pid } }),
+    listPorts: (pid) =>
+      actor.request<PortsList>(input.pause, 'ports.list', undefined, {
+        deadlineMs: 600_000,
+        retries: 120,
+        note: { session: session.number, pid },
+      }),
   };
 }
 

@@ -31,7 +31,6 @@ const knownOptions: Readonly<Record<string, string>> = {
   mkdir: 'pm: parents mode',
   mktemp: 'dp:tqu',
   mv: 'fnvT force',
-  nc: 'zvnw:i:q:',
   ping: 'c:W:w:q',
   read: 'r',
   readlink: 'fenm',

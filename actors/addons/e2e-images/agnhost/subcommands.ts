@@ -1,16 +1,22 @@
 /** The subcommands of `agnhost`. */
 
 import type { Program } from '../../../programs/program.ts';
+import { connect } from './connect.ts';
 import { crdConversionWebhook } from './crd-conversion-webhook.ts';
 import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
 import { grpcHealthChecking } from './grpc-health-checking.ts';
+import { guestbook } from './guestbook.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
 import { mounttest } from './mounttest.ts';
 import { nonewprivs } from './nonewprivs.ts';
+import { netexec } from './netexec.ts';
+import { nettest } from './nettest.ts';
 import { pause } from './pause.ts';
+import { portForwardTester } from './port-forward-tester.ts';
 import { porter } from './porter.ts';
+import { serveHostname } from './serve-hostname.ts';
 import { testWebserver } from './test-webserver.ts';
 import { webhook } from './webhook.ts';
 
@@ -28,6 +34,12 @@ export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program
   ['nonewprivs', nonewprivs],
   ['pause', pause],
   ['porter', porter],
+  ['connect', connect],
+  ['guestbook', guestbook],
+  ['netexec', netexec],
+  ['nettest', nettest],
+  ['port-forward-tester', portForwardTester],
+  ['serve-hostname', serveHostname],
   ['test-webserver', testWebserver],
   ['webhook', webhook],
 ]);

@@ -1,11 +1,12 @@
 /** The images of Kubernetes's e2e tests. Their programs are in the add-on `e2e-images`. */
 
 import type { ContainerProgram, RegistryImage } from '../../protocol/container-program.ts';
+import { accountFiles } from './files/users.ts';
 
 /** Returns an image whose entry point is a small Go program. */
 function goImage(name: string, about: string, workload: ContainerProgram): RegistryImage {
   const image = `registry.k8s.io/e2e-test-images/${name}`;
-  return { image, about, workload: { startupMs: 20, memoryBytes: 6_000_000, ...workload } };
+  return { image, about, workload: { startupMs: 20, memoryBytes: 6_000_000, user: '0', ...workload } };
 }
 
 const agnhost: ContainerProgram = {
@@ -15,6 +16,8 @@ const agnhost: ContainerProgram = {
   files: {
     '/localhost.crt': '-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n',
     '/localhost.key': '',
+    '/etc/passwd': `${accountFiles['/etc/passwd']}user-defined-in-image:x:1000:1000::/home/user-defined-in-image:/bin/sh\n`,
+    '/etc/group': `${accountFiles['/etc/group']}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n`,
   },
 };
 
@@ -32,6 +35,8 @@ export const e2eImages: readonly RegistryImage[] = [
   goImage('agnhost', 'the test program of Kubernetes', { ...agnhost, cmd: ['pause'], defaultPorts: [8080] }),
   updateDemo('nautilus'),
   updateDemo('kitten'),
+  goImage('nonewprivs', 'prints its effective user', { cmd: ['nnp'], executables: { '/usr/local/bin/nnp': 'nnp' } }),
+  goImage('nonroot', 'a Linux with the user 1234', { user: '1234', exitAfterMs: 10 }),
   goImage('sample-apiserver', 'an aggregated API server', {
     entrypoint: ['/sample-apiserver'],
     executables: { '/sample-apiserver': 'sample-apiserver' },

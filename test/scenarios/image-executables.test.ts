@@ -41,6 +41,7 @@ const cases: [name: string, container: object, said: string][] = [
   ['output', script('export A=a; x=$(tool env); tool say $? $x'), 'tool 3 a'],
   ['waits', script('tool late; tool say $(cat /tmp/late)'), 'tool written'],
   ['killed', script('tool late & kill $!; sleep 3; tool say $(cat /tmp/late || echo none)'), 'tool none'],
+  ['port-in-use', script('tool serve a & sleep 1; tool serve b; tool say $?'), 'tool 1'],
   ['crash', script('tool throw 2>/dev/null; tool say $?'), 'tool 1'],
   ['server', script('tool serve hello & sleep 1; tool say $(wget -qO- localhost)'), 'tool hello'],
   [

@@ -4,8 +4,10 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, RunningExecutable } from '../built-in-program.ts';
+import type { FileSystem } from '../files/file-system.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
+import type { SessionSockets } from './sessions/session-sockets.ts';
 import { setExported, storeVariable } from './variables.ts';
 
 /**
@@ -48,16 +50,7 @@ export interface ShellEnvironment {
   /** The time in ms, on the monotonic clock and since the epoch. */
   readonly nowMs: number;
   readonly dateMs: number;
-  /** Returns a file's content, or undefined if it does not exist. */
-  readonly readFile: (path: string) => string | undefined;
-  /** Writes a file, or removes it. Returns false if only its size is kept. @throws ScriptLimitError */
-  readonly writeFile: (path: string, content: string | undefined) => boolean;
-  /** Adds text to the end of a file, in the same way. */
-  readonly appendFile: (path: string, text: string) => boolean;
-  /** Returns the paths of all files. */
-  readonly listFiles: () => readonly string[];
-  /** Returns the path in its volume of a file that is in one. The image has nothing there. */
-  readonly pathInVolume?: (path: string) => string | undefined;
+  readonly files: FileSystem;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
   readonly memoryBytes?: number;
   /** Returns whether a file cannot be read yet. */
@@ -82,6 +75,7 @@ export interface ShellEnvironment {
   readonly mayServe?: (name: string, isPiped: boolean) => boolean;
   /** Whether a program runs in the container that is not simulated, and may have written any file. */
   readonly hasUnknownFiles?: boolean;
+  readonly sockets?: () => SessionSockets;
   readonly executables?: ImageExecutables | undefined;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;

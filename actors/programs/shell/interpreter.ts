@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, isDevice, noteMissingFile, openFile, resolvePath, writeFile } from './file-access.ts';
+import { appendFile, isDevice, openFile, readError, resolvePath, writeFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,
@@ -259,8 +259,8 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
     const text = operator.endsWith('<<<') ? `${word}\n` : word;
     const file = operator.includes('<<') ? { text, zeros: 0, isOpen: false } : openFile(turn, word);
     if (file === undefined) {
-      noteMissingFile(turn, word);
-      writeOutput(turn, `sh: can't open ${word}: no such file\n`, 'stderr');
+      const reason = readError(turn, word).replace(/No such file.*/, 'no such file');
+      writeOutput(turn, `sh: can't open ${word}: ${reason}\n`, 'stderr');
       proc.status = 1;
       return;
     }

@@ -2,9 +2,20 @@
 
 import { posix } from 'node:path';
 import type { BuiltInProcess } from '../../../actors/programs/built-in-program.ts';
+import type { FileSystem } from '../../../actors/programs/files/file-system.ts';
 import { userOf } from '../../../actors/programs/pod-access.ts';
-import type { ApiRequest, HttpCall, HttpResponse, Process, Program } from '../../../actors/programs/program.ts';
+import type {
+  ApiRequest,
+  FileError,
+  HttpCall,
+  HttpResponse,
+  Process,
+  Program,
+  Socket,
+  SocketCall,
+} from '../../../actors/programs/program.ts';
 import { AddonError } from '../../../protocol/addon-error.ts';
+import { encodeBytes } from '../../../protocol/byte-text.ts';
 import { programLogged } from '../../../protocol/container-program.ts';
 import { anonymous, unauthenticated } from '../../../protocol/kubernetes/authorization/users.ts';
 import { assertPlain } from './plain-values.ts';
@@ -35,6 +46,8 @@ const [timerMsMin, cpuMsMin] = [1, 0.01];
 const verbs: readonly ApiRequest['verb'][] = ['get', 'list', 'create', 'replace', 'patch', 'delete'];
 const responseFields: readonly (keyof HttpResponse)[] = ['status', 'headers', 'body'];
 const callFields: readonly (keyof HttpCall)[] = ['url', 'method', 'headers', 'body', 'timeoutMs'];
+const socketFields: readonly (keyof SocketCall)[] = ['host', 'port', 'protocol', 'localPort', 'timeoutMs'];
+const datagramBytesMax = 65_507;
 const apiFields: readonly (keyof ApiRequest)[] = [
   'verb',
   'resource',
@@ -53,6 +66,8 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
   const perform = (act: () => void) => {
     if (!account.hasExited) runOwnCode(act);
   };
+  const change = (act: (files: FileSystem) => FileError | undefined) =>
+    account.hasExited ? undefined : runOwnCode(() => act(process.fileSystem()));
   return {
     get state() {
       return account.own;
@@ -65,6 +80,10 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     },
     get args() {
       return process.args;
+    },
+    get user() {
+      const { uid, gid, groups, capabilities, canEscalate } = process.user;
+      return { uid, gid, groups: [...groups], capabilities: [...capabilities], canEscalate };
     },
     argv0: process.argv0,
     isFirstProcess: process.isFirstProcess,
@@ -79,9 +98,43 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       const text = typeof line === 'object' ? JSON.stringify(line) : String(line);
       perform(() => logLines(process, text, stream));
     },
-    listen(port) {
-      checkPort(port);
-      perform(() => process.listen(port));
+    listen(port, protocol = 'http', ip = '0.0.0.0') {
+      checkPort(port, protocol);
+      const addresses = ['0.0.0.0', '127.0.0.1', process.ip];
+      check(addresses.includes(ip), 'the address of a port', ip, `one of ${addresses.join(', ')}`);
+      perform(() => process.listen(port, protocol, ip));
+    },
+    stopListening(port, protocol = 'http') {
+      checkPort(port, protocol);
+      perform(() => process.stopListening(port, protocol));
+    },
+    connect(call, note) {
+      checkFields(call, 'the address of a socket', socketFields);
+      const { host, port, protocol = 'tcp', localPort = 1, timeoutMs = 0 } = call;
+      check(typeof host === 'string' && /^[\w.-]+$/.test(host), 'a host', host, 'a name or an IP address');
+      for (const one of [port, localPort]) checkPort(one, protocol, ['tcp', 'udp']);
+      checkMs(timeoutMs, 'timeoutMs');
+      const wrapped = wrap(note);
+      let socket: Socket = { id: '', protocol, port: 0, peerIp: '', peerPort: port };
+      perform(() => {
+        socket = process.connect(call, wrapped);
+      });
+      return socket;
+    },
+    send(socket, text) {
+      checkSocket(socket, 'send');
+      check(typeof text === 'string', 'the data of a socket', text, 'a string');
+      const fits = socket.protocol !== 'udp' || encodeBytes(text).length <= datagramBytesMax;
+      check(fits, 'a datagram', text, `at most ${datagramBytesMax} bytes`);
+      perform(() => process.send(socket, text));
+    },
+    end(socket) {
+      checkSocket(socket, 'end');
+      perform(() => process.end(socket));
+    },
+    close(socket) {
+      checkSocket(socket, 'close');
+      perform(() => process.close(socket));
     },
     print(text, stream) {
       checkStream(stream);
@@ -157,10 +210,27 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
     writeFile(path, text) {
       check(text === undefined || typeof text === 'string', 'the text of a file', text, 'a string');
       const file = checkedPath(path);
-      perform(() => {
-        if (!process.writeFile(file, text))
+      return change((files) => {
+        const error = files.put(file, text);
+        if (text !== undefined && files.assumed.some((what) => what.includes('large file')))
           throw new AddonError(`there is no room to simulate ${file}`, 'write less text');
+        return error;
       });
+    },
+    stat(path) {
+      const found = process.stat(checkedPath(path));
+      if (found === undefined) return undefined;
+      const { type, mode, uid, gid, size, modifiedMs } = found;
+      return { type, mode, uid, gid, size, modifiedMs };
+    },
+    chmod(path, mode) {
+      check(Number.isInteger(mode) && mode >= 0 && mode <= 0o7777, 'a mode', mode, 'from 0 to 0o7777');
+      const file = checkedPath(path);
+      return change((files) => files.change(file, { mode }));
+    },
+    mountOf(file) {
+      const { path, type, isReadOnly } = process.mountOf(checkedPath(file));
+      return { path, type, isReadOnly };
     },
     listFiles: () => process.listFiles(),
     syncFiles(note) {
@@ -194,7 +264,12 @@ function check(isRight: boolean, what: string, value: unknown, wanted: string): 
   throw new Error(`${what} must be ${wanted}, not ${shown.slice(0, 100)}`);
 }
 
-function checkPort(port: number): void {
+function checkSocket(socket: Socket, method: string): void {
+  check(typeof socket?.id === 'string', `the first argument of ${method}`, socket, 'a socket');
+}
+
+function checkPort(port: number, protocol = 'http', protocols = ['http', 'tcp', 'udp']): void {
+  check(protocols.includes(protocol), 'a protocol', protocol, `one of ${protocols.join(', ')}`);
   check(Number.isInteger(port) && port >= 1 && port <= 65_535, 'a port', port, 'from 1 to 65535');
 }
 
@@ -243,7 +318,8 @@ function contentOf({ headers = {}, body = '' }: HttpResponse): Omit<Required<Htt
 
 function checkedPath(path: string): string {
   check(typeof path === 'string' && path.startsWith('/'), 'a path', path, 'absolute');
-  return posix.normalize(path);
+  check(!path.includes('\0'), 'a path', path, 'without NUL characters');
+  return posix.normalize(path).replace(/(.)\/$/, '$1');
 }
 
 function wrap(note: unknown): WrappedNote {

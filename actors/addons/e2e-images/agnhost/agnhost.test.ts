@@ -85,7 +85,9 @@ describe('the servers', () => {
 
   test('porter serves the text of each port', () => {
     const env = [80, 81].map((port) => ({ name: `SERVE_PORT_${port}`, value: `at ${port};` }));
+    env.push({ name: 'SERVE_UDP_PORT_80', value: 'by UDP' });
     const ip = ipOf('porter', { args: ['porter'], env });
     expect(sh(`wget -qO- http://${ip}:81; wget -qO- http://${ip}`).output).toBe('at 81;at 80;');
+    expect(sh(`echo hi | nc -u -w 1 ${ip} 80`).output).toBe('by UDP');
   });
 });

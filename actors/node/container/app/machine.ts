@@ -28,6 +28,7 @@ import type {
   NameResolved,
   PacketForward,
   PortRefused,
+  PortsListed,
 } from '../../../../protocol/messages/network.ts';
 import type { AttachRun, ExecRun, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
 import type {
@@ -81,12 +82,18 @@ export const machine = setup({
       | SendFailed
       | PortRefused
       | WithNote<NameResolved | NameRefused, LookupNote>
-      | WithNote<RequestExpired, LookupNote | VolumesNote | CountersNote | TokenNote | ApiNote | MessageNote | undefined>
+      | WithNote<
+          RequestExpired,
+          LookupNote | VolumesNote | CountersNote | TokenNote | ApiNote | MessageNote | undefined
+        >
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
       | WithNote<RequestSucceeded | RequestRefused, ApiNote>
-      | WithNote<ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken, MessageNote>
+      | WithNote<
+          ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed,
+          MessageNote
+        >
       | WithNote<TokenProjected, TokenNote>
       | LogRead
       | ExecRun
@@ -152,6 +159,7 @@ export const machine = setup({
     'recordKilled',
     'recordStopped',
     'recordPortRefused',
+    'handleTakenPort',
     'reportExit',
     'readLog',
     'attach',
@@ -174,6 +182,7 @@ export const machine = setup({
     'isAwaitedWrite',
     'isNothingDue',
     'isIdle',
+    'isPlannedPort',
     'isNumbered',
   ),
   delays: delays('shutdown', 'untilNextDue', 'untilFate'),
@@ -252,6 +261,7 @@ export const machine = setup({
         'probe.recover': { actions: 'recoverProbes' },
         'connections.ended': { actions: 'handleEndedConnections' },
         'connection.release': { actions: 'handleRelease' },
+        'port.refused': { actions: 'handleTakenPort' },
         'pool.hastened': { actions: 'schedulePool' },
         'send.failed': { actions: 'handleLostPacket' },
         'name.resolved': { actions: 'handleDnsReply' },
@@ -260,6 +270,7 @@ export const machine = setup({
         'request.succeeded': { actions: 'handleApiReply' },
         'request.refused': { actions: 'handleApiReply' },
         'server.responded': { actions: 'passMessage' },
+        'ports.listed': { actions: 'passMessage' },
         'server.failed': { actions: 'passMessage' },
         'informer.changed': { actions: 'updateObjects' },
         'informer.synced': { actions: 'handleSynced' },
@@ -295,7 +306,7 @@ export const machine = setup({
               entry: ['openPorts', 'startPrograms'],
               initial: 'serving',
               on: {
-                'port.refused': { target: '#container.exited', actions: 'recordPortRefused' },
+                'port.refused': { guard: 'isPlannedPort', target: '#container.exited', actions: 'recordPortRefused' },
                 // A program with a handler for the signal decides itself when it shuts down.
                 'signal.send': { guard: 'isCaughtTerm', actions: ['acknowledge', 'deliverSignal'] },
                 'shutdown.begun': 'stopping',

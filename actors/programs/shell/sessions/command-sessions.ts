@@ -6,9 +6,7 @@
 import type { CallAddress } from '../../built-in-program.ts';
 import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
-import { volumePathOf } from '../../volume-paths.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
-import { appendContent } from '../file-access.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
 import { sendSignal } from '../signals.ts';
@@ -16,6 +14,7 @@ import { waitsForCounters } from './counter-reads.ts';
 import { executablesOf, hasOwnProgram, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
+import { closeLeftSockets, socketsOf } from './session-sockets.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
 
 /** The timeout of `nslookup`, `nc` and `wget` in ms. */
@@ -41,6 +40,7 @@ export function addSession(
     busyCores: 0,
     memoryBytes: 0,
   };
+  session.script.shell.cwd = process.input.config.workingDir ?? '/';
   process.state.sessions.set(number, session);
   return session;
 }
@@ -81,9 +81,12 @@ export function stepSession(
     return undefined;
   }
   if (waitsForCounters(process, session)) return undefined;
-  const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
+  const environment = { ...environmentOf(process, session), ...overrides };
+  const outcome = stepScript(session.script, environment);
+  session.readsVolumes ||= environment.files.hasReadVolumes;
   killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
+  closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
   if (outcome.end === 'out-of-memory') {
@@ -108,20 +111,11 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
   return {
     nowMs: process.monotonic(),
     dateMs: process.now(),
-    readFile: (path) => {
-      session.readsVolumes ||= volumePathOf(input.config, path) !== undefined;
-      return process.readFile(path);
-    },
-    writeFile: (path, content) => process.writeFile(path, content),
-    appendFile: (path, text) => process.writeFile(path, appendContent(process.readFile(path) ?? '', text)),
-    listFiles: () => {
-      session.readsVolumes ||= input.config.volumes !== undefined;
-      return process.listFiles();
-    },
-    pathInVolume: (path) => volumePathOf(input.config, path)?.path,
+    files: process.fileSystem(),
     memoryBytes: scriptRoomBytes(process, session),
     awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
+    sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),
     knowsVariables: isWhollyKnown(input),
@@ -194,6 +188,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  closeLeftSockets(process, session, true);
   killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);

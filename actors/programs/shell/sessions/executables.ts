@@ -73,6 +73,8 @@ export function executablesOf(process: ShellHost, session: CommandSession): Imag
       isFirstProcess: session.place === 'command',
       terminate: (running) => process.terminate(running),
       start(invocation, pid) {
+        // One that has ended in this step frees its ports first.
+        killOrphans(process, session);
         const running = process.spawn(invocation, { session: session.number, pid });
         session.executables = [...(session.executables ?? []), { pid, running }];
         return running;

@@ -86,6 +86,13 @@ describe('nc', () => {
   });
 });
 
+test('/dev/tcp tests a port in bash, and does not exist in other shells', () => {
+  const run = (shell: string) =>
+    cluster.exec('openbsd', [shell, '-c', `(echo > /dev/tcp/127.0.0.1/1) 2>/dev/null; echo $?; : </dev/tcp/shop/80`]);
+  expect(run('bash')).toEqual({ exitCode: 0, output: '1\n' });
+  expect(run('sh').exitCode).toBe(1);
+});
+
 describe('bytes and HTTP', () => {
   test('a request in bytes reaches an HTTP server, also several on one connection', () => {
     expect(sh(String.raw`printf 'GET /a HTTP/1.0\r\n\r\n' | nc shop 80`).output).toMatch(

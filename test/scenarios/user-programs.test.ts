@@ -176,6 +176,8 @@ describe('a mistake in a program', () => {
     throws: ['onStart(p) { p.state.a.b = 1 }', /^TypeError: Cannot set properties.*\n +at .*wrong\.ts:3\)?$/],
     impure: ['onStart(p) { p.state.at = new Date(0) }', /state\.at is an instance of Date, which is not plain data/],
     endless: ['onStart() { while (true); }', /this loop has not ended/],
+    protocol: ["onStart(p) { p.listen(80, 'TCP') }", /a protocol must be one of http, tcp, udp/],
+    data: ["onStart(p) { p.send(p.connect({ host: 'a', port: 1 }, 0), 5) }", /the data of a socket must be a string/],
     body: ["onStart(p) { p.call({ url: 'http://a', body: {} }, 0) }", /a body must be a string/],
     field: ["onStart(p) { p.call({ url: 'http://a', timeout: 5 }, 0) }", /no field "timeout".*fix: use url/s],
     twice: [

@@ -20,6 +20,7 @@ import {
 import { checkNesting } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { writeOutput } from './standard-streams.ts';
+import { afterConnecting, tcpDevice } from './tcp-device.ts';
 import { saveParameters, setParameters } from './variables.ts';
 import { matchesWildcards, unescapePattern } from './wildcards.ts';
 
@@ -247,8 +248,9 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;
   finishCommand(turn, frame, { kind: 'restore', stdio: proc.stdio, pipes });
+  const port = words.find((word) => tcpDevice.test(word));
   for (const [i, { operator }] of redirections.entries()) {
-    const word = words[i] ?? '';
+    const word = words[i] === port ? '/dev/null' : (words[i] ?? '');
     if (/^[3-9]|<&/.test(operator)) continue;
     if (!operator.includes('<')) {
       const target = openTarget(turn, operator, word);
@@ -267,6 +269,10 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
     pipes.push(addPipe(script, file));
     proc.stdio = { ...proc.stdio, input: script.lastId };
   }
+  if (port !== undefined) {
+    proc.frames.push(scriptFrame(afterConnecting(turn, port, body)));
+    return;
+  }
   if (proc.frames.length > length) proc.frames.splice(length - 1, 1);
   // `exec` alone keeps its redirections.
   if (body.kind === 'run' && body.words.join() === 'exec' && pipes.length === 0) finish(proc, 0);
@@ -281,7 +287,7 @@ function openTarget(turn: ProcessTurn, operator: string, word: string): OutputTa
   if (path === '/dev/stderr' || path === '/proc/self/fd/2') return errors;
   if (path === '/dev/tty' || path === '/proc/1/fd/1') return 'stdout';
   if (path === '/proc/1/fd/2') return 'stderr';
-  if (path.startsWith('/dev/tcp/')) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
+  if (/^\/dev\/(tcp|udp)\//.test(path)) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
   if (isDevice(path)) return 'null';
   if (operator.endsWith('>>')) appendFile(turn, path, '');
   else writeFile(turn, path, '');

@@ -13,6 +13,7 @@ import { shellPrograms } from './programs.ts';
 import { type CallFrame, callFrame } from './script.ts';
 import { forkCpuMs, programCpuMs } from './script-limits.ts';
 import { baseName, failWithMessage, programName, writeOutput } from './standard-streams.ts';
+import { connectDevice, tcpDevice } from './tcp-device.ts';
 import { runUnknown } from './unknown-programs.ts';
 
 const shell: ShellProgram = (run, args) => runScript(run, [run.call.argv[0] ?? '', ...args]);
@@ -117,6 +118,7 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
+  else if (tcpDevice.test(argv[0] ?? '')) connectDevice(run, argv[0] ?? '');
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
   else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));

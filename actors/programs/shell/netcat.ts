@@ -75,14 +75,14 @@ export const nc: ShellProgram = (run, args) => {
     failWithMessage(run, 'usage: nc [-klnuvz] [-p PORT] [-w SECONDS] [HOST] [PORT]');
   } else if (flags.includes('z') && !/[lu]/.test(flags)) {
     const timeoutMs = secondsOf(values.w, 131_000);
-    const { addresses, failure } = queryCluster(run, {
+    const { addresses, isGood, failure = 'refused' } = queryCluster(run, {
       method: 'CONNECT',
       host,
       port: Number(port),
       path: '',
       timeoutMs,
     });
-    report(run, options, addresses?.[0], failure === 'no-port' ? 'refused' : failure);
+    report(run, options, addresses?.[0], isGood ? undefined : failure === 'no-port' ? 'refused' : failure);
   } else if (sockets === undefined) noteNotRun(run, 'the connection of nc', 'succeeds');
   else {
     const memo = memoOf(run, () => start(run, sockets, options));

@@ -12,13 +12,15 @@ export const porter = defineProgram<{ texts: Map<number, string>; isJson: boolea
     for (const [name, text] of Object.entries(process.env)) {
       const [, protocol, port] = /^SERVE_(?:(TCP|TLS|UDP|SCTP)_)?PORT_(\d+)$/.exec(name) ?? [];
       if (port === undefined) continue;
-      if (protocol === 'SCTP' || protocol === 'UDP') process.notSimulated(`${protocol} in agnhost porter`);
+      if (protocol === 'SCTP') process.notSimulated('SCTP');
+      else if (protocol === 'UDP') process.listen(Number(port), 'udp');
       else {
         process.state.texts.set(Number(port), text);
         process.listen(Number(port));
       }
     }
   },
+  onData: (process, socket) => process.send(socket, process.env[`SERVE_UDP_PORT_${socket.port}`] ?? ''),
   onRequest(process, request) {
     const { texts, isJson } = process.state;
     const text = texts.get(request.port) ?? '';

@@ -75,7 +75,11 @@ export const nc: ShellProgram = (run, args) => {
     failWithMessage(run, 'usage: nc [-klnuvz] [-p PORT] [-w SECONDS] [HOST] [PORT]');
   } else if (flags.includes('z') && !/[lu]/.test(flags)) {
     const timeoutMs = secondsOf(values.w, 131_000);
-    const { addresses, isGood, failure = 'refused' } = queryCluster(run, {
+    const {
+      addresses,
+      isGood,
+      failure = 'refused',
+    } = queryCluster(run, {
       method: 'CONNECT',
       host,
       port: Number(port),

@@ -23,3 +23,15 @@ export function countLines(text: string): number {
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
   return count;
 }
+
+/** Counts characters, not UTF-16 units. */
+export function lengthOf(text: string): number {
+  return [...text].length;
+}
+
+/** Formats a cell. Text ends at its first line break, as in kubectl's printer; null becomes empty. */
+export function formatCell(cell: unknown): string {
+  if (typeof cell !== 'string') return String(cell ?? '');
+  const end = cell.search(/[\f\n\r]/);
+  return end < 0 ? cell : `${cell.slice(0, end)}...`;
+}

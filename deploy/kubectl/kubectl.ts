@@ -4,12 +4,12 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { planApply } from '../../protocol/kubernetes/kubectl/apply.ts';
 import { changeTaints, parseTaints } from '../../protocol/kubernetes/kubectl/taints.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesList, PatchType } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
-import { planApply } from '../apply/apply.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { externalMachine } from '../cluster/cluster-part.ts';
 import { ApiClient } from './api-client.ts';

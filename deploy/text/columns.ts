@@ -1,5 +1,7 @@
 /** Formats rows as a table with columns, as kubectl does. */
 
+import { lengthOf } from '../../protocol/texts.ts';
+
 /** The spaces between two columns. */
 const gap = 3;
 
@@ -11,9 +13,4 @@ export function padColumns(rows: readonly (readonly string[])[], leastWidth = 0)
   return rows.map((row) =>
     row.map((cell, i) => (i === row.length - 1 ? cell : cell + ' '.repeat((widths[i] ?? 0) - lengthOf(cell)))).join(''),
   );
-}
-
-/** Counts characters, not UTF-16 units. */
-export function lengthOf(text: string): number {
-  return [...text].length;
 }

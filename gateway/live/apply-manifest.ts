@@ -1,6 +1,6 @@
 /** Applies manifests to a live cluster, as `kubectl apply -f` does. */
 
-import { planApply } from '../../deploy/apply/apply.ts';
+import { planApply } from '../../protocol/kubernetes/kubectl/apply.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';

@@ -2,9 +2,9 @@
 
 import { basename } from 'node:path';
 import { Document } from 'yaml';
-import { threeWayPatch } from '../../deploy/apply/three-way-patch.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { formatDuration } from '../../protocol/flags.ts';
+import { threeWayPatch } from '../../protocol/kubernetes/kubectl/three-way-patch.ts';
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { toRfc3339 } from '../../protocol/time.ts';

@@ -1,8 +1,9 @@
 /** Completion of a command line: verbs, flags, types, names, namespaces and files. */
 
-import { pathOf, type ResourceMapping } from './api/discovery.ts';
-import { type JsonFields, RestClient } from './api/rest-client.ts';
-import type { FlagTable } from './flags.ts';
+import type { FlagTable } from '../../protocol/kubernetes/kubectl/flags.ts';
+import { type JsonFields, pathOf } from '../../protocol/kubernetes/kubectl/requests.ts';
+import type { ResourceMapping } from './api/discovery.ts';
+import { RestClient } from './api/rest-client.ts';
 import { globalFlags, type KubectlSession } from './invocation.ts';
 import type { Completion } from './kubectl-context.ts';
 import type { Verb } from './verb.ts';

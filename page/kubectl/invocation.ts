@@ -1,7 +1,5 @@
 /** One call of a verb: its arguments, where it prints, and what it reaches. */
 
-import type { Discovery } from './api/discovery.ts';
-import type { RestClient } from './api/rest-client.ts';
 import {
   booleanFlag,
   type FlagTable,
@@ -10,9 +8,11 @@ import {
   type ParsedArguments,
   repeatedFlag,
   textFlag,
-} from './flags.ts';
+} from '../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, throwErrors } from '../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { Discovery } from './api/discovery.ts';
+import type { RestClient } from './api/rest-client.ts';
 import type { CommandTerminal, KubectlContext } from './kubectl-context.ts';
-import { CommandError, throwErrors } from './kubectl-errors.ts';
 import type { KubectlFiles } from './kubectl-files.ts';
 
 /** The flags that all commands have. */

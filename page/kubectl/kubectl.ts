@@ -1,13 +1,13 @@
 /** A kubectl that runs in a browser's worker: it takes command lines, and prints what the real one prints. */
 
+import { checkRequired, parseArguments } from '../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, formatError } from '../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { Discovery } from './api/discovery.ts';
 import { RestClient } from './api/rest-client.ts';
 import { completeLine } from './completion.ts';
-import { checkRequired, parseArguments } from './flags.ts';
 import { helpText } from './help.ts';
 import { globalFlags, Invocation, type KubectlSession } from './invocation.ts';
 import type { CommandRunner, CommandTerminal, Completion, KubectlContext } from './kubectl-context.ts';
-import { CommandError, formatError } from './kubectl-errors.ts';
 import { KubectlFiles } from './kubectl-files.ts';
 import { type Pipeline, parseCommandLine } from './shell/command-line.ts';
 import { redirect, runPipeline, unknownProgram } from './shell/run-pipeline.ts';

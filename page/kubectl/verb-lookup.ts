@@ -2,8 +2,8 @@
 
 import { ownField } from '../../protocol/copy-object.ts';
 import { quoted } from '../../protocol/kubernetes/field-errors.ts';
+import { CommandError } from '../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { globalFlags } from './invocation.ts';
-import { CommandError } from './kubectl-errors.ts';
 import type { Verb } from './verb.ts';
 import { verbs } from './verbs.ts';
 

@@ -1,6 +1,6 @@
 /** The definition of a verb: one object per command, with its flags, its help and what it does. */
 
-import type { FlagTable } from './flags.ts';
+import type { FlagTable } from '../../protocol/kubernetes/kubectl/flags.ts';
 import type { Invocation } from './invocation.ts';
 
 /** What is the same in every verb. */

@@ -107,9 +107,9 @@ export function findKind(apiVersion: string, kindName: string): ResourceKind | u
  * Returns a kind by any name that kubectl accepts: `po`, `pod`, `pods`, `Pod`, `deploy`, `deployments.apps`,
  * `deployments.v1.apps`. If several match, the first in the table is returned.
  */
-export function findByAnyName(name: string): ResourceKind | undefined {
+export function findByAnyName(name: string, kinds = resourceKinds): ResourceKind | undefined {
   const [resourceName = '', ...group] = name.toLowerCase().split('.');
-  return resourceKinds.find(
+  return kinds.find(
     (one) =>
       (one.resource === resourceName || one.singular === resourceName || one.shortNames.includes(resourceName)) &&
       (group.length === 0 || [one.group, `${one.version}.${one.group}`].includes(group.join('.'))),

@@ -6,7 +6,7 @@
 
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { threeWayPatch } from '../../deploy/apply/three-way-patch.ts';
+import { threeWayPatch } from '../../protocol/kubernetes/kubectl/three-way-patch.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { startTestCluster } from '../test-cluster.ts';
 import { withTwins } from './odd-words.ts';

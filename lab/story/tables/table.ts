@@ -4,6 +4,7 @@ import { padColumns } from '../../../deploy/text/columns.ts';
 import { showControls } from '../../../deploy/text/visible-text.ts';
 import type { KindTable } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { formatCell } from '../../../protocol/texts.ts';
 
 /** Options of a table. */
 export interface TableFormat {
@@ -35,13 +36,6 @@ export function fillTable(
       row(object.metadata.namespace ?? '', cells(object, nowMs).filter(isShown).map(formatCell)),
     ),
   ];
-}
-
-/** Formats a cell. Text ends at its first line break, as in kubectl's printer; null becomes empty. */
-export function formatCell(cell: unknown): string {
-  if (typeof cell !== 'string') return String(cell ?? '');
-  const end = cell.search(/[\f\n\r]/);
-  return end < 0 ? cell : `${cell.slice(0, end)}...`;
 }
 
 /** The minimum width of a column with the gap after it, as in kubectl's tabwriter. */

@@ -1,9 +1,10 @@
 /** The kinds that the API server serves, and how a user names them: `po`, `deployments.apps`, `Pod`, `all`. */
 
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
-import { CommandError } from '../kubectl-errors.ts';
-import type { JsonFields, RestClient } from './rest-client.ts';
+import type { RestClient } from './rest-client.ts';
 
 /** A served resource: its names, its kind, and where it is. */
 export interface ResourceMapping {
@@ -136,12 +137,4 @@ function findByName(resources: readonly ResourceMapping[], text: string): Resour
 /** Returns the resource as in Go's messages: `/v1, Resource=pods`, `apps/v1, Resource=deployments`. */
 export function longNameOf({ group, version, resource }: ResourceMapping): string {
   return `${group}/${version}, Resource=${resource}`;
-}
-
-/** Returns the path of a collection, or of an object in it, or of a subresource. */
-export function pathOf(mapping: ResourceMapping, namespace?: string, name?: string, subresource?: string): string {
-  const root = mapping.group === '' ? `/api/${mapping.version}` : `/apis/${mapping.group}/${mapping.version}`;
-  const where = mapping.namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
-  const what = [name, subresource].filter((part) => part).map((part) => `/${encodeURIComponent(part!)}`);
-  return `${root}${where}/${mapping.resource}${what.join('')}`;
 }

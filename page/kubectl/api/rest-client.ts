@@ -1,16 +1,16 @@
 /** Requests to the API server: what kubectl sends, and the answers as objects, refusals and watches. */
 
-import type { Status } from '../../../protocol/objects.ts';
+import { ConnectionError, ServerError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import {
+  formatQuery,
+  type JsonFields,
+  type Query,
+  statusOf,
+  userAgent,
+  warningsIn,
+} from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { HttpRequest, HttpResponse } from '../../../protocol/rest/http.ts';
 import type { KubectlContext } from '../kubectl-context.ts';
-import { ConnectionError, ServerError } from '../kubectl-errors.ts';
-
-/** A JSON object as the API server sends it. kubectl knows no more of its kind than the fields that it reads. */
-// biome-ignore lint/suspicious/noExplicitAny: objects of all kinds, also of ones that are defined while it runs.
-export type JsonFields = Record<string, any>;
-
-/** Query parameters. Undefined and empty ones are left out. */
-export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** What a request has beside its method and path. */
 export interface RequestOptions {
@@ -27,8 +27,6 @@ export interface WatchEvent {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
   readonly object: JsonFields;
 }
-
-const userAgent = 'kubectl/v1.32.4 (linux/amd64) kubernetes/59526cd';
 
 /** Sends requests for one command, and prints the warnings in the answers. */
 export class RestClient {
@@ -104,31 +102,13 @@ export class RestClient {
 
   #printWarnings({ headers }: HttpResponse): void {
     for (const value of [headers.warning ?? []].flat()) {
-      for (const [, text = ''] of value.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
-        const warning = text.replaceAll(/\\(.)/g, '$1');
+      for (const warning of warningsIn(value)) {
         if (this.#warnings.has(warning)) continue;
         this.#warnings.add(warning);
         this.#warn(`Warning: ${warning}`);
       }
     }
   }
-}
-
-function formatQuery(query: Query = {}): string {
-  const pairs = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
-  if (pairs.length === 0) return '';
-  return `?${pairs.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`).join('&')}`;
-}
-
-function statusOf(code: number, text: string): Status {
-  try {
-    const status = JSON.parse(text) as Status;
-    if (status.kind === 'Status') return status;
-  } catch {
-    // Not an answer of the Kubernetes API: its text is the message.
-  }
-  if (code === 404) return { code, reason: 'NotFound', message: 'the server could not find the requested resource' };
-  return { code, message: text.trim() };
 }
 
 /** Returns the whole body of a response. */

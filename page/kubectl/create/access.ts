@@ -1,10 +1,15 @@
 /** `kubectl create role`, `rolebinding` and their like, `serviceaccount` and `token`. */
 
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { durationFlag, listFlag, repeatedFlag, required, textFlag } from '../flags.ts';
+import {
+  durationFlag,
+  listFlag,
+  repeatedFlag,
+  required,
+  textFlag,
+} from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, failedTo } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, failedTo } from '../kubectl-errors.ts';
 import { defineVerb, type Verb } from '../verb.ts';
 import { creationVerb, nameOf } from './creation.ts';
 

@@ -1,10 +1,10 @@
 /** `kubectl create`: creates the objects of files, or one from flags. */
 
-import { withLastApplied } from '../../../deploy/apply/apply.ts';
+import { withLastApplied } from '../../../protocol/kubernetes/kubectl/apply.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, usageMessage, withSource } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
-import { CommandError, usageMessage, withSource } from '../kubectl-errors.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { createObject, dryRunOf, printDone, validateFlag, writeFlags } from '../resources/write-objects.ts';

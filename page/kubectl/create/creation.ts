@@ -1,11 +1,11 @@
 /** Defines the commands below `kubectl create`: each makes an object from its flags. */
 
-import { withLastApplied } from '../../../deploy/apply/apply.ts';
+import { withLastApplied } from '../../../protocol/kubernetes/kubectl/apply.ts';
+import { booleanFlag, type FlagTable } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { failedTo, usageMessage } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, type FlagTable } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { failedTo, usageMessage } from '../kubectl-errors.ts';
 import { createObject, dryRunOf, printDone, validateFlag, writeFlags } from '../resources/write-objects.ts';
 import { defineVerb, type Verb } from '../verb.ts';
 

@@ -1,8 +1,8 @@
 /** `kubectl create namespace`, `quota`, `poddisruptionbudget` and `priorityclass`. */
 
+import { booleanFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { canonicalQuantity } from '../../../protocol/kubernetes/quantity.ts';
-import { booleanFlag, numberFlag, textFlag } from '../flags.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { creationVerb, pairsOf } from './creation.ts';
 
 const namespace = creationVerb({

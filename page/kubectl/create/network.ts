@@ -1,9 +1,9 @@
 /** `kubectl create service` and `ingress`. */
 
+import { listFlag, numberFlag, repeatedFlag, required, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { portName, portNumber } from '../../../protocol/kubernetes/names.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { listFlag, numberFlag, repeatedFlag, required, textFlag } from '../flags.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import type { Verb } from '../verb.ts';
 import { creationVerb, pairsOf } from './creation.ts';
 

@@ -1,9 +1,9 @@
 /** `kubectl create deployment`, `job` and `cronjob`. */
 
-import type { JsonFields } from '../api/rest-client.ts';
-import { listFlag, numberFlag, required, textFlag } from '../flags.ts';
+import { listFlag, numberFlag, required, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
 import { selectObjects } from '../resources/select-objects.ts';
 import { creationVerb } from './creation.ts';
 

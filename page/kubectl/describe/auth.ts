@@ -1,12 +1,12 @@
 /** `kubectl auth`: what the user may do, and who the user is. */
 
 import type * as rbac from 'kubernetes-types/rbac/v1.js';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter, outputFlags } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason } from '../kubectl-errors.ts';
-import { objectPrinter, outputFlags } from '../printing/object-printer.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
 import { defineVerb, type Verb } from '../verb.ts';
 import { ruleRows } from './access.ts';
 import { goText, keysOf } from './lines.ts';

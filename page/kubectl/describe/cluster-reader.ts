@@ -1,6 +1,7 @@
 /** Reads what belongs to a described object: its pods, its endpoints, its events. */
 
-import type { Query, RestClient } from '../api/rest-client.ts';
+import type { Query } from '../../../protocol/kubernetes/kubectl/requests.ts';
+import type { RestClient } from '../api/rest-client.ts';
 
 /** What describers ask the cluster. */
 export interface ClusterReader {

@@ -1,11 +1,11 @@
 /** `kubectl describe`: objects with what belongs to them, and their events. */
 
+import { booleanFlag, type FlagValues } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, type FlagValues } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason } from '../kubectl-errors.ts';
 import { selectionFlags } from '../resources/resource-flags.ts';
 import { fetchObject, type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { defineVerb } from '../verb.ts';

@@ -1,7 +1,7 @@
 /** The table of all describers. */
 
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
 import { describeAccount, describeBinding, describeConfigMap, describeRole, describeSecret } from './access.ts';
 import { describeAnyObject } from './any-object.ts';
 import { describeAutoscaler } from './autoscaler.ts';

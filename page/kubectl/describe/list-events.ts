@@ -1,13 +1,13 @@
 /** `kubectl events`: what happened, the latest last. */
 
+import { booleanFlag, listFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter, outputFlags } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { TabWriter } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
-import { booleanFlag, listFlag, numberFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
-import { objectPrinter, outputFlags } from '../printing/object-printer.ts';
-import { TabWriter } from '../printing/tab-writer.ts';
 import { defineVerb } from '../verb.ts';
 import { clusterReader } from './cluster-reader.ts';
 import { eventAge } from './events.ts';

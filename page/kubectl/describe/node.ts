@@ -2,6 +2,7 @@
 
 import type * as core from 'kubernetes-types/core/v1.js';
 import { sumPodResources } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
+import { isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import {
   addQuantities,
   formatQuantity,
@@ -12,7 +13,6 @@ import {
 } from '../../../protocol/kubernetes/quantity.ts';
 import { ageSince } from '../../../protocol/kubernetes/tables/age.ts';
 import type { Lease, Node, Pod, Taint } from '../../../protocol/objects.ts';
-import { isReason } from '../kubectl-errors.ts';
 import type { ClusterReader } from './cluster-reader.ts';
 import {
   indentOf,

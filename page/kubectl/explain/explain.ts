@@ -1,10 +1,10 @@
 /** `kubectl explain`: the fields of a kind, from the OpenAPI documents of the API server. */
 
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason, ServerError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, ServerError } from '../kubectl-errors.ts';
 import { defineVerb } from '../verb.ts';
 import { fieldText } from './field-text.ts';
 import { type ApiDocument, findKind } from './open-api-document.ts';

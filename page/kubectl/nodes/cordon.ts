@@ -1,7 +1,7 @@
 /** `kubectl cordon` and `kubectl uncordon`: whether new pods may come to a node. */
 
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
 import { selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';

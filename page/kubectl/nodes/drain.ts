@@ -10,12 +10,12 @@ import {
   type JudgedPod,
   judgePod,
 } from '../../../protocol/kubernetes/kubectl/drained-pods.ts';
+import { booleanFlag, durationFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason, SeveralErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { clusterReader } from '../describe/cluster-reader.ts';
-import { booleanFlag, durationFlag, numberFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, SeveralErrors } from '../kubectl-errors.ts';
 import { selectorFlag } from '../resources/resource-flags.ts';
 import type { SelectedObject } from '../resources/select-objects.ts';
 import { dryRunOf, printDone, writeFlags } from '../resources/write-objects.ts';

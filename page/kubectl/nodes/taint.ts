@@ -1,5 +1,7 @@
 /** `kubectl taint`: adds taints to nodes, changes or removes them. */
 
+import { booleanFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import {
   changeTaints,
   parseTaints,
@@ -7,9 +9,7 @@ import {
   type TaintChanges,
 } from '../../../protocol/kubernetes/kubectl/taints.ts';
 import type { Node } from '../../../protocol/objects.ts';
-import { booleanFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, validateFlag, writeFlags } from '../resources/write-objects.ts';

@@ -1,6 +1,9 @@
 /** `kubectl top`: how much CPU and memory nodes and pods use. */
 
 import { formatDuration } from '../../../protocol/flags.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
 import {
   addQuantities,
   milliValue,
@@ -11,10 +14,7 @@ import {
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { Node, ObjectMeta, Pod } from '../../../protocol/objects.ts';
 import { sortBy } from '../describe/lines.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
 import { selectorFlag } from '../resources/resource-flags.ts';
 import { defineVerb, type Verb } from '../verb.ts';
 

@@ -1,13 +1,19 @@
 /** `kubectl logs`: what containers have printed, and what they print from now on. */
 
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import {
+  booleanFlag,
+  durationFlag,
+  type FlagValues,
+  numberFlag,
+  textFlag,
+} from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import type { HttpResponse } from '../../../protocol/rest/http.ts';
 import { textOf, textsOf } from '../api/rest-client.ts';
-import { booleanFlag, durationFlag, type FlagValues, numberFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
 import { selectorFlag } from '../resources/resource-flags.ts';
 import { selectObjects } from '../resources/select-objects.ts';
 import { defineVerb } from '../verb.ts';

@@ -1,10 +1,10 @@
 /** `kubectl exec` and `kubectl attach`: a session with a container. */
 
+import { booleanFlag, durationFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, ServerError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { Pod } from '../../../protocol/objects.ts';
-import { booleanFlag, durationFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
 import type { ContainerSession } from '../kubectl-context.ts';
-import { CommandError, ServerError } from '../kubectl-errors.ts';
 import { defineVerb } from '../verb.ts';
 import { containersOf, defaultContainer } from './pod-containers.ts';
 import { findPods } from './workload-pods.ts';

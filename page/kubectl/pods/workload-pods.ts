@@ -1,11 +1,11 @@
 /** The pods that a command works with: one that is named, or those of a workload such as `deploy/web`. */
 
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { timeOf } from '../../../protocol/kubernetes/tables/age.ts';
 import { formatLabels, selectorText } from '../../../protocol/kubernetes/tables/labels.ts';
 import type { LabelSelector, Pod } from '../../../protocol/objects.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
 import { selectObjects } from '../resources/select-objects.ts';
 
 /** Which pods of a workload come first: those whose logs say the most, or those that can run a command. */

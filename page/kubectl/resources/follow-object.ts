@@ -1,9 +1,8 @@
 /** Follows one object: as it is, and then each change to it. */
 
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
+import { isReason } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { isReason } from '../kubectl-errors.ts';
 import type { SelectedObject } from './select-objects.ts';
 
 /** Thrown when an object did not get there in time. */

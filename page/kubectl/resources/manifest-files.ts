@@ -2,9 +2,9 @@
 
 import { goJson } from '../../../protocol/kubernetes/apply/go-json.ts';
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
-import type { JsonFields } from '../api/rest-client.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { normalizePath } from '../kubectl-files.ts';
 import { readYamlDocuments } from './yaml-problems.ts';
 

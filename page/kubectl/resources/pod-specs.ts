@@ -1,9 +1,9 @@
 /** The pod specs inside workloads, and how to change one by a patch. */
 
-import { threeWayPatch } from '../../../deploy/apply/three-way-patch.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
+import { threeWayPatch } from '../../../protocol/kubernetes/kubectl/three-way-patch.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { CommandError } from '../kubectl-errors.ts';
 
 /** Where each kind has its pod spec. */
 const places: Partial<Record<string, readonly string[]>> = {

@@ -1,6 +1,6 @@
 /** The flags with which verbs choose objects: files, selectors and namespaces. */
 
-import { booleanFlag, listFlag, numberFlag, textFlag } from '../flags.ts';
+import { booleanFlag, listFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
 
 /** `-f`, `-k` and `-R`. */
 export const fileFlags = { filename: listFlag('f'), kustomize: textFlag('k'), recursive: booleanFlag('R') };

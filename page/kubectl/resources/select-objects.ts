@@ -1,15 +1,15 @@
 /** The objects that a command line names: by type and name, by a selector, or in files. */
 
 import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import type { FlagValues } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason, ServerError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { type JsonFields, pathOf, type Query } from '../../../protocol/kubernetes/kubectl/requests.ts';
+import { readArguments } from '../../../protocol/kubernetes/kubectl/resource-arguments.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { longNameOf, pathOf, type ResourceMapping } from '../api/discovery.ts';
-import type { JsonFields, Query } from '../api/rest-client.ts';
-import type { FlagValues } from '../flags.ts';
+import { longNameOf, type ResourceMapping } from '../api/discovery.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, ServerError } from '../kubectl-errors.ts';
 import { type ManifestDocument, MissingKind, readManifestFiles } from './manifest-files.ts';
-import { readArguments } from './resource-arguments.ts';
 import type { selectionFlags } from './resource-flags.ts';
 
 /** An object that was chosen. */

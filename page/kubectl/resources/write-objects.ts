@@ -1,13 +1,16 @@
 /** Writes objects as kubectl does: with a dry run, a field manager, and one line for what was done. */
 
+import { type FlagValues, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import {
+  objectPrinter,
+  objectReference,
+  outputFlags,
+} from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { type JsonFields, patchTypes, pathOf, type Query } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import { toRfc3339Micro } from '../../../protocol/time.ts';
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields, Query } from '../api/rest-client.ts';
-import { type FlagValues, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
-import { objectPrinter, objectReference, outputFlags } from '../printing/object-printer.ts';
 import type { SelectedObject } from './select-objects.ts';
 
 /** The flags of verbs that write objects. */
@@ -78,14 +81,6 @@ export function createObject(
 ): Promise<JsonFields> {
   return call.client.request('POST', pathOf(mapping, namespace), { query: writeQuery(call, manager), body: object });
 }
-
-/** The content types of patches. */
-export const patchTypes = {
-  json: 'application/json-patch+json',
-  merge: 'application/merge-patch+json',
-  strategic: 'application/strategic-merge-patch+json',
-  apply: 'application/apply-patch+yaml',
-} as const;
 
 /** Sends a patch. @throws ServerError */
 export function patchObject(

@@ -1,12 +1,11 @@
 /** The revisions of a workload: the ReplicaSets of a Deployment, or the ControllerRevisions of the others. */
 
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { strategicMerge } from '../../../protocol/kubernetes/patch/strategic-merge.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import type { SelectedObject } from '../resources/select-objects.ts';
 
 /** A state in which a workload was, or is. */

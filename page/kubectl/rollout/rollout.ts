@@ -1,15 +1,15 @@
 /** `kubectl rollout`: history, undo, restart, pause and resume of Deployments, DaemonSets and StatefulSets. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { type FlagTable, type FlagValues, numberFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, failedTo } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter, outputFlags } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
-import type { JsonFields } from '../api/rest-client.ts';
 import { templateLines } from '../describe/pod.ts';
-import { type FlagTable, type FlagValues, numberFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, failedTo } from '../kubectl-errors.ts';
-import { objectPrinter, outputFlags } from '../printing/object-printer.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { referenceOf, type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';

@@ -1,6 +1,6 @@
 /** Reads what a user types or pastes: quotes, pipes, here-documents, prompts and several lines at once. */
 
-import { CommandError } from '../kubectl-errors.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 
 /** A program with its arguments. */
 export interface ShellCommand {

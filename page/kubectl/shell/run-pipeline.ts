@@ -1,7 +1,7 @@
 /** Runs commands that are joined by pipes: kubectl at any place, and filters after it. */
 
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { CommandTerminal } from '../kubectl-context.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import type { Pipeline } from './command-line.ts';
 import { filterNames, makeFilter, type TextFilter } from './text-filters.ts';
 

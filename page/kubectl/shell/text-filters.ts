@@ -1,6 +1,6 @@
 /** The programs after a pipe that people type by habit: `grep`, `head`, `tail`, `wc -l`, `sort`. */
 
-import { CommandError } from '../kubectl-errors.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 
 /** A program that reads lines. What it returns goes on, each text with its line breaks. */
 export interface TextFilter {

@@ -1,16 +1,22 @@
 /** `kubectl apply`: makes objects as their files say, and keeps what others have set. */
 
-import { planApply, withLastApplied } from '../../../deploy/apply/apply.ts';
 import { goJson } from '../../../protocol/kubernetes/apply/go-json.ts';
 import { lastAppliedAnnotation } from '../../../protocol/kubernetes/apply/last-applied.ts';
+import { planApply, withLastApplied } from '../../../protocol/kubernetes/kubectl/apply.ts';
+import { booleanFlag, durationFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import {
+  CommandError,
+  isReason,
+  ServerError,
+  usageMessage,
+  withSource,
+} from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import { longNameOf, pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, durationFlag, numberFlag, textFlag } from '../flags.ts';
+import { longNameOf } from '../api/discovery.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, ServerError, usageMessage, withSource } from '../kubectl-errors.ts';
-import { objectPrinter } from '../printing/object-printer.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { fetchObject, type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import {

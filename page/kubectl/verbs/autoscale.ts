@@ -1,10 +1,10 @@
 /** `kubectl autoscale`: makes a HorizontalPodAutoscaler for a workload. */
 
+import { booleanFlag, numberFlag, required, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
 import { longNameOf } from '../api/discovery.ts';
 import { createAndPrint } from '../create/creation.ts';
-import { booleanFlag, numberFlag, required, textFlag } from '../flags.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { fileFlags } from '../resources/resource-flags.ts';
 import { selectObjects } from '../resources/select-objects.ts';
 import { writeFlags } from '../resources/write-objects.ts';

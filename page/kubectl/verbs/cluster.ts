@@ -1,13 +1,13 @@
 /** `kubectl version`, `cluster-info`, `api-resources` and `api-versions`: what the API server says of itself. */
 
+import { booleanFlag, listFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, usageMessage } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { formatJson } from '../../../protocol/kubernetes/kubectl/printing/json-path.ts';
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
+import { writeYaml } from '../../../protocol/kubernetes/kubectl/printing/yaml.ts';
 import { apiVersionOf, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { compareTexts } from '../../../protocol/texts.ts';
 import type { ResourceMapping } from '../api/discovery.ts';
-import { booleanFlag, listFlag, textFlag } from '../flags.ts';
-import { CommandError, usageMessage } from '../kubectl-errors.ts';
-import { formatJson } from '../printing/json-path.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
-import { writeYaml } from '../printing/yaml.ts';
 import { defineVerb } from '../verb.ts';
 
 /** The version of kustomize in kubectl 1.32. */

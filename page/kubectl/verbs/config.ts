@@ -1,10 +1,10 @@
 /** `kubectl config`: the only context of the page, and its namespace. */
 
-import { booleanFlag, textFlag } from '../flags.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { alignColumns } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
+import { writeYaml } from '../../../protocol/kubernetes/kubectl/printing/yaml.ts';
 import type { KubectlSession } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
-import { alignColumns } from '../printing/tab-writer.ts';
-import { writeYaml } from '../printing/yaml.ts';
 import { defineVerb, type Verb } from '../verb.ts';
 
 /** The name of the context, the cluster and the user. */

@@ -1,9 +1,9 @@
 /** `kubectl delete`: deletes objects, and waits until they are gone. */
 
-import { pathOf } from '../api/discovery.ts';
-import { booleanFlag, durationFlag, numberFlag, textFlag } from '../flags.ts';
+import { booleanFlag, durationFlag, numberFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason, withSource } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, withSource } from '../kubectl-errors.ts';
 import { FollowTimeout, waitUntilGone } from '../resources/follow-object.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { referenceOf, type SelectedObject, selectObjects } from '../resources/select-objects.ts';

@@ -1,17 +1,20 @@
 /** `kubectl diff`: shows what `apply` would change. */
 
-import { planApply } from '../../../deploy/apply/apply.ts';
+import { planApply } from '../../../protocol/kubernetes/kubectl/apply.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import {
+  CommandError,
+  formatError,
+  isReason,
+  throwErrors,
+} from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { writeYaml } from '../../../protocol/kubernetes/kubectl/printing/yaml.ts';
+import { type JsonFields, patchTypes, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, formatError, isReason, throwErrors } from '../kubectl-errors.ts';
-import { writeYaml } from '../printing/yaml.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { fetchObject, type SelectedObject, selectObjects } from '../resources/select-objects.ts';
-import { patchTypes } from '../resources/write-objects.ts';
 import { defineVerb } from '../verb.ts';
 import { unifiedDiff } from './line-diff.ts';
 

@@ -1,12 +1,12 @@
 /** `kubectl edit`: lets the user edit objects, and sends what was changed. */
 
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, ServerError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { formatJson } from '../../../protocol/kubernetes/kubectl/printing/json-path.ts';
+import { writeYaml } from '../../../protocol/kubernetes/kubectl/printing/yaml.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, ServerError, throwErrors } from '../kubectl-errors.ts';
-import { formatJson } from '../printing/json-path.ts';
-import { writeYaml } from '../printing/yaml.ts';
 import { patchBetween } from '../resources/pod-specs.ts';
 import { fileFlags } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';

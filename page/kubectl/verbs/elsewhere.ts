@@ -1,6 +1,6 @@
 /** Verbs that make no sense in a page, with the words for it. */
 
-import { CommandError } from '../kubectl-errors.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { Verb } from '../verb.ts';
 
 function elsewhereVerb(name: string, summary: string, advice: string): Verb {

@@ -1,11 +1,11 @@
 /** `kubectl expose`: makes a Service for the pods of an object. */
 
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { apiVersionOf } from '../../../protocol/kubernetes/resources.ts';
-import type { JsonFields } from '../api/rest-client.ts';
 import { createAndPrint, pairsOf } from '../create/creation.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { fileFlags } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { writeFlags } from '../resources/write-objects.ts';

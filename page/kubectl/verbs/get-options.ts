@@ -1,9 +1,9 @@
 /** The flags of `kubectl get`, and what they mean for its tables. */
 
-import { booleanFlag, listFlag, textFlag } from '../flags.ts';
+import { booleanFlag, listFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { outputFlags, tableFormats } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { TablePrinter } from '../../../protocol/kubernetes/kubectl/printing/table-printer.ts';
 import type { Invocation } from '../invocation.ts';
-import { outputFlags, tableFormats } from '../printing/object-printer.ts';
-import { TablePrinter } from '../printing/table-printer.ts';
 import { selectionFlags } from '../resources/resource-flags.ts';
 import type { SelectedObject } from '../resources/select-objects.ts';
 

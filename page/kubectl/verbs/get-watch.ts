@@ -1,11 +1,10 @@
 /** `kubectl get --watch`: the objects, and then each change to them until Ctrl-C. */
 
-import { pathOf } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
-import { objectPrinter, tableFormats } from '../printing/object-printer.ts';
-import { TabWriter } from '../printing/tab-writer.ts';
-import { readArguments } from '../resources/resource-arguments.ts';
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter, tableFormats } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { TabWriter } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
+import { readArguments } from '../../../protocol/kubernetes/kubectl/resource-arguments.ts';
 import { listPages, mappingsOf, type SelectionOptions, selectObjects } from '../resources/select-objects.ts';
 import { type GetCall, tablePrinter } from './get-options.ts';
 

@@ -1,12 +1,17 @@
 /** `kubectl get`: tables of objects, or the objects themselves. */
 
+import {
+  CommandError,
+  isReason,
+  throwErrors,
+  usageMessage,
+} from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { objectPrinter, tableFormats } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import { sortByField } from '../../../protocol/kubernetes/kubectl/printing/sort-objects.ts';
+import { TabWriter } from '../../../protocol/kubernetes/kubectl/printing/tab-writer.ts';
+import { tableAccept } from '../../../protocol/kubernetes/kubectl/printing/table-printer.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { CommandError, isReason, throwErrors, usageMessage } from '../kubectl-errors.ts';
-import { objectPrinter, tableFormats } from '../printing/object-printer.ts';
-import { sortByField } from '../printing/sort-objects.ts';
-import { TabWriter } from '../printing/tab-writer.ts';
-import { tableAccept } from '../printing/table-printer.ts';
 import { type SelectedObject, type SelectionOptions, selectObjects } from '../resources/select-objects.ts';
 import { defineVerb } from '../verb.ts';
 import { type GetCall, getFlags, tablePrinter } from './get-options.ts';

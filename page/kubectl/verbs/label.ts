@@ -1,12 +1,16 @@
 /** `kubectl label` and `kubectl annotate`: change the metadata of objects by `key=value` and `key-`. */
 
-import { ownField, setField } from '../../../protocol/copy-object.ts';
-import { labelValue } from '../../../protocol/kubernetes/names.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
+import { ownField } from '../../../protocol/copy-object.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import {
+  annotations,
+  type KeyChanges,
+  labels,
+  type MetadataField,
+} from '../../../protocol/kubernetes/kubectl/metadata-changes.ts';
+import { splitPairs } from '../../../protocol/kubernetes/kubectl/resource-arguments.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
-import { splitPairs } from '../resources/resource-arguments.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';
@@ -25,18 +29,6 @@ const flags = {
 };
 
 type MetadataCall = Invocation<typeof flags>;
-
-/** New values, and null for keys that go. */
-type KeyChanges = Readonly<Record<string, string | null>>;
-
-/** What is different between labels and annotations. */
-interface MetadataField {
-  readonly field: 'labels' | 'annotations';
-  readonly word: 'label' | 'annotation';
-  readonly parse: (pairs: readonly string[]) => KeyChanges;
-  readonly findOverwrites: (current: Readonly<Record<string, string>>, changes: KeyChanges) => void;
-  readonly describe: (before: JsonFields, after: JsonFields, overwrites: boolean) => string;
-}
 
 export const label = defineVerb({
   name: 'label',
@@ -59,79 +51,6 @@ export const annotate = defineVerb({
   flags,
   run: (call) => changeMetadata(call, annotations),
 });
-
-const labels: MetadataField = {
-  field: 'labels',
-  word: 'label',
-  parse(pairs) {
-    const changes: Record<string, string | null> = {};
-    for (const pair of pairs) {
-      const [key = '', value, ...more] = pair.split('=');
-      if (value === undefined) {
-        if (!pair.endsWith('-')) throw new CommandError(`unknown label spec: ${pair}`);
-        setOnce(changes, pair.slice(0, -1), null, 'can not both modify and remove a label in the same command');
-        continue;
-      }
-      if (more.length > 0) throw new CommandError(`invalid label spec: ${pair}`);
-      const problems = labelValue(value);
-      if (problems.length > 0)
-        throw new CommandError(`invalid label value: ${JSON.stringify(pair)}: ${problems.join(';')}`);
-      setOnce(changes, key, value, 'can not both modify and remove a label in the same command');
-    }
-    return changes;
-  },
-  findOverwrites(current, changes) {
-    const errors = findChanged(current, changes).map(
-      ([key, value]) => new CommandError(`'${key}' already has a value (${value}), and --overwrite is false`),
-    );
-    throwErrors(errors);
-  },
-  describe(before, after, overwrites) {
-    const [old, changed] = [JSON.stringify(before), JSON.stringify(after)];
-    if (old === changed) return 'not labeled';
-    return !overwrites && changed.length < old.length ? 'unlabeled' : 'labeled';
-  },
-};
-
-/** The annotation that may always be changed. */
-const changeCause = 'kubernetes.io/change-cause';
-
-const annotations: MetadataField = {
-  field: 'annotations',
-  word: 'annotation',
-  parse(pairs) {
-    const changes: Record<string, string | null> = {};
-    const wrong: string[] = [];
-    for (const pair of pairs) {
-      const equals = pair.indexOf('=');
-      const message = 'can not both modify and remove the following annotation(s) in the same command: ';
-      if (equals > 0) setOnce(changes, pair.slice(0, equals), pair.slice(equals + 1), message + pair.slice(0, equals));
-      else if (pair.endsWith('-') && pair !== '-')
-        setOnce(changes, pair.slice(0, -1), null, message + pair.slice(0, -1));
-      else wrong.push(pair);
-    }
-    if (wrong.length > 0) throw new CommandError(`invalid annotation format: ${wrong.join(', ')}`);
-    return changes;
-  },
-  findOverwrites(current, changes) {
-    const changed = findChanged(current, changes).filter(([key]) => key !== changeCause);
-    if (changed.length === 0) return;
-    const list = changed.map(([key, value]) => `'${key}' already has a value (${value})`).join('; ');
-    throw new CommandError(`--overwrite is false but found the following declared annotation(s): ${list}`);
-  },
-  describe: () => 'annotated',
-};
-
-function setOnce(changes: Record<string, string | null>, key: string, value: string | null, problem: string): void {
-  const before = ownField(changes, key);
-  if (before !== undefined && (before === null) !== (value === null)) throw new CommandError(problem);
-  setField(changes, key, value);
-}
-
-function findChanged(current: Readonly<Record<string, string>>, changes: KeyChanges): [string, string][] {
-  const isOther = ([key, value]: [string, string]) => typeof changes[key] === 'string' && changes[key] !== value;
-  return Object.entries(current).filter(isOther);
-}
 
 async function changeMetadata(call: MetadataCall, kind: MetadataField): Promise<void> {
   const { args, pairs } = splitPairs(call.args, kind.word, true);

@@ -1,14 +1,14 @@
 /** `kubectl patch`: changes fields of an object. */
 
 import { parseSmallYaml } from '../../../deploy/manifests/yaml-parser.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { applyJsonPatch } from '../../../protocol/kubernetes/patch/json-patch.ts';
 import { mergePatch } from '../../../protocol/kubernetes/patch/merge-patch.ts';
 import { strategicMerge } from '../../../protocol/kubernetes/patch/strategic-merge.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { fileFlags } from '../resources/resource-flags.ts';
 import { selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';

@@ -1,10 +1,10 @@
 /** `kubectl replace`: writes whole objects in place of the present ones. */
 
-import { withLastApplied } from '../../../deploy/apply/apply.ts';
+import { withLastApplied } from '../../../protocol/kubernetes/kubectl/apply.ts';
+import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, withSource } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
-import { CommandError, withSource } from '../kubectl-errors.ts';
 import { fileFlags } from '../resources/resource-flags.ts';
 import { fetchObject, type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import {

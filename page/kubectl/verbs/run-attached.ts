@@ -1,10 +1,10 @@
 /** `kubectl run -it`: waits for the new pod, and connects the terminal with it. */
 
+import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { type JsonFields, pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Pod } from '../../../protocol/objects.ts';
-import { pathOf } from '../api/discovery.ts';
-import { type JsonFields, textOf, textsOf } from '../api/rest-client.ts';
+import { textOf, textsOf } from '../api/rest-client.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError } from '../kubectl-errors.ts';
 import { runSession } from '../pods/sessions.ts';
 import { FollowTimeout, followObject } from '../resources/follow-object.ts';
 import type { SelectedObject } from '../resources/select-objects.ts';

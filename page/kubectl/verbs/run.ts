@@ -1,10 +1,16 @@
 /** `kubectl run`: creates a pod, and talks with it if that is wanted. */
 
-import type { JsonFields } from '../api/rest-client.ts';
+import {
+  booleanFlag,
+  durationFlag,
+  repeatedFlag,
+  required,
+  textFlag,
+} from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, usageMessage } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import { createAndPrint, pairsOf } from '../create/creation.ts';
-import { booleanFlag, durationFlag, repeatedFlag, required, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, usageMessage } from '../kubectl-errors.ts';
 import { dryRunOf, validateFlag, writeFlags } from '../resources/write-objects.ts';
 import { defineVerb } from '../verb.ts';
 import { talkWithPod } from './run-attached.ts';

@@ -1,9 +1,15 @@
 /** `kubectl scale`: sets how many pods there are. */
 
-import { pathOf } from '../api/discovery.ts';
-import { booleanFlag, durationFlag, numberFlag, required, textFlag } from '../flags.ts';
+import {
+  booleanFlag,
+  durationFlag,
+  numberFlag,
+  required,
+  textFlag,
+} from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { pathOf } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, throwErrors } from '../kubectl-errors.ts';
 import { FollowTimeout, followObject } from '../resources/follow-object.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';

@@ -1,12 +1,24 @@
 /** `kubectl set`: changes the image, environment and resources of containers, and fields of pods and Services. */
 
+import {
+  booleanFlag,
+  type FlagTable,
+  type FlagValues,
+  listFlag,
+  repeatedFlag,
+  textFlag,
+} from '../../../protocol/kubernetes/kubectl/flags.ts';
+import {
+  CommandError,
+  failedTo,
+  SeveralErrors,
+  throwErrors,
+} from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
+import { splitPairs } from '../../../protocol/kubernetes/kubectl/resource-arguments.ts';
 import { canonicalQuantity } from '../../../protocol/kubernetes/quantity.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, type FlagTable, type FlagValues, listFlag, repeatedFlag, textFlag } from '../flags.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, failedTo, SeveralErrors, throwErrors } from '../kubectl-errors.ts';
 import { patchBetween, withContainers, withPodSpec } from '../resources/pod-specs.ts';
-import { splitPairs } from '../resources/resource-arguments.ts';
 import { fileFlags, selectorFlag } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
 import { dryRunOf, patchObject, printDone, writeFlags } from '../resources/write-objects.ts';

@@ -1,11 +1,11 @@
 /** `kubectl wait`: waits until objects exist, are gone, or are in a state. */
 
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, durationFlag, textFlag } from '../flags.ts';
+import { readCondition, type WaitCondition } from '../../../protocol/kubernetes/kubectl/conditions.ts';
+import { booleanFlag, durationFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { CommandError, isReason, throwErrors } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
+import { outputFlags } from '../../../protocol/kubernetes/kubectl/printing/object-printer.ts';
+import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';
 import type { Invocation } from '../invocation.ts';
-import { CommandError, isReason, throwErrors } from '../kubectl-errors.ts';
-import { findResults, parse, relaxedPath } from '../printing/json-path.ts';
-import { outputFlags } from '../printing/object-printer.ts';
 import { FollowTimeout, followObject, waitUntilGone } from '../resources/follow-object.ts';
 import { selectionFlags } from '../resources/resource-flags.ts';
 import { type SelectedObject, selectObjects } from '../resources/select-objects.ts';
@@ -72,12 +72,10 @@ async function waitForCreation(call: WaitCall, timeout: number): Promise<void> {
   }
 }
 
-type Condition = (object: JsonFields) => boolean;
-
 async function waitFor(
   call: WaitCall,
   one: SelectedObject,
-  isMet: Condition | undefined,
+  isMet: WaitCondition | undefined,
   timeout: number,
 ): Promise<JsonFields> {
   const where = `${one.mapping.resource}/${one.name}`;
@@ -98,45 +96,4 @@ async function waitFor(
     throw error;
   }
   return one.object;
-}
-
-/** Reads `condition=Ready`, `condition=Ready=false` or `jsonpath='{.status.phase}'=Running`. @throws CommandError */
-function readCondition(text: string): Condition {
-  const [, kind, rest = ''] = /^(condition|jsonpath)=([\s\S]*)$/.exec(text) ?? [];
-  if (kind === 'jsonpath') return pathCondition(rest);
-  if (kind === undefined) throw new CommandError(`unrecognized condition: ${JSON.stringify(text)}`);
-  const [name = '', status = 'true'] = rest.toLowerCase().split('=');
-  return (object) => {
-    const { generation } = object.metadata;
-    const condition = object.status?.conditions?.find(({ type }: JsonFields) => type.toLowerCase() === name);
-    const seen = condition?.observedGeneration ?? object.status?.observedGeneration ?? generation;
-    return condition !== undefined && !(seen < generation) && condition.status.toLowerCase() === status;
-  };
-}
-
-function pathCondition(text: string): Condition {
-  // A double `==` belongs to a filter.
-  const parts = text.split(/(?<!=)=(?!=)/);
-  if (parts.length > 2)
-    throw new CommandError(
-      "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'",
-    );
-  const [path = '', value] = parts;
-  const template = parse(relaxedPath(path));
-  const wanted = value?.replaceAll(/^['"]|['"]$/g, '');
-  if (wanted === '')
-    throw new CommandError(
-      "jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3",
-    );
-  return (object) => {
-    const results = findResults(template, object);
-    if ((results[0]?.length ?? 0) === 0) return false;
-    if (results.length > 1) throw new CommandError('given jsonpath expression matches more than one list');
-    if (results[0]!.length > 1) throw new CommandError('given jsonpath expression matches more than one value');
-    const [found] = results[0]!;
-    if (wanted === undefined) return true;
-    if (typeof found === 'object' && found !== null)
-      throw new CommandError('jsonpath leads to a nested object or list which is not supported');
-    return String(found).trim() === wanted.trim();
-  };
 }

@@ -1,8 +1,8 @@
 /** Patches: strategic merge with its directives, that of `kubectl apply`, and JSON merge patch. */
 
 import fc from 'fast-check';
-import { threeWayPatch } from '../../../deploy/apply/three-way-patch.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
+import { threeWayPatch } from '../../../protocol/kubernetes/kubectl/three-way-patch.ts';
 import { mergePatch } from '../../../protocol/kubernetes/patch/merge-patch.ts';
 import { PatchError, strategicMerge } from '../../../protocol/kubernetes/patch/strategic-merge.ts';
 import { schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';

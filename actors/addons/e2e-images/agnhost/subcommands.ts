@@ -5,6 +5,8 @@ import { crdConversionWebhook } from './crd-conversion-webhook.ts';
 import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
 import { grpcHealthChecking } from './grpc-health-checking.ts';
+import { inClusterClient } from './in-cluster-client.ts';
+import { issuerDiscovery } from './issuer-discovery.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
 import { pause } from './pause.ts';
@@ -20,10 +22,12 @@ export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program
   ['entrypoint-tester', entrypointTester],
   ['etc-hosts', etcHosts],
   ['grpc-health-checking', grpcHealthChecking],
+  ['inclusterclient', inClusterClient],
   ['liveness', liveness],
   ['logs-generator', logsGenerator],
   ['pause', pause],
   ['porter', porter],
+  ['test-service-account-issuer-discovery', issuerDiscovery],
   ['test-webserver', testWebserver],
   ['webhook', webhook],
 ]);

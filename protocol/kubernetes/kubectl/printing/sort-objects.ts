@@ -1,6 +1,6 @@
 /** `--sort-by`: orders objects by a field, with quantities by their size. */
 
-import { compareQuantities, isQuantity, parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
+import { compareQuantities, isQuantity, parseQuantity } from '../../quantity.ts';
 import { CommandError } from '../kubectl-errors.ts';
 import { findResults, parse, relaxedPath } from './json-path.ts';
 

@@ -1,7 +1,7 @@
 /** The errors of kubectl, and the words in which it reports them. */
 
-import { quoted } from '../../protocol/kubernetes/field-errors.ts';
-import type { Status, StatusCause } from '../../protocol/objects.ts';
+import type { Status, StatusCause } from '../../objects.ts';
+import { quoted } from '../field-errors.ts';
 
 /** An error that kubectl reports by its message; without one it only ends with its exit code. */
 export class CommandError extends Error {

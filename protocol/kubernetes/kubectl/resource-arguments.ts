@@ -1,6 +1,6 @@
 /** The arguments that name objects: `pods`, `pod web`, `pod/web svc/web`, `po,svc web`. */
 
-import { CommandError } from '../kubectl-errors.ts';
+import { CommandError } from './kubectl-errors.ts';
 
 /** What the arguments name: whole types, or single objects, each with the type as written. */
 export interface NamedResources {

@@ -1,9 +1,9 @@
 /** Prints the tables of the API server, with the columns that the user added. */
 
-import { formatCell } from '../../../lab/story/tables/table.ts';
-import { ownField } from '../../../protocol/copy-object.ts';
-import type { ResourceMapping } from '../api/discovery.ts';
-import type { JsonFields } from '../api/rest-client.ts';
+import { ownField } from '../../../copy-object.ts';
+import { formatCell } from '../../../texts.ts';
+import type { ResourceKind } from '../../resources.ts';
+import type { JsonFields } from '../requests.ts';
 import type { TabWriter } from './tab-writer.ts';
 
 /** The columns of a table beside the server's. */
@@ -15,7 +15,7 @@ export interface TableOptions {
   readonly labelColumns: readonly string[];
   readonly showsNamespace: boolean;
   /** Names have this kind in front. */
-  readonly kind?: ResourceMapping;
+  readonly kind?: Pick<ResourceKind, 'kind' | 'group'>;
 }
 
 interface Column {
@@ -84,7 +84,7 @@ export class TablePrinter {
   }
 }
 
-function kindPrefix({ kind, group }: ResourceMapping): string {
+function kindPrefix({ kind, group }: Pick<ResourceKind, 'kind' | 'group'>): string {
   return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
 }
 

@@ -1,10 +1,10 @@
 /** Evaluates the JSONPath templates of `-o jsonpath`, `--sort-by`, custom columns and `wait`. */
 
-import { textBefore } from '../../../protocol/cut-text.ts';
-import { goJson, goSyntax } from '../../../protocol/kubernetes/apply/go-json.ts';
-import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
-import { type JsonPath, parseAction } from '../../../protocol/kubernetes/tables/json-path.ts';
-import { findByPath } from '../../../protocol/kubernetes/tables/json-path-walk.ts';
+import { textBefore } from '../../../cut-text.ts';
+import { goJson, goSyntax } from '../../apply/go-json.ts';
+import { quoted } from '../../field-errors.ts';
+import { type JsonPath, parseAction } from '../../tables/json-path.ts';
+import { findByPath } from '../../tables/json-path-walk.ts';
 import { CommandError } from '../kubectl-errors.ts';
 
 /** A part of a template: an expression, or a block that is repeated for each of its results. */

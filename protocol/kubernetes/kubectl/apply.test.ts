@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { lastAppliedAnnotation } from '../../protocol/kubernetes/apply/last-applied.ts';
-import { strategicMerge } from '../../protocol/kubernetes/patch/strategic-merge.ts';
-import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { KubernetesObject } from '../../objects.ts';
+import { lastAppliedAnnotation } from '../apply/last-applied.ts';
+import { strategicMerge } from '../patch/strategic-merge.ts';
+import { schemaOf } from '../schema/schema.ts';
 import { planApply, withLastApplied } from './apply.ts';
 
 type Fields = Record<string, unknown>;

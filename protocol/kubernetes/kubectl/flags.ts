@@ -1,7 +1,7 @@
 /** Flags of commands: a verb lists its flags in a table, and gets their values with their types. */
 
-import { parseDuration } from '../../protocol/flags.ts';
-import { quoted } from '../../protocol/kubernetes/field-errors.ts';
+import { parseDuration } from '../../flags.ts';
+import { quoted } from '../field-errors.ts';
 import { CommandError } from './kubectl-errors.ts';
 
 /** A flag. `bare` is its value when it stands without one, as in `--dry-run`. */
@@ -33,6 +33,12 @@ export interface ParsedArguments<F extends FlagTable> {
   readonly args: readonly string[];
   /** How many arguments stand before `--`; undefined without it. */
   readonly dashAt: number | undefined;
+}
+
+/** A call of a verb, as far as the kubectl of the page and that of pods have it in common. */
+export interface KubectlCall<F extends FlagTable = FlagTable> {
+  readonly flags: FlagValues<F>;
+  readonly session: { readonly files: { read(path: string): string | undefined; paths(): string[] } };
 }
 
 type Extras = { readonly bare?: string; readonly choices?: readonly string[] };

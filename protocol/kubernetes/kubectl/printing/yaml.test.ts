@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readYamlDocuments } from '../resources/yaml-problems.ts';
+import { readYamlDocuments } from '../../../../page/kubectl/resources/yaml-problems.ts';
 import { writeYaml } from './yaml.ts';
 
 it('writes what reads back as the same data', () => {

@@ -1,11 +1,11 @@
 /** The decision of `kubectl apply`: create an object, patch what differs, or leave it as it is. */
 
-import type { JsonObject } from '../../protocol/json-object.ts';
-import { goJson } from '../../protocol/kubernetes/apply/go-json.ts';
-import { lastAppliedAnnotation } from '../../protocol/kubernetes/apply/last-applied.ts';
-import { withMeta } from '../../protocol/kubernetes/meta.ts';
-import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
+import type { JsonObject } from '../../json-object.ts';
+import type { KubernetesObject } from '../../objects.ts';
+import { goJson } from '../apply/go-json.ts';
+import { lastAppliedAnnotation } from '../apply/last-applied.ts';
+import { withMeta } from '../meta.ts';
+import { schemaOf } from '../schema/schema.ts';
 import { threeWayPatch } from './three-way-patch.ts';
 
 /** What `kubectl apply` has to do for one object. */

@@ -1,10 +1,9 @@
 /** Prints objects in the formats of `-o`, other than tables. */
 
-import { goPlain } from '../../../protocol/kubernetes/apply/go-json.ts';
-import type { JsonFields } from '../api/rest-client.ts';
-import { booleanFlag, textFlag } from '../flags.ts';
-import type { Invocation } from '../invocation.ts';
+import { goPlain } from '../../apply/go-json.ts';
+import { booleanFlag, type KubectlCall, textFlag } from '../flags.ts';
 import { CommandError } from '../kubectl-errors.ts';
+import type { JsonFields } from '../requests.ts';
 import { goTemplatePrinter } from './go-template.ts';
 import { findResults, formatJson, jsonPathPrinter, parse, relaxedPath } from './json-path.ts';
 import { alignColumns } from './tab-writer.ts';
@@ -39,7 +38,7 @@ export type PrintObject = (object: JsonFields) => string;
 
 /** Returns the printer for `-o`; undefined without it. @throws CommandError for an unknown format */
 export function objectPrinter(
-  call: Invocation<typeof outputFlags>,
+  call: KubectlCall<typeof outputFlags>,
   allowed: readonly string[] = commonFormats,
 ): PrintObject | undefined {
   const { output, template, 'show-managed-fields': showsManagedFields } = call.flags;
@@ -51,7 +50,12 @@ export function objectPrinter(
   return (object) => print(hidesFields ? withoutManagedFields(object) : object);
 }
 
-function makePrinter(call: Invocation, format: string, argument: string, allowed: readonly string[]): PrintObject {
+function makePrinter(
+  call: KubectlCall<typeof outputFlags>,
+  format: string,
+  argument: string,
+  allowed: readonly string[],
+): PrintObject {
   const argumentOrFail = (what: string) => {
     if (argument === '') throw new CommandError(`${what} format specified but no template given`);
     return argument;

@@ -1,6 +1,6 @@
 /** Columns aligned by blanks, as Go's `text/tabwriter` does: a tab ends a cell, and neighbouring lines share widths. */
 
-import { lengthOf } from '../../../deploy/text/columns.ts';
+import { lengthOf } from '../../../texts.ts';
 
 /** The widths of columns: their least width, and the blanks after the longest cell. */
 export interface ColumnOptions {

@@ -1,8 +1,8 @@
 /** The strategic merge patch of `kubectl apply`, made from the last applied, the wanted and the live object. */
 
-import { ownField, setField } from '../../protocol/copy-object.ts';
-import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
-import { fieldOf, mergeKeyOf, type SchemaNode } from '../../protocol/kubernetes/schema/schema.ts';
+import { ownField, setField } from '../../copy-object.ts';
+import { isJsonObject, type JsonObject } from '../../json-object.ts';
+import { fieldOf, mergeKeyOf, type SchemaNode } from '../schema/schema.ts';
 
 type Patch = Record<string, unknown>;
 type List = readonly unknown[];

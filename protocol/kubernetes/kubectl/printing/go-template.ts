@@ -1,8 +1,8 @@
 /** Runs the Go templates of `-o go-template`, with the functions that people use in them. */
 
-import { goPlain } from '../../../protocol/kubernetes/apply/go-json.ts';
-import { decodeBase64Text } from '../../../protocol/kubernetes/base64.ts';
-import { quoted } from '../../../protocol/kubernetes/field-errors.ts';
+import { goPlain } from '../../apply/go-json.ts';
+import { decodeBase64Text } from '../../base64.ts';
+import { quoted } from '../../field-errors.ts';
 import { CommandError } from '../kubectl-errors.ts';
 import { parseGoTemplate, type TemplateNode, type TemplatePipeline, type TemplateTerm } from './go-template-parser.ts';
 

@@ -6,7 +6,7 @@ const knownOptions: Readonly<Record<string, string>> = {
   base64: 'd decode',
   cat: 'u',
   cp: 'rRanfpvLP',
-  curl: 'sSfiILko:w:H:m: header max-time connect-timeout insecure location',
+  curl: 'sSfiILkqgo:w:H:m:X:d: header max-time connect-timeout insecure location silent show-error fail head include output write-out request data data-raw data-binary json cacert',
   cut: 'd:f:c:',
   date: 'u',
   dig: 'x:t:q:',
@@ -16,6 +16,7 @@ const knownOptions: Readonly<Record<string, string>> = {
   gunzip: 'ckf',
   gzip: 'cdkf',
   head: 'n:c:',
+  hexdump: 'Cv',
   host: 't:T',
   hostname: 'iIsfd fqdn',
   id: 'ug',
@@ -39,7 +40,7 @@ const knownOptions: Readonly<Record<string, string>> = {
   uniq: 'c',
   uptime: '',
   wc: 'lwc',
-  wget: 'qSO:T:t: header spider server-response quiet timeout tries no-check-certificate no-verbose',
+  wget: 'qSO:T:t: header spider server-response quiet timeout tries no-check-certificate no-verbose post-data post-file output-document ca-certificate',
   xargs: 'n:L:I:P:0r',
 };
 

@@ -329,9 +329,18 @@ const cluster: readonly RegistryImage[] = [
   ingressController('istio/proxyv2', 'istio', [15_000, 15_020, 15_021, 15_090], 2000, 'the proxy of Istio'),
 ];
 
+const kubectlImages = ['bitnami', 'bitnamilegacy', 'rancher', 'alpine', 'registry.k8s.io'].map(
+  (owner): RegistryImage => ({
+    image: `${owner}/kubectl`,
+    about: 'kubectl',
+    workload: { ...shell, entrypoint: ['kubectl'] },
+  }),
+);
+
 /** All images of the catalogue. */
 export const wellKnownImages: readonly RegistryImage[] = [
   ...shells,
+  ...kubectlImages,
   ...databases,
   ...messaging,
   ...web,

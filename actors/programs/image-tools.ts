@@ -51,7 +51,7 @@ const notInDebian = setOf(
   `arp arping ash bc busybox crond crontab hexdump httpd ifconfig ip killall less lsof nc netcat netstat nslookup ping
   route telnet traceroute tree unzip vi wget xxd`,
 );
-const notInSlimImages = setOf('curl wget nc ping nslookup dig jq');
+const notInSlimImages = setOf('curl wget nc ping nslookup dig jq kubectl');
 
 /** Images with one program and nothing else, not even a shell. */
 const bareImage =
@@ -74,10 +74,12 @@ function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?
     return { lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)), isWhole: true };
   if (bareImage.test(repository) && !tag.includes('debug'))
     return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
-  if (repository === 'docker.io/curlimages/curl') return { lacks: (name) => /^(bash|jq|dig|apt-get)$/.test(name) };
+  if (repository === 'docker.io/curlimages/curl')
+    return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
   if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
   const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
-  if (tag.includes('alpine')) return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
+  if (tag.includes('alpine'))
+    return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get|kubectl)$/.test(name) };
   if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
   return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
 }

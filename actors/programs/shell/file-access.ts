@@ -48,8 +48,9 @@ export function resolvePath({ cwd, proc }: PathContext, path: string): string {
   return `/${names.join('/')}`;
 }
 
-/** Lets the process wait for a token that is read for the first time. @throws blocked */
-function awaitFile(run: PathContext, absolutePath: string): string {
+/** Returns the absolute path of a file, after a wait if it is a token that is read for the first time. @throws blocked */
+export function awaitFile(run: PathContext, path: string): string {
+  const absolutePath = resolvePath(run, path);
   if (!run.environment.awaitsFile?.(absolutePath)) return absolutePath;
   run.proc.wait = { for: 'time', untilMs: run.environment.nowMs + 5 };
   throw blocked;
@@ -59,7 +60,7 @@ function awaitFile(run: PathContext, absolutePath: string): string {
 export function readFile(run: PathContext, path: string): string | undefined {
   spend(run, 2 + path.length / 50);
   run.proc.changes++;
-  return run.environment.readFile(awaitFile(run, resolvePath(run, path)));
+  return run.environment.readFile(awaitFile(run, path));
 }
 
 /** Opens a file for reading. */

@@ -1,6 +1,7 @@
 /** `wget`, as BusyBox has it, and `curl`. */
 
 import { textBefore } from '../../../protocol/cut-text.ts';
+import { accountFolder } from '../pod-access.ts';
 import { targetOf } from '../workload/dependency.ts';
 import {
   type ClusterQuery,
@@ -9,7 +10,7 @@ import {
   queryCluster,
   type ShellProgram,
 } from './command-run.ts';
-import { writeFile } from './file-access.ts';
+import { readFile, writeFile } from './file-access.ts';
 import { unescapeText } from './printf.ts';
 import { failWithMessage, readAll, readWholeFile, writeOutput } from './standard-streams.ts';
 
@@ -42,6 +43,19 @@ function parseCommandLine(args: readonly string[], takesValue: RegExp): CommandL
   return { url, valuesOf, has: (...names) => valuesOf(...names).length > 0 };
 }
 
+const apiServerName = /^kubernetes(\.default(\.svc(\.cluster\.local)?)?)?\.?$|^10\.96\.0\.1$/;
+
+/** Returns curl's error if it does not trust the API server, whose authority only the pod's `ca.crt` has. */
+function certificateError(run: CommandRun, line: CommandLine, { host }: ClusterQuery): [number, string] | undefined {
+  if (!apiServerName.test(host) || !line.url.startsWith('https:') || line.has('k', 'insecure')) return undefined;
+  const { variables } = run.proc;
+  const [path = variables.get('CURL_CA_BUNDLE') ?? variables.get('SSL_CERT_FILE')] = line.valuesOf('cacert');
+  const trusted = path === undefined ? undefined : readFile(run, path);
+  if (path !== undefined && trusted === undefined) return [77, `error setting certificate file: ${path}`];
+  const isTrusted = trusted?.includes(readFile(run, `${accountFolder}/ca.crt`)?.trim() ?? '');
+  return isTrusted ? undefined : [60, 'SSL certificate problem: unable to get local issuer certificate'];
+}
+
 /** Returns the query for a command line. */
 function queryOf(line: CommandLine, agent: string, method: string | undefined, body: string | undefined): ClusterQuery {
   const [, origin = '', rest = ''] = /^((?:\w+:\/\/)?[^/?]*)\/?(.*)$/s.exec(line.url) ?? [];
@@ -51,7 +65,7 @@ function queryOf(line: CommandLine, agent: string, method: string | undefined, b
   const seconds = Number(line.valuesOf('m', 'max-time', 'T', 'timeout')[0]);
   if (seconds > 0 && seconds < 1e6) query.timeoutMs = seconds * 1000;
   if (host !== undefined) query.headerHost = host;
-  if ((method ?? body ?? Object.keys(given)[0]) === undefined) return query;
+  if ((method ?? body ?? Object.keys(given)[0]) === undefined && !apiServerName.test(query.host)) return query;
   const type = line.has('json') ? 'application/json' : 'application/x-www-form-urlencoded';
   const headers = { 'user-agent': agent, ...(body !== undefined && { 'content-type': type }), ...given };
   return { ...query, request: { method: method ?? (body === undefined ? 'GET' : 'POST'), headers, body: body ?? '' } };
@@ -134,11 +148,12 @@ export const curl: ShellProgram = (run, args) => {
   );
   const connectMs = Number(line.valuesOf('connect-timeout')[0]) * 1000;
   if (connectMs > 0 && connectMs < 1e9) query.connectTimeoutMs = connectMs;
-  const answer = queryCluster(run, query);
+  const distrust = certificateError(run, line, query);
+  const answer: QueryResult = distrust ? { isGood: false, tookMs: 0 } : queryCluster(run, query);
   const { status = answer.isGood ? 200 : 0, text = '' } = answer;
   const [code, message] =
     status === 0
-      ? curlFailure(answer, query)
+      ? (distrust ?? curlFailure(answer, query))
       : [status >= 400 && line.has('f', 'fail') ? 22 : 0, `The requested URL returned error: ${status}`];
   run.status = code;
   if (code === 0) {

@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, isDevice, noteMissingFile, openFile, resolvePath, writeFile } from './file-access.ts';
+import { appendFile, awaitFile, isDevice, noteMissingFile, openFile, resolvePath, writeFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,
@@ -243,6 +243,7 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
+  for (const [i, { operator }] of redirections.entries()) if (/^0?<$/.test(operator)) awaitFile(turn, words[i] ?? '');
   const pipes: number[] = [];
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;

@@ -17,6 +17,7 @@ import { gpuPrograms } from './gpu-programs.ts';
 import { hexdump } from './hexdump.ts';
 import { curl, wget } from './http-programs.ts';
 import { kernelPrograms } from './kernel-programs.ts';
+import { kubectl } from './kubectl/kubectl.ts';
 import { largeFilePrograms } from './large-files.ts';
 import { networkPrograms } from './network-programs.ts';
 import { formatText, unescapeText, valueCount } from './printf.ts';
@@ -129,6 +130,7 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...networkPrograms,
   curl,
   wget,
+  kubectl,
   ...archivePrograms,
   ...checksumPrograms,
   ...largeFilePrograms,

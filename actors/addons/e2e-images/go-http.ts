@@ -16,8 +16,8 @@ export function jsonResponse(value: unknown, status = 200): HttpResponse {
   return { status, headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }
 
-/** Returns the JSON in the body of a request, or undefined if it has none. */
-export function jsonOf<Value>({ body }: HttpRequest): Value | undefined {
+/** Returns the JSON in the body of a request or response, or undefined if it has none. */
+export function jsonOf<Value>({ body }: Pick<HttpRequest, 'body'>): Value | undefined {
   try {
     return JSON.parse(body) ?? undefined;
   } catch {
@@ -37,4 +37,17 @@ export function listenWithTls(process: Process, flags: typeof tlsFlags): void {
     process.useCertificate(flags.port, process.readFile(`/${paths[0]}`) ?? '');
     process.listen(flags.port);
   }
+}
+
+/** Returns the response of `http.Error`. */
+export function httpError(text: string, status: number): HttpResponse {
+  return { status, body: `${text}\n` };
+}
+
+/** Returns Go's message for the error of a call or a socket. */
+export function describeError(error: string, host: string, port: number, protocol = 'tcp'): string {
+  if (error === 'unknown-name') return `lookup ${host}: no such host`;
+  const [action, call] = protocol === 'udp' ? ['read', 'read'] : ['dial', 'connect'];
+  const reason = error === 'unreachable' ? 'no route to host' : 'connection refused';
+  return `${action} ${protocol} ${host}:${port}: ${error === 'timeout' ? 'i/o timeout' : `${call}: ${reason}`}`;
 }

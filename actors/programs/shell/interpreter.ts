@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, awaitFile, isDevice, noteMissingFile, openFile, resolvePath, writeFile } from './file-access.ts';
+import { appendFile, isDevice, openFile, readError, resolvePath, writeFile, readFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,
@@ -243,7 +243,8 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
-  for (const [i, { operator }] of redirections.entries()) if (/^0?<$/.test(operator)) awaitFile(turn, words[i] ?? '');
+  // The wait for a token comes before any effect, since the command then begins again.
+  for (const [i, { operator }] of redirections.entries()) if (/^0?<$/.test(operator)) readFile(turn, words[i] ?? '');
   const pipes: number[] = [];
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;
@@ -260,8 +261,8 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
     const text = operator.endsWith('<<<') ? `${word}\n` : word;
     const file = operator.includes('<<') ? { text, zeros: 0, isOpen: false } : openFile(turn, word);
     if (file === undefined) {
-      noteMissingFile(turn, word);
-      writeOutput(turn, `sh: can't open ${word}: no such file\n`, 'stderr');
+      const reason = readError(turn, word).replace(/No such file.*/, 'no such file');
+      writeOutput(turn, `sh: can't open ${word}: ${reason}\n`, 'stderr');
       proc.status = 1;
       return;
     }

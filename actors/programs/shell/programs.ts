@@ -19,16 +19,18 @@ import { curl, wget } from './http-programs.ts';
 import { kernelPrograms } from './kernel-programs.ts';
 import { kubectl } from './kubectl/kubectl.ts';
 import { largeFilePrograms } from './large-files.ts';
+import { listingPrograms } from './listing-programs.ts';
 import { networkPrograms } from './network-programs.ts';
+import { ownerPrograms } from './owner-programs.ts';
 import { formatText, unescapeText, valueCount } from './printf.ts';
 import { checkSize } from './script-limits.ts';
 import { failWithMessage, readAll, readWholeFile, splitLines, writeOutput } from './standard-streams.ts';
 import { textPrograms } from './text-programs.ts';
 
 /** Programs without a visible effect. They succeed at once. */
-const silentPrograms = ['chmod', 'chown', 'mkdir', 'rmdir', 'sync', 'ulimit', 'umask', 'stty', 'clear'];
+const silentPrograms = ['sync', 'ulimit', 'stty', 'clear'];
 /** Programs whose effect is not simulated. They succeed at once too. */
-const skippedPrograms = ['git', 'ln', 'mount', 'alias'];
+const skippedPrograms = ['git', 'alias'];
 
 const succeed: ShellProgram = (run) => {
   run.status = 0;
@@ -126,6 +128,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   ...Object.fromEntries(silentPrograms.map((name) => [name, succeed])),
   ...Object.fromEntries(skippedPrograms.map((name) => [name, (run: CommandRun) => noteNotRun(run, name, 'succeeds')])),
   ...filePrograms,
+  ...listingPrograms,
+  ...ownerPrograms,
   ...textPrograms,
   ...networkPrograms,
   curl,
@@ -164,9 +168,6 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
     else writeOutput(run, `${value}\n`);
     if (value === 0) run.status = 1;
   },
-  id: (run, args) =>
-    writeOutput(run, args.includes('-u') || args.includes('-g') ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n'),
-  whoami: (run) => writeOutput(run, 'root\n'),
   tty: (run) => writeOutput(run, run.environment.hasTty ? '/dev/pts/0\n' : 'not a tty\n'),
   basename: (run, [path = '', suffix = '']) => {
     const name = withoutTrailing(path, '/').replace(/^.*\//, '');

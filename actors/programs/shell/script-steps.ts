@@ -14,7 +14,7 @@ import {
   type ShellEnvironment,
   shellFailed,
 } from './command-run.ts';
-import { pieceBytes } from './file-access.ts';
+import { FileRefusal, pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
 import {
@@ -22,13 +22,14 @@ import {
   type Frame,
   findProcess,
   killProcess,
+  type Pipe,
   type RunningScript,
   type ShellProcess,
   stdinPipe,
 } from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
 import { hasExitTrap, startTrap } from './signals.ts';
-import { baseName } from './standard-streams.ts';
+import { baseName, writeOutput } from './standard-streams.ts';
 
 /**
  * A script that mostly waits takes no CPU time, and so keeps exact times: up to this much is not waited for, and a part
@@ -130,11 +131,13 @@ function runTurn(step: ProcessTurn, proc: ShellProcess): boolean {
 
 function canRun({ script, environment }: ProcessTurn, { wait }: ShellProcess): boolean {
   if (wait === undefined) return true;
+  const hasInput = (pipe?: Pipe) => pipe === undefined || pipe.text !== '' || !pipe.isOpen;
+  if (wait.for === 'socket' && wait.pipes.some((id) => hasInput(script.pipes.get(id)))) return true;
   if ('untilMs' in wait) return wait.untilMs <= environment.nowMs + toleranceMs;
   if (!('pipe' in wait)) return false;
   const pipe = script.pipes.get(wait.pipe);
   if (pipe === undefined) return true;
-  return wait.for === 'room' ? pipe.text.length < pieceBytes : pipe.text !== '' || !pipe.isOpen;
+  return wait.for === 'room' ? pipe.text.length < pieceBytes : hasInput(pipe);
 }
 
 /** Ends the program that could not go on. If it was the shell itself, that ends. */
@@ -143,6 +146,10 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   if (error === blocked || error === shellFailed) return;
   if (error === outOfMemory) {
     outcome.end = 'out-of-memory';
+    return;
+  }
+  if (error instanceof FileRefusal) {
+    failWrite(turn, error);
     return;
   }
   // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
@@ -158,6 +165,19 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   proc.frames.pop();
   proc.status = error === brokenPipe ? brokenPipeStatus : 1;
   proc.changes++;
+}
+
+/** Ends a program, or a command with a redirection, that may not write a file. */
+function failWrite(turn: ProcessTurn, refusal: FileRefusal): void {
+  const { proc } = turn;
+  const frame = proc.frames.at(-1);
+  if (frame?.kind !== 'restore') proc.frames.pop();
+  proc.status = 1;
+  try {
+    writeOutput(turn, `${refusal.textOf(frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh')}\n`, 'stderr');
+  } catch {
+    // Its standard error cannot be written either.
+  }
 }
 
 /** Says that something is more than Troupe simulates. */

@@ -1,16 +1,24 @@
 /** The subcommands of `agnhost`. */
 
 import type { Program } from '../../../programs/program.ts';
+import { connect } from './connect.ts';
 import { crdConversionWebhook } from './crd-conversion-webhook.ts';
 import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
 import { grpcHealthChecking } from './grpc-health-checking.ts';
 import { inClusterClient } from './in-cluster-client.ts';
 import { issuerDiscovery } from './issuer-discovery.ts';
+import { guestbook } from './guestbook.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
+import { mounttest } from './mounttest.ts';
+import { nonewprivs } from './nonewprivs.ts';
+import { netexec } from './netexec.ts';
+import { nettest } from './nettest.ts';
 import { pause } from './pause.ts';
+import { portForwardTester } from './port-forward-tester.ts';
 import { porter } from './porter.ts';
+import { serveHostname } from './serve-hostname.ts';
 import { testWebserver } from './test-webserver.ts';
 import { webhook } from './webhook.ts';
 
@@ -25,9 +33,17 @@ export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program
   ['inclusterclient', inClusterClient],
   ['liveness', liveness],
   ['logs-generator', logsGenerator],
+  ['mounttest', mounttest],
+  ['nonewprivs', nonewprivs],
   ['pause', pause],
   ['porter', porter],
   ['test-service-account-issuer-discovery', issuerDiscovery],
+  ['connect', connect],
+  ['guestbook', guestbook],
+  ['netexec', netexec],
+  ['nettest', nettest],
+  ['port-forward-tester', portForwardTester],
+  ['serve-hostname', serveHostname],
   ['test-webserver', testWebserver],
   ['webhook', webhook],
 ]);

@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, isDevice, openFile, readError, resolvePath, writeFile, readFile } from './file-access.ts';
+import { appendFile, isDevice, openFile, readError, readFile, resolvePath, writeFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,

@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, isDevice, openFile, readError, resolvePath, writeFile } from './file-access.ts';
+import { appendFile, isDevice, openFile, readError, readFile, resolvePath, writeFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,
@@ -244,6 +244,8 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
+  // The wait for a token comes before any effect, since the command then begins again.
+  for (const [i, { operator }] of redirections.entries()) if (/^0?<$/.test(operator)) readFile(turn, words[i] ?? '');
   const pipes: number[] = [];
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;

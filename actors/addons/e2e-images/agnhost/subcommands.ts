@@ -7,12 +7,14 @@ import { dnsServerList, dnsSuffix, etcHosts } from './dns-settings.ts';
 import { entrypointTester } from './entrypoint-tester.ts';
 import { grpcHealthChecking } from './grpc-health-checking.ts';
 import { guestbook } from './guestbook.ts';
+import { inClusterClient } from './in-cluster-client.ts';
+import { issuerDiscovery } from './issuer-discovery.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
 import { mounttest } from './mounttest.ts';
-import { nonewprivs } from './nonewprivs.ts';
 import { netexec } from './netexec.ts';
 import { nettest } from './nettest.ts';
+import { nonewprivs } from './nonewprivs.ts';
 import { pause } from './pause.ts';
 import { portForwardTester } from './port-forward-tester.ts';
 import { porter } from './porter.ts';
@@ -28,12 +30,14 @@ export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program
   ['entrypoint-tester', entrypointTester],
   ['etc-hosts', etcHosts],
   ['grpc-health-checking', grpcHealthChecking],
+  ['inclusterclient', inClusterClient],
   ['liveness', liveness],
   ['logs-generator', logsGenerator],
   ['mounttest', mounttest],
   ['nonewprivs', nonewprivs],
   ['pause', pause],
   ['porter', porter],
+  ['test-service-account-issuer-discovery', issuerDiscovery],
   ['connect', connect],
   ['guestbook', guestbook],
   ['netexec', netexec],

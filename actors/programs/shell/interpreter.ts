@@ -3,7 +3,7 @@
 import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
-import { appendFile, isDevice, openFile, readError, resolvePath, writeFile } from './file-access.ts';
+import { appendFile, isDevice, openFile, readError, readFile, resolvePath, writeFile } from './file-access.ts';
 import { callProgram } from './known-programs.ts';
 import {
   addPipe,
@@ -20,6 +20,7 @@ import {
 import { checkNesting } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { writeOutput } from './standard-streams.ts';
+import { afterConnecting, tcpDevice } from './tcp-device.ts';
 import { saveParameters, setParameters } from './variables.ts';
 import { matchesWildcards, unescapePattern } from './wildcards.ts';
 
@@ -243,12 +244,15 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
+  // The wait for a token comes before any effect, since the command then begins again.
+  for (const [i, { operator }] of redirections.entries()) if (/^0?<$/.test(operator)) readFile(turn, words[i] ?? '');
   const pipes: number[] = [];
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;
   finishCommand(turn, frame, { kind: 'restore', stdio: proc.stdio, pipes });
+  const port = words.find((word) => tcpDevice.test(word));
   for (const [i, { operator }] of redirections.entries()) {
-    const word = words[i] ?? '';
+    const word = words[i] === port ? '/dev/null' : (words[i] ?? '');
     if (/^[3-9]|<&/.test(operator)) continue;
     if (!operator.includes('<')) {
       const target = openTarget(turn, operator, word);
@@ -267,6 +271,10 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
     pipes.push(addPipe(script, file));
     proc.stdio = { ...proc.stdio, input: script.lastId };
   }
+  if (port !== undefined) {
+    proc.frames.push(scriptFrame(afterConnecting(turn, port, body)));
+    return;
+  }
   if (proc.frames.length > length) proc.frames.splice(length - 1, 1);
   // `exec` alone keeps its redirections.
   if (body.kind === 'run' && body.words.join() === 'exec' && pipes.length === 0) finish(proc, 0);
@@ -281,7 +289,7 @@ function openTarget(turn: ProcessTurn, operator: string, word: string): OutputTa
   if (path === '/dev/stderr' || path === '/proc/self/fd/2') return errors;
   if (path === '/dev/tty' || path === '/proc/1/fd/1') return 'stdout';
   if (path === '/proc/1/fd/2') return 'stderr';
-  if (path.startsWith('/dev/tcp/')) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
+  if (/^\/dev\/(tcp|udp)\//.test(path)) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
   if (isDevice(path)) return 'null';
   if (operator.endsWith('>>')) appendFile(turn, path, '');
   else writeFile(turn, path, '');

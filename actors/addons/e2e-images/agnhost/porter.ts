@@ -1,9 +1,9 @@
-/** `agnhost porter` answers each request or datagram with the text of its port's variable, such as `SERVE_PORT_80`. */
+/** `agnhost porter` answers each request with the text of the variable `SERVE_PORT_N` or `SERVE_TLS_PORT_N` of its port. */
 
 import { defineProgram } from '../../../programs/program.ts';
 import { readFlags } from '../go-flags.ts';
 
-export const porter = defineProgram<{ texts: Map<string, string>; isJson: boolean }>({
+export const porter = defineProgram<{ texts: Map<number, string>; isJson: boolean }>({
   initialState: () => ({ texts: new Map(), isJson: false }),
   onStart(process) {
     const flags = readFlags(process, { 'json-response': false });
@@ -12,17 +12,18 @@ export const porter = defineProgram<{ texts: Map<string, string>; isJson: boolea
     for (const [name, text] of Object.entries(process.env)) {
       const [, protocol, port] = /^SERVE_(?:(TCP|TLS|UDP|SCTP)_)?PORT_(\d+)$/.exec(name) ?? [];
       if (port === undefined) continue;
-      if (protocol === 'SCTP') process.notSimulated('SCTP in agnhost porter');
+      if (protocol === 'SCTP') process.notSimulated('SCTP');
+      else if (protocol === 'UDP') process.listen(Number(port), 'udp');
       else {
-        process.state.texts.set(protocol === 'UDP' ? `udp ${port}` : port, text);
-        process.listen(Number(port), protocol === 'UDP' ? 'udp' : 'http');
+        process.state.texts.set(Number(port), text);
+        process.listen(Number(port));
       }
     }
   },
-  onData: (process, socket) => process.send(socket, process.state.texts.get(`udp ${socket.port}`) ?? ''),
+  onData: (process, socket) => process.send(socket, process.env[`SERVE_UDP_PORT_${socket.port}`] ?? ''),
   onRequest(process, request) {
     const { texts, isJson } = process.state;
-    const text = texts.get(`${request.port}`) ?? '';
+    const text = texts.get(request.port) ?? '';
     const body = isJson ? JSON.stringify({ Method: request.method, Body: text }) : text;
     // Go tells the type by the first tag of the text.
     const isHtml =

@@ -2,13 +2,11 @@
 
 import { tokenIssuedKey } from '../../protocol/kubernetes/authorization/token-claims.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';
+import { accountFolder } from '../../protocol/messages/tokens.ts';
 import { clusterOf, controlPlaneGroup } from '../../protocol/subjects.ts';
 import type { BuiltInProcess } from './built-in-program.ts';
 
 type PodProcess = Pick<BuiltInProcess, 'actor' | 'input' | 'workload' | 'startedAt'>;
-
-/** The folder with a pod's `token`, `ca.crt` and `namespace`. */
-export const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** Returns the address of the API servers. */
 export function apiserverOf({ actor }: Pick<PodProcess, 'actor'>): string {

@@ -1,9 +1,9 @@
 /** `/statusz` and `/flagz` of kube-apiserver: what runs since when, and with which flags. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
+import { writeYaml } from '../../protocol/kubernetes/write-yaml.ts';
 import { serverVersion } from '../../protocol/rest/discovery/server-version.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
-import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
 import { readRanges } from '../../protocol/rest/negotiation.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 

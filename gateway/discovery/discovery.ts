@@ -1,12 +1,12 @@
 /** Discovery: the documents that tell clients which resources the API serves. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
+import { writeYaml } from '../../protocol/kubernetes/write-yaml.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ServedGroup, ServedVersion } from '../../protocol/rest/discovery/group-priority.ts';
 import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
 import { documentsOf } from '../../protocol/rest/discovery/unaggregated.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
-import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
 import { isPretty, readRanges } from '../../protocol/rest/negotiation.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 import { DocumentBytes } from '../http/document-bytes.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { writeYaml } from '../../protocol/rest/json/write-yaml.ts';
+import { writeYaml } from '../../protocol/kubernetes/write-yaml.ts';
 import { anyCharacter } from '../../protocol/testing/any-character.ts';
 import { parseYaml } from './yaml-text.ts';
 

@@ -39,6 +39,9 @@ export type TokenSign = Message<'token.sign', { claims?: Readonly<Record<string,
  */
 export type TokenSigned = Message<'token.signed', { key?: Readonly<Record<string, unknown>>; token?: string }>;
 
+/** The folder with a pod's `token`, `ca.crt` and `namespace`. */
+export const accountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
+
 /** The lifetime that admission gives to the token of every pod. */
 export const projectedSeconds = 3607;
 

@@ -2,9 +2,9 @@
 
 import { findBuiltInKind } from '../kubernetes/kinds/registry.ts';
 import { groupResource, type ResourceKind } from '../kubernetes/resources.ts';
+import { writeYaml } from '../kubernetes/write-yaml.ts';
 import type { Status } from '../objects.ts';
 import { type HttpRequest, type HttpResponse, protobufType } from './http.ts';
-import { writeYaml } from './json/write-yaml.ts';
 import { isMediaType, type MediaType, negotiate, negotiateStream } from './negotiation.ts';
 import { includeObjectOption, type Representation } from './representation.ts';
 import type { ResourceRequest } from './request-attributes.ts';

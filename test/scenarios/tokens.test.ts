@@ -62,3 +62,13 @@ test('by default it lasts for a year', () => {
   fault(cluster, 'skew', 'master-0', '--ahead', '2h');
   expect(refusedWithin(cluster, 3 * minutes)).toEqual([]);
 });
+
+test('programs are refused once their service account is gone', () => {
+  const cluster = startAgents(true);
+  cluster.create({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } });
+  const spec = { serviceAccountName: 'robot', containers: [{ name: 'agent', image: 'reading' }] };
+  cluster.create<Pod>({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'robot' }, spec });
+  cluster.until('it runs', () => cluster.readyPods().length === 3);
+  cluster.delete('serviceaccounts', 'robot');
+  expect(refusedWithin(cluster, 2 * minutes)).toEqual(['robot']);
+});

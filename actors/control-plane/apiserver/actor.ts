@@ -4,7 +4,7 @@ import { type Activity, defineActor } from '../../../protocol/actor.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { ObjectCreate } from '../../../protocol/messages/api.ts';
 import { popExpired } from '../../client-go/deadline-heap.ts';
-import { answerDirectly } from '../../network/direct-server.ts';
+import { answerDirectly } from '../../node/network/direct-server.ts';
 import { isToServer } from '../../node/network/packet.ts';
 import { bootstrap, bootstrapNote, handleBootstrapReply } from './bootstrap/bootstrap.ts';
 import {

@@ -8,7 +8,7 @@ import type { Service } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { recordEvent } from '../../client-go/event-recorder.ts';
 import { applyChanges, byIndex, byNamespace } from '../../client-go/store.ts';
-import { acceptDirectly } from '../../network/direct-server.ts';
+import { acceptDirectly } from '../network/direct-server.ts';
 import { listCgroups, setNodeGroups } from './control-groups.ts';
 import * as plugins from './devices/plugins.ts';
 import * as eviction from './eviction/eviction.ts';

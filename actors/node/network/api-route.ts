@@ -2,7 +2,7 @@
 
 import type { Packet } from '../../../protocol/messages/network.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
-import { kubeletPort } from '../../network/direct-server.ts';
+import { kubeletPort } from './direct-server.ts';
 import type { NetworkSelf } from './state.ts';
 
 /** Returns the address of the API server or kubelet that a packet goes to; undefined for any other packet. */

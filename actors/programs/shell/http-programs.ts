@@ -1,8 +1,8 @@
 /** `wget`, as BusyBox has it, and `curl`. */
 
 import { textBefore } from '../../../protocol/cut-text.ts';
+import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import { statusLine } from '../../network/http/http-text.ts';
-import { accountFolder } from '../pod-access.ts';
 import { targetOf } from '../workload/dependency.ts';
 import {
   type ClusterQuery,

@@ -16,7 +16,7 @@ import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { type ApiCall, apiCallOf } from '../../../../protocol/rest/api-calls.ts';
 import { bearerToken } from '../../../../protocol/rest/authentication/bearer-token.ts';
 import { impersonatedBy } from '../../../../protocol/rest/authentication/impersonation.ts';
-import { anonymousUser, reviewStatusOf } from '../../../../protocol/rest/authentication/token-result.ts';
+import { anonymousUser } from '../../../../protocol/rest/authentication/token-result.ts';
 import { customKindsOf } from '../../../../protocol/rest/discovery/custom-resources.ts';
 import { groupResources } from '../../../../protocol/rest/discovery/group-priority.ts';
 import { healthChecks, healthResponse } from '../../../../protocol/rest/discovery/health.ts';
@@ -132,15 +132,9 @@ export function responseOf(self: ApiServerSelf, request: HttpRequest, reply: Req
   if (kind === undefined) throw new StatusError(failure.noSuchResource());
   const { code, object, warnings = [] } = reply;
   const media = mediaTypeOf(info, kind, request, false);
-  const result = kind.kind === 'TokenReview' && 'spec' in object ? reviewToken(self, object) : object;
-  const value = toRepresentation(result, representationOf(info, kind, media), self.now());
+  const value = toRepresentation(object, representationOf(info, kind, media), self.now());
   const response = textResponse(code, value, media.format, isPretty(info.query, request));
   return withWarnings(response, [...deprecationsOf(kind), ...warnings]);
-}
-
-function reviewToken(self: ApiServerSelf, review: KubernetesObject): KubernetesObject {
-  const { token = '', audiences = [] } = (review as { spec?: { token?: string; audiences?: string[] } }).spec ?? {};
-  return { ...review, status: reviewStatusOf(verifyToken(self, token, audiences)) } as KubernetesObject;
 }
 
 /** Returns the response to a request that is refused. */

@@ -7,7 +7,7 @@ import { bearerToken } from '../../../../protocol/rest/authentication/bearer-tok
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
 import { StatusError } from '../../../../protocol/rest/status-error.ts';
 import { nodeOf } from '../../../../protocol/subjects.ts';
-import { kubeletPort } from '../../../network/direct-server.ts';
+import { kubeletPort } from '../../../node/network/direct-server.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { authenticate } from './http-requests.ts';
 

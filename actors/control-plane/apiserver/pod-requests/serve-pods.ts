@@ -16,14 +16,14 @@ import { type JwtClaims, signSimulated, simulatedKey } from '../../../../protoco
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
 import { errorStatusOf, StatusError } from '../../../../protocol/rest/status-error.ts';
 import { clusterOf, egressAddress } from '../../../../protocol/subjects.ts';
-import { acceptDirectly, answerDirectly } from '../../../network/direct-server.ts';
+import { acceptDirectly, answerDirectly } from '../../../node/network/direct-server.ts';
 import type { PodRequestNote } from '../events.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { callOf, httpRequestOf, NotSimulatedError, refusalOf, responseOf } from './http-requests.ts';
 import { isForKubelet, kubeletCheckOf, kubeletRefusalOf } from './kubelet-requests.ts';
 import { projectToken } from './tokens.ts';
 
-const signerDeadlineMs = 5000;
+const signerDeadlineMs = 30_000;
 
 /** Handles a packet of a client. */
 export function servePod(self: ApiServerSelf, question: PacketForward): void {

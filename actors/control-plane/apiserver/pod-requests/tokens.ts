@@ -13,7 +13,7 @@ import {
   readSecretClaims,
   secretIssuer,
 } from '../../../../protocol/rest/authentication/account-claims.ts';
-import { claimsIn, isSignedBy } from '../../../../protocol/rest/authentication/jwt.ts';
+import { claimsIn, isSignedBy, simulatedKey } from '../../../../protocol/rest/authentication/jwt.ts';
 import {
   boundObjectProblem,
   limitToAudiences,
@@ -79,7 +79,7 @@ export function verifyToken(
   const claims = claimsIn(token);
   const isStored = claims?.iss === secretIssuer;
   if (claims === undefined || (!isStored && claims.iss !== state.config['service-account-issuer'])) return undefined;
-  if (!isSignedBy(token, state.tokenKey ?? {})) return { error: 'invalid bearer token' };
+  if (!isSignedBy(token, state.tokenKey ?? simulatedKey)) return { error: 'invalid bearer token' };
   const seconds = context.now() / 1000;
   if (seconds > Number(claims.exp) + leewaySeconds) return { error: 'service account token has expired' };
   if (seconds < Number(claims.nbf) - leewaySeconds) return { error: 'service account token is not valid yet' };

@@ -10,7 +10,9 @@ import { groupKind } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { ObjectCreate, UserInfo } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
+import { reviewStatusOf } from '../../../../protocol/rest/authentication/token-result.ts';
 import { authorize, rulesFor } from '../authorization/authorize.ts';
+import { verifyToken } from '../pod-requests/tokens.ts';
 import { decodeRequestObject } from '../request/decode.ts';
 import { bodyOf, type InFlightRequest, type RequestEnd, refuseWith, replyWith } from '../request/in-flight-request.ts';
 import { isRefusal } from '../request/refusal.ts';
@@ -41,14 +43,14 @@ function answerReview(context: DecisionContext, request: InFlightRequest): Reque
 
 type ReviewHandler = (context: DecisionContext, request: InFlightRequest, review: AccessReview) => object | Status;
 
-/** The status of each kind of review. The gateway validates tokens, because it has the keys. */
+/** The status of each kind of review. The gateway reviews the tokens of its own clients again, since it also knows static ones. */
 const statusHandlers: Readonly<Record<string, ReviewHandler>> = {
   SelfSubjectAccessReview: (context, request, { spec = {} }) => accessStatus(context, requesterOf(request), spec),
   SubjectAccessReview: (context, _request, { spec = {} }) => accessStatus(context, subjectOf(spec), spec),
   LocalSubjectAccessReview: (context, _request, { spec = {} }) => accessStatus(context, subjectOf(spec), spec),
   SelfSubjectRulesReview: (context, request, review) => rulesStatus(context, requesterOf(request), review),
   SelfSubjectReview: (_context, request) => ({ userInfo: userFields(requesterOf(request)) }),
-  TokenReview: (_context, _request, review) => tokenStatus(review),
+  TokenReview: (context, _request, review) => tokenStatus(context, review),
 };
 
 function subjectOf({ user = '', groups = [] }: NonNullable<AccessReview['spec']>): UserInfo {
@@ -86,10 +88,10 @@ function resourceRule({ verbs, apiGroups, resources, resourceNames }: PolicyRule
   return { verbs, apiGroups, resources, ...(resourceNames !== undefined && { resourceNames }) };
 }
 
-function tokenStatus(review: KubernetesObject): object | Status {
-  const { token = '' } = (review as { spec?: { token?: string } }).spec ?? {};
+function tokenStatus(context: DecisionContext, review: KubernetesObject): object | Status {
+  const { token = '', audiences = [] } = (review as { spec?: { token?: string; audiences?: string[] } }).spec ?? {};
   if (token === '') return failure.badRequest('token is required for TokenReview in authentication');
-  return {};
+  return reviewStatusOf(verifyToken(context, token, audiences));
 }
 
 /** Returns the requesting user. A component of the cluster is identified by its address, and may do everything. */

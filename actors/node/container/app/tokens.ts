@@ -8,7 +8,7 @@ import { podOf } from '../../../../protocol/subjects.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type AppContainerSelf, addTask, type TokenNote } from './state.ts';
 
-const deadlineMs = 3000;
+const deadlineMs = 5000;
 /** The ms until a token is requested again that the API server has not given. */
 const retryMs = 10_000;
 
@@ -43,7 +43,7 @@ export function requestToken(self: AppContainerSelf, path: string): void {
   const { namespace, pod } = self.state.input;
   const { expirationSeconds = 0, audience = '' } = projectionAt(self, path) ?? {};
   const body = { namespace, pod, uid: podOf(self.address)?.split('.').at(-1) ?? '', expirationSeconds, audience };
-  const options = { note: { token: path }, deadlineMs, retries: 2, retryMs: 1000 };
+  const options = { note: { token: path }, deadlineMs, retries: 2, retryMs: 1500 };
   self.request<TokenProject>(apiserverOf({ actor: self }), 'token.project', body, options);
 }
 

@@ -9,6 +9,9 @@ import { writingVerbs } from './writing-verbs.ts';
 
 const verbs = new Map(Object.entries({ ...readingVerbs, ...writingVerbs }));
 
+/** The words of the command lines that run until they are stopped. */
+const endless = /^(proxy|port-forward|-w|--watch|--follow)$/;
+
 export const kubectl: ShellProgram = (run, args) => {
   let name = '';
   try {
@@ -28,7 +31,10 @@ export const kubectl: ShellProgram = (run, args) => {
         ? /^unknown (?:flag: |shorthand flag: .* in )(\S+)/.exec(error.message)?.[1]
         : undefined;
     if (error instanceof UnsimulatedUse || flag !== undefined) {
-      noteNotRun(run, ['kubectl', name, flag ?? (error as Error).message].filter((word) => word).join(' '), 'succeeds');
+      const what = ['kubectl', name, flag ?? (error as Error).message].filter((word) => word).join(' ');
+      noteNotRun(run, what, 'succeeds');
+      writeOutput(run, `Troupe does not simulate ${what} in a pod\n`, 'stderr');
+      if (args.some((arg) => endless.test(arg))) run.proc.wait = { for: 'ever' };
       run.status = 0;
     } else if (error instanceof CommandError) {
       writeOutput(run, formatError(error), 'stderr');

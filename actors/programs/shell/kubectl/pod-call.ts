@@ -31,7 +31,7 @@ import {
   userAgent,
   warningsIn,
 } from '../../../../protocol/kubernetes/kubectl/requests.ts';
-import { accountFolder } from '../../pod-access.ts';
+import { accountFolder } from '../../../../protocol/messages/tokens.ts';
 import { blocked, type CommandRun, memoOf, queryCluster, sleepFor, spend } from '../command-run.ts';
 import { listFiles, readFile } from '../file-access.ts';
 import { writeOutput } from '../standard-streams.ts';

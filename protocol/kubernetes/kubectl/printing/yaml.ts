@@ -1,6 +1,6 @@
 /** Writes objects as `kubectl get -o yaml` does: sorted keys, Go's quotes, and long texts folded after 80 characters. */
 
-import { type Filled, isFilled } from '../../../rest/json/write-yaml.ts';
+import { type Filled, isFilled } from '../../write-yaml.ts';
 
 const widthMax = 80;
 /** A longer key is written after a question mark. */

@@ -1,8 +1,8 @@
 /** The ports of servers that run in no pod: the API server and the kubelet. A node's network hands packets to them. */
 
-import type { Self } from '../../protocol/actor.ts';
-import type { PacketForward, Payload } from '../../protocol/messages/network.ts';
-import { answerTo, passPacket, replyTo } from '../node/network/packet.ts';
+import type { Self } from '../../../protocol/actor.ts';
+import type { PacketForward, Payload } from '../../../protocol/messages/network.ts';
+import { answerTo, passPacket, replyTo } from './packet.ts';
 
 export const kubeletPort = 10_250;
 

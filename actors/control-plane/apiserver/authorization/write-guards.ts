@@ -15,6 +15,7 @@ import { nodeRestriction } from '../admission/node-restriction.ts';
 import type { InFlightRequest } from '../request/in-flight-request.ts';
 import type { ApiServerState } from '../state.ts';
 import { authorize } from './authorize.ts';
+import { claimStatusRefusal } from './claim-status.ts';
 import { bindingRefusal, roleRefusal } from './escalation.ts';
 
 type CacheState = Pick<ApiServerState, 'caches'>;
@@ -41,6 +42,10 @@ export function writeRefusal(
       return bindingRefusal(state, user, object, old);
     case certificateRequestResource:
       return signerRefusal(state, user, request, object as CertificateSigningRequest, old);
+    case 'resourceclaims.resource.k8s.io': {
+      const verb = request.question.type === 'object.patch' ? 'patch' : 'update';
+      return old && claimStatusRefusal(state, { user, verb }, object, old);
+    }
     default:
       return undefined;
   }

@@ -18,7 +18,7 @@ export function refreshStatus(self: PodWorkerSelf): void {
   const now = toRfc3339(self.now());
   const status =
     input.rejection !== undefined && state.reports.size === 0
-      ? rejectedStatus(input.rejection, state.startTime)
+      ? rejectedStatus(pod, input.rejection, state.startTime)
       : composeStatus({
           pod,
           before: state.status,

@@ -1,7 +1,7 @@
 /** The conditions of `test`, `[` and `[[`. */
 
-import { noteNotRun, type ProcessTurn, type ShellProgram, setVariable } from './command-run.ts';
-import { isDirectory, noteMissingFile, readFile } from './file-access.ts';
+import { type ProcessTurn, type ShellProgram, setVariable } from './command-run.ts';
+import { testFile } from './file-access.ts';
 import { compilePattern, replaceMatches } from './regular-expressions.ts';
 import { checkNesting } from './script-limits.ts';
 import { failWithMessage, writeOutput } from './standard-streams.ts';
@@ -98,15 +98,5 @@ function evaluateUnary(turn: ProcessTurn, operator: string, operand: string): bo
   if (operator === '-n') return operand !== '';
   if (operator === '-v') return turn.proc.variables.has(operand);
   if (operator === '-t') return turn.environment.hasTty === true;
-  if (operand === '') return false;
-  const content = readFile(turn, operand);
-  const isFolder = content === undefined && isDirectory(turn, operand);
-  if (content === undefined && !isFolder) {
-    noteMissingFile(turn, operand);
-    return false;
-  }
-  if (operator === '-s') return content !== '';
-  if (operator === '-d' || operator === '-f') return isFolder === (operator === '-d');
-  if (!/[erwx]/.test(operator)) noteNotRun(turn, `test ${operator}`, 'fails');
-  return /[erwx]/.test(operator);
+  return testFile(turn, operator, operand);
 }

@@ -2,6 +2,7 @@
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { RunningExecutable } from '../built-in-program.ts';
+import type { SocketNews } from './netcat.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { restoreVariables } from './variables.ts';
@@ -44,6 +45,8 @@ export interface ShellProcess {
   /** By how much it has made its variables longer. */
   variableBytes: number;
   cwd: string;
+  /** The default is 022. */
+  umask?: number;
   status: number;
   stdio: Stdio;
   /** The pipes that end with it: the one that it reads, and the one that it writes. */
@@ -71,6 +74,7 @@ export interface ShellProcess {
 export type ProcessWait =
   | { readonly for: 'time' | 'child'; readonly untilMs: number }
   | { readonly for: 'input' | 'room'; readonly pipe: number }
+  | { readonly for: 'socket'; readonly pipes: readonly number[]; readonly untilMs: number }
   | { readonly for: 'answer' | 'ever' | 'spin'; readonly loop?: SkippedLoop };
 
 /** A loop whose rounds are not run, since they are all the same. */
@@ -152,6 +156,8 @@ export interface CallFrame {
   file: Pipe | undefined;
   readonly buffer: InputBuffer;
   answer: CommandAnswer | undefined;
+  /** What has happened to its sockets since its last call, if it has any. */
+  socketEvents?: SocketNews[];
   /** The executable of the image that it waits for. */
   executable?: RunningExecutable;
 }
@@ -252,6 +258,7 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   const child = makeProcess(++script.lastId, parent.pid, parent);
   child.frames.push(frame);
   child.isSubstitution = parent.isSubstitution;
+  if (parent.umask !== undefined) child.umask = parent.umask;
   child.options = isTested(parent) ? parent.options?.replace('e', '') : parent.options;
   child.unexported = parent.unexported && new Set(parent.unexported);
   child.functions = parent.functions;

@@ -5,6 +5,7 @@ import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { Invocation, RunningExecutable } from '../../../programs/built-in-program.ts';
 import { type Kernel, ownerOf } from './kernel.ts';
 import { dropCall } from './outgoing-calls.ts';
+import { closeSockets } from './sockets/socket-calls.ts';
 import { type AppContainerSelf, addTask, type Purpose } from './state.ts';
 
 /** Gives a container its image's entry point, and the default arguments if it has none, as the runtime does. */
@@ -77,5 +78,6 @@ export function removeExecutable(kernel: Kernel, { name, held }: RunningExecutab
     const request = state.held?.get(id);
     if (request !== undefined) process.sendResponse(request, 0, { kind: 'reset', reason: 'refused' });
   }
+  closeSockets(self, ({ program }) => program === name);
   process.updateMemory();
 }

@@ -1,5 +1,7 @@
 /** The shell as a program: it runs the container's command, probes, hooks, and the commands of `kubectl exec`. */
 
+import type { WithNote } from '../../../../protocol/message.ts';
+import type { PortsListed } from '../../../../protocol/messages/network.ts';
 import { defineBuiltIn } from '../../built-in-program.ts';
 import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
@@ -8,6 +10,7 @@ import * as execs from './exec.ts';
 import { wakeParent } from './executables.ts';
 import * as lives from './interactive-sessions.ts';
 import { scriptBytes } from './script-memory.ts';
+import { passNews } from './session-sockets.ts';
 import {
   type CommandSession,
   mainSessionNumber,
@@ -32,6 +35,12 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
     if (note.timedOut === undefined) continueSession(process, sessionOf(process, note));
     else execs.timeOutExec(process, note.timedOut, sessionOf(process, note));
   },
+  onConnection: (process, socket, note) => continueSession(process, passNews(process, note, { is: 'open', socket })),
+  onData: (process, socket, text, note) =>
+    continueSession(process, passNews(process, note, { is: 'data', socket, text })),
+  onClose: (process, socket, error, note) =>
+    continueSession(process, passNews(process, note, { is: 'close', socket, error })),
+  onPortRefused: (process, note) => continueSession(process, passNews(process, note, { is: 'in-use' })),
   onComputed: releaseSession,
   onSynced: (process, note) =>
     note.exec === undefined ? releaseSession(process, note) : execs.runExec(process, note.exec),
@@ -41,6 +50,11 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
       if (note.timedOut !== undefined) execs.replyCommandResult(process, note.timedOut, 137, '');
   },
   on: {
+    'ports.listed'(process, { body, note }: WithNote<PortsListed, ShellNote>) {
+      const session = sessionOf(process, note);
+      if (session) answerQuery(session.script, note.pid ?? 0, { isGood: true, tookMs: 0, addresses: body.ports });
+      continueSession(process, session);
+    },
     'signal.send': terminateCommand,
     'exec.run': lives.startExec,
     'input.typed': lives.handleInput,

@@ -70,6 +70,7 @@ describe('/proc', () => {
   test('shows the size of the node, not the limits of the container', () => {
     start('small', ['sleep infinity'], { resources: { limits: { cpu: '1', memory: '64Mi' } } });
     expect(run('small', 'nproc; grep MemTotal /proc/meminfo; cat /proc/1/oom_score_adj')).toBe('6\nMemTotal:        2097152 kB\n-997\n');
+    expect(run('small', 'grep -E "CapEff|Seccomp:" /proc/1/status')).toBe('CapEff:\t00000000a80425fb\nSeccomp:\t0\n');
     expect(run('small', 'free -m')).toMatch(/\nMem: +2048 +[1-9]/);
   });
 

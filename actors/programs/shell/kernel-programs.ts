@@ -72,7 +72,7 @@ const sysctl: ShellProgram = (run, args) => {
     if (value === undefined) {
       noteMissingFile(run, path);
       if (!letters.includes('e')) failWithMessage(run, `sysctl: error: '${name}' is an unknown key`);
-    } else if (given !== undefined && !isPrivileged(run))
+    } else if (given !== undefined && !run.environment.files.store.config.security?.isPrivileged)
       failWithMessage(run, `sysctl: error setting key '${name}': Read-only file system`);
     else {
       if (given !== undefined) noteNotRun(run, `sysctl -w ${name}`, 'succeeds');
@@ -105,7 +105,7 @@ const ip: ShellProgram = (run, args) => {
   const own = run.environment.ip ?? '';
   const is = (word: string, full: string) => word !== '' && full.startsWith(word);
   if (/^(a|add|d|del|delete|set|change|replace|flush)$/.test(verb)) {
-    if (hasCapability(run, 'NET_ADMIN')) noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
+    if (run.environment.files.user.capabilities.includes('NET_ADMIN')) noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
     else failWithMessage(run, 'ip: RTNETLINK answers: Operation not permitted', 2);
     return;
   }
@@ -144,10 +144,3 @@ export const kernelPrograms: Readonly<Record<string, ShellProgram>> = {
   ip,
   nproc: (run) => writeOutput(run, `${readValue(run, '/proc/cpuinfo').split('\n\n').length}\n`),
 };
-
-function isPrivileged(_run: CommandRun): boolean {
-  return false;
-}
-function hasCapability(_run: CommandRun, _name: string): boolean {
-  return false;
-}

@@ -4,6 +4,7 @@ import { ownField } from '../../../../protocol/copy-object.ts';
 import { cpuMaxText, memoryMaxText } from '../../../../protocol/kubernetes/cpu-shares.ts';
 import { sysctlPath } from '../../../../protocol/kubernetes/sysctl-name.ts';
 import type { NodeSize } from '../../../../protocol/messages/container.ts';
+import { containerUser } from '../../../programs/files/users.ts';
 import { commandOf } from '../../../programs/process-plan.ts';
 import { processorGroupOf } from '../processor-group.ts';
 import type { Kernel } from './kernel.ts';
@@ -77,12 +78,39 @@ const processFiles: Readonly<Record<string, KernelFile>> = {
       .map(([name, value]) => `${name}=${value}\0`)
       .join(''),
   oom_score_adj: ({ input }) => input.config.oomScoreAdj ?? 0,
-  status: (source) => [
-    `Name:\t${commandName(source)}\nState:\tS (sleeping)\nTgid:\t1\nPid:\t1\nPPid:\t0`,
-    `VmRSS:\t${inKilobytes(memoryBytes(source.kernel), 8)}`,
-    `Cpus_allowed_list:\t${coreList(source)}`,
-  ],
+  status: describeStatus,
 };
+
+/** The capabilities of Linux, in the order of their bits. */
+const capabilityNames = `CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE
+  NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT
+  SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP
+  MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE`.split(/\s+/);
+
+function describeStatus(source: Source): string[] {
+  const { config, workload } = source.input;
+  const { uid, gid, groups, capabilities, canEscalate } = containerUser(config, workload);
+  const { isPrivileged, seccomp = 'Unconfined' } = config.security ?? {};
+  const has = (name: string) => capabilities.includes(name) || (isPrivileged && uid === 0);
+  const mask = capabilityNames.reduce((sum, name, bit) => sum + (has(name) ? 2 ** bit : 0), 0);
+  const isFiltered = seccomp !== 'Unconfined' && !isPrivileged;
+  return Object.entries({
+    Name: commandName(source),
+    State: 'S (sleeping)',
+    Tgid: 1,
+    Pid: 1,
+    PPid: 0,
+    Uid: Array(4).fill(uid).join('\t'),
+    Gid: Array(4).fill(gid).join('\t'),
+    Groups: `${groups.toSorted((a, b) => a - b).join(' ')} `,
+    VmRSS: inKilobytes(memoryBytes(source.kernel), 8),
+    CapEff: mask.toString(16).padStart(16, '0'),
+    NoNewPrivs: canEscalate ? 0 : 1,
+    Seccomp: isFiltered ? 2 : 0,
+    Seccomp_filters: isFiltered ? 1 : 0,
+    Cpus_allowed_list: coreList(source),
+  }).map(([name, value]) => `${name}:\t${value}`);
+}
 
 const nodeFiles: Readonly<Record<string, KernelFile>> = {
   cpuinfo: ({ cores }) =>

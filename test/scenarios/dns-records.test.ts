@@ -20,7 +20,9 @@ describe.each(['built in', 'in pods'])('DNS %s', (place) => {
   cluster.create(webService({ clusterIP: 'None', ports }, { name: 'crew' }));
   cluster.create(webService({ type: 'ExternalName', externalName: 'api.example.com' }, { name: 'partner' }));
   const containers = [{ name: 'tools', image: 'example.com/tools:1' }];
-  cluster.create(idlePod({ name: 'tools', labels: { app: 'web' } }, { hostname: 'anna', subdomain: 'crew', containers }));
+  cluster.create(
+    idlePod({ name: 'tools', labels: { app: 'web' } }, { hostname: 'anna', subdomain: 'crew', containers }),
+  );
   cluster.until('the pods are ready', () => cluster.readyPods().length === cluster.pods().length);
   cluster.advance(20_000);
   const ip = cluster.get<Pod>('pods', 'tools').status?.podIP ?? '';

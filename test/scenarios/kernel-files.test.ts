@@ -34,7 +34,8 @@ describe('the cgroup of a container', () => {
     start('busy', ['while :; do :; done'], { resources: { limits: { cpu: '250m', memory: '100M' } } });
     cluster.advance(10_000);
     expect(run('busy', 'cd /sys/fs/cgroup; cat cpu.max cpu.weight memory.max')).toBe('25000 100000\n35\n99999744\n');
-    const [used = 0, , , periods = 0, throttled = 0] = run('busy', 'cat /sys/fs/cgroup/cpu.stat').match(/\d+/g)?.map(Number) ?? [];
+    const [used = 0, , , periods = 0, throttled = 0] =
+      run('busy', 'cat /sys/fs/cgroup/cpu.stat').match(/\d+/g)?.map(Number) ?? [];
     expect(periods).toBeGreaterThan(90);
     expect(throttled / periods).toBeGreaterThan(0.9);
     expect(used / periods / 25_000).toBeCloseTo(1, 1);
@@ -46,10 +47,13 @@ describe('the cgroup of a container', () => {
       volumeMounts: [{ name: 'node', mountPath: '/node' }],
       resizePolicy: [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }],
     };
-    const resources = (cpu: string, memory: string) => ({ resources: { requests: { cpu, memory }, limits: { cpu, memory } } });
+    const resources = (cpu: string, memory: string) => ({
+      resources: { requests: { cpu, memory }, limits: { cpu, memory } },
+    });
     start('shared', ['sleep infinity'], change, { volumes, ...resources('1', '64Mi') });
     const uid = cluster.get<Pod>('pods', 'shared').metadata.uid?.replaceAll('-', '_');
-    const read = (file: string) => run('shared', `cat /sys/fs/cgroup/${file} /node/kubepods.slice/*${uid}.slice/${file}`);
+    const read = (file: string) =>
+      run('shared', `cat /sys/fs/cgroup/${file} /node/kubepods.slice/*${uid}.slice/${file}`);
     const restarts = () => statusOf('shared')?.containerStatuses?.[0]?.restartCount;
     resize('shared', resources('2', '64Mi'));
     expect([read('cpu.max'), restarts()]).toEqual(['200000 100000\n200000 100000\n', 0]);
@@ -69,7 +73,9 @@ describe('the cgroup of a container', () => {
 describe('/proc', () => {
   test('shows the size of the node, not the limits of the container', () => {
     start('small', ['sleep infinity'], { resources: { limits: { cpu: '1', memory: '64Mi' } } });
-    expect(run('small', 'nproc; grep MemTotal /proc/meminfo; cat /proc/1/oom_score_adj')).toBe('6\nMemTotal:        2097152 kB\n-997\n');
+    expect(run('small', 'nproc; grep MemTotal /proc/meminfo; cat /proc/1/oom_score_adj')).toBe(
+      '6\nMemTotal:        2097152 kB\n-997\n',
+    );
     expect(run('small', 'grep -E "CapEff|Seccomp:" /proc/1/status')).toBe('CapEff:\t00000000a80425fb\nSeccomp:\t0\n');
     expect(run('small', 'free -m')).toMatch(/\nMem: +2048 +[1-9]/);
   });
@@ -77,7 +83,10 @@ describe('/proc', () => {
   test('has the sysctls of the pod, which only a privileged container can change', () => {
     const sysctls = [{ name: 'net/core/somaxconn', value: '1024' }];
     start('tuned', ['sleep infinity'], {}, { securityContext: { sysctls } });
-    expect(run('tuned', 'sysctl net.core.somaxconn; sysctl -n net.ipv4.tcp_keepalive_time')).toBe('net.core.somaxconn = 1024\n7200\n');
+    expect(run('tuned', 'sysctl net.core.somaxconn; sysctl -n net.ipv4.tcp_keepalive_time')).toBe(
+      'net.core.somaxconn = 1024\n7200\n',
+    );
+    expect(run('tuned', 'sysctl -a | grep core')).toBe('net.core.somaxconn = 1024\n');
     const change = 'sysctl -w vm.max_map_count=262144 && ip link add d0 type dummy; echo $?';
     expect(run('tuned', change)).toBe("sysctl: error setting key 'vm.max_map_count': Read-only file system\n1\n");
     expect(run('tuned', 'ip link add d0 type dummy')).toContain('Operation not permitted');
@@ -89,7 +98,12 @@ describe('/proc', () => {
   test('has no unsafe sysctl that the kubelet does not allow', () => {
     start('unsafe', ['true'], {}, { securityContext: { sysctls: [{ name: 'kernel.msgmax', value: '1' }] } });
     const message = 'Pod was rejected: forbidden sysctl: "kernel.msgmax" not allowlisted';
-    expect(statusOf('unsafe')).toMatchObject({ phase: 'Failed', reason: 'SysctlForbidden', message, observedGeneration: 1 });
+    expect(statusOf('unsafe')).toMatchObject({
+      phase: 'Failed',
+      reason: 'SysctlForbidden',
+      message,
+      observedGeneration: 1,
+    });
   });
 });
 
@@ -101,8 +115,12 @@ describe('a termination message', () => {
   };
 
   test('is the end of its file, within the share of its container', () => {
-    const change = { terminationMessagePath: '/dev/why', securityContext: { runAsUser: 1000, readOnlyRootFilesystem: true } };
-    const [short, none, long = ''] = messages('file', ['printf gone >/dev/why', 'echo no; exit 1', 'seq 2000 >/dev/why', 'true'], change) ?? [];
+    const change = {
+      terminationMessagePath: '/dev/why',
+      securityContext: { runAsUser: 1000, readOnlyRootFilesystem: true },
+    };
+    const [short, none, long = ''] =
+      messages('file', ['printf gone >/dev/why', 'echo no; exit 1', 'seq 2000 >/dev/why', 'true'], change) ?? [];
     expect([short, none]).toEqual(['gone', undefined]);
     // The last 4,096 bytes, cut to a quarter of 12 KiB.
     expect([long.slice(0, 6), long.length]).toEqual(['\n1182\n', 3072]);

@@ -65,7 +65,9 @@ const uptime: ShellProgram = (run) => {
 
 const sysctl: ShellProgram = (run, args) => {
   const letters = lettersOf(args);
-  for (const operand of operands(args)) {
+  const paths = letters.includes('a') ? run.environment.files.store.keys('/proc/sys') : [];
+  const all = paths.flatMap((path) => (path.startsWith('/proc/sys/') ? path.slice('/proc/sys/'.length) : []));
+  for (const operand of [...all.sort(), ...operands(args)]) {
     const [key = '', given] = operand.split('=', 2);
     const [name, path] = [dottedSysctl(key), sysctlPath(key)];
     const value = given ?? readFile(run, path)?.slice(0, -1);
@@ -105,7 +107,8 @@ const ip: ShellProgram = (run, args) => {
   const own = run.environment.ip ?? '';
   const is = (word: string, full: string) => word !== '' && full.startsWith(word);
   if (/^(a|add|d|del|delete|set|change|replace|flush)$/.test(verb)) {
-    if (run.environment.files.user.capabilities.includes('NET_ADMIN')) noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
+    if (run.environment.files.user.capabilities.includes('NET_ADMIN'))
+      noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
     else failWithMessage(run, 'ip: RTNETLINK answers: Operation not permitted', 2);
     return;
   }

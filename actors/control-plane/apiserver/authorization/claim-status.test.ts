@@ -16,10 +16,20 @@ it('lets a driver report its own devices on its own node, and allocate none', ()
   ];
   world.create('clusterroles.rbac.authorization.k8s.io', { apiVersion, kind: 'ClusterRole', metadata, rules });
   const binding = { roleRef: { kind: 'ClusterRole', name: 'driver' }, subjects: [{ kind: 'User', name }] };
-  world.create('clusterrolebindings.rbac.authorization.k8s.io', { apiVersion, kind: 'ClusterRoleBinding', metadata, ...binding });
+  world.create('clusterrolebindings.rbac.authorization.k8s.io', {
+    apiVersion,
+    kind: 'ClusterRoleBinding',
+    metadata,
+    ...binding,
+  });
   const resource = 'resourceclaims.resource.k8s.io';
   const spec = { devices: { requests: [{ name: 'gpu', exactly: { deviceClassName: driver } }] } };
-  world.create(resource, { apiVersion: 'resource.k8s.io/v1', kind: 'ResourceClaim', metadata: { name: 'a', namespace: 'default' }, spec });
+  world.create(resource, {
+    apiVersion: 'resource.k8s.io/v1',
+    kind: 'ResourceClaim',
+    metadata: { name: 'a', namespace: 'default' },
+    spec,
+  });
   world.engine.runFor(1_000);
   const device = { driver, pool: 'p', device: 'd' };
   const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['node-1'] }] }];
@@ -28,8 +38,12 @@ it('lets a driver report its own devices on its own node, and allocate none', ()
     ...{ resource, namespace: 'default', name: 'a', subresource: 'status', patchType: 'merge', patch: { status } },
     ...(node && { user: { name, extra: { 'authentication.kubernetes.io/node-name': [node] } } }),
   });
-  expect(world.expectRefusal('object.patch', patch({ allocation }, 'node-1')).message).toContain('"resourceclaims/binding"');
+  expect(world.expectRefusal('object.patch', patch({ allocation }, 'node-1')).message).toContain(
+    '"resourceclaims/binding"',
+  );
   world.expectSuccess('object.patch', patch({ allocation }));
-  expect(world.expectRefusal('object.patch', patch({ devices: [device] }, 'node-2')).message).toContain('cannot arbitrary-node:patch');
+  expect(world.expectRefusal('object.patch', patch({ devices: [device] }, 'node-2')).message).toContain(
+    'cannot arbitrary-node:patch',
+  );
   world.expectSuccess('object.patch', patch({ devices: [device] }, 'node-1'));
 });

@@ -23,8 +23,19 @@ export function claimStatusRefusal(
   const [now, before] = [claim.status ?? {}, old.status ?? {}];
   const errors: FieldError[] = [];
   /** One of the verbs is enough. */
-  const require = (path: string, need: string, verbs: string[], target: Pick<ResourceAttributes, 'subresource' | 'namespace' | 'name'>) => {
-    const asked = verbs.map((one) => ({ user, verb: one, group: 'resource.k8s.io', resource: 'resourceclaims', ...target }));
+  const require = (
+    path: string,
+    need: string,
+    verbs: string[],
+    target: Pick<ResourceAttributes, 'subresource' | 'namespace' | 'name'>,
+  ) => {
+    const asked = verbs.map((one) => ({
+      user,
+      verb: one,
+      group: 'resource.k8s.io',
+      resource: 'resourceclaims',
+      ...target,
+    }));
     if (asked[0] === undefined || asked.some((one) => authorize(state, one).decision === 'allow')) return;
     errors.push(forbidden(path, `changing ${need} permission: ${forbiddenStatus(asked[0], '').message}`));
   };
@@ -34,11 +45,14 @@ export function claimStatusRefusal(
   }
   const { name, namespace = '' } = claim.metadata;
   const verbs = [...(isOnNodeOf(user, now) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`];
-  const drivers = now.allocation ? [...(now.devices ?? []), ...(before.devices ?? [])].map(({ driver = '' }) => driver) : [];
+  const drivers = now.allocation
+    ? [...(now.devices ?? []), ...(before.devices ?? [])].map(({ driver = '' }) => driver)
+    : [];
   for (const driver of new Set(drivers.sort())) {
     const [own, earlier] = [now, before].map(({ devices = [] }) => devices.filter((one) => one.driver === driver));
     const need = `status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(' ')}]"`;
-    if (!deepEqual(own, earlier)) require('status.devices', need, verbs, { subresource: 'driver', namespace, name: driver });
+    if (!deepEqual(own, earlier))
+      require('status.devices', need, verbs, { subresource: 'driver', namespace, name: driver });
   }
   return errors.length === 0 ? undefined : failure.invalid('ResourceClaim.resource.k8s.io', name, errors);
 }

@@ -8,8 +8,9 @@ import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.t
 import { StatusError } from '../../../../protocol/rest/status-error.ts';
 import { nodeOf } from '../../../../protocol/subjects.ts';
 import { kubeletPort } from '../../../network/direct-server.ts';
+import { authorize } from '../authorization/authorize.ts';
 import type { ApiServerSelf } from '../state.ts';
-import { authenticate } from './http-requests.ts';
+import { authenticate, NotSimulatedError } from './http-requests.ts';
 
 /** The subresources of a node by the first part of a path. All other paths are `proxy`. */
 const subresources = new Map(
@@ -31,9 +32,19 @@ export function isForKubelet({ dst }: Packet): boolean {
 export function kubeletCheckOf(self: ApiServerSelf, { from }: PacketForward, request: HttpRequest): ApiCall {
   if (bearerToken(request) === undefined) throw new StatusError(failure.unauthorized());
   const { user } = authenticate(self, request);
-  const subresource = subresources.get(request.url.split(/[/?]/)[1] ?? '') ?? 'proxy';
+  const own = subresources.get(request.url.split(/[/?]/)[1] ?? '') ?? 'proxy';
   const verb = request.method === 'POST' ? 'create' : 'get';
-  return { type: 'access.check', body: { user, verb, resource: 'nodes', name: nodeOf(from), subresource } };
+  const target = { user, verb, resource: 'nodes', name: nodeOf(from) ?? '' };
+  // These pages are also open to those who may use `nodes/proxy`.
+  const proxy = /^(pods|healthz|configz)$/.test(own) && { ...target, group: '', namespace: '', subresource: 'proxy' };
+  const subresource = proxy && authorize(self.state, proxy).decision === 'allow' ? 'proxy' : own;
+  return { type: 'access.check', body: { ...target, subresource } };
+}
+
+/** Returns the response to an allowed request. @throws NotSimulatedError for all pages but `/healthz` */
+export function kubeletResponseOf({ url }: HttpRequest): HttpResponse {
+  if (url !== '/healthz') throw new NotSimulatedError('the API of the kubelet');
+  return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: 'ok' };
 }
 
 /** Returns a refusal as plain text. */

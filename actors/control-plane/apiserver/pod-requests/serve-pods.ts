@@ -20,7 +20,7 @@ import { acceptDirectly, answerDirectly } from '../../../network/direct-server.t
 import type { PodRequestNote } from '../events.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { callOf, httpRequestOf, NotSimulatedError, refusalOf, responseOf } from './http-requests.ts';
-import { isForKubelet, kubeletCheckOf, kubeletRefusalOf } from './kubelet-requests.ts';
+import { isForKubelet, kubeletCheckOf, kubeletRefusalOf, kubeletResponseOf } from './kubelet-requests.ts';
 import { projectToken } from './tokens.ts';
 
 const signerDeadlineMs = 5000;
@@ -91,8 +91,11 @@ function handleReply(self: ApiServerSelf, question: PacketForward, event: Messag
 
 function succeed(self: ApiServerSelf, question: PacketForward, reply: RequestSucceeded['body']): void {
   attempt(self, question, (request) => {
-    if (isForKubelet(question.body)) throw new NotSimulatedError('the API of the kubelet');
-    respond(self, question, responseOf(self, request, reply));
+    respond(
+      self,
+      question,
+      isForKubelet(question.body) ? kubeletResponseOf(request) : responseOf(self, request, reply),
+    );
   });
 }
 

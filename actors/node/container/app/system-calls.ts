@@ -273,7 +273,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return containerUser(this.input.config, this.input.workload);
   }
   readFile(path: string) {
-    return this.fileSystem().read(path);
+    const text = this.fileSystem().read(path);
+    if (text === undefined && /^\/(proc|sys)\//.test(path)) this.notSimulated(`the file ${path}`);
+    return text;
   }
   awaitsFile(path: string) {
     return awaitsToken(this.self, path);

@@ -82,7 +82,11 @@ export function composeStatus(facts: StatusFacts): PodStatus {
 }
 
 /** Returns the status of a pod that was not admitted. It has no container statuses. */
-export function rejectedStatus({ metadata: { generation } }: Pod, end: TerminationStatus, startTime: string): PodStatus {
+export function rejectedStatus(
+  { metadata: { generation } }: Pod,
+  end: TerminationStatus,
+  startTime: string,
+): PodStatus {
   const observed = generation === undefined ? {} : { observedGeneration: generation };
   return { phase: 'Failed', reason: end.reason, message: `Pod was rejected: ${end.message}`, startTime, ...observed };
 }

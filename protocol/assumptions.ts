@@ -18,6 +18,7 @@ export const assumptionNames = [
   'commands',
   'probes',
   'ports',
+  'pages',
   'memory',
   'api-connections',
   'grpc',

@@ -107,6 +107,10 @@ export type IngressControllerName = (typeof ingressControllers)[number];
 export const meshProxies = ['linkerd'] as const;
 export type MeshProxyName = (typeof meshProxies)[number];
 
+/** The official images of which more than ports and sizes is known. */
+export const stockServerNames = ['nginx', 'httpd', 'redis', 'postgres', 'mysql', 'mariadb'] as const;
+export type StockServerName = (typeof stockServerNames)[number];
+
 /** How an ingress controller or a mesh proxy gets its routes from the API, and when it loses them. */
 export interface ProxyRouting {
   /** It lists all objects at this interval, and watches none. The default is 3,000 ms for Skipper; the others watch. */
@@ -221,6 +225,8 @@ export interface ContainerProgram {
   /** It is a proxy between Services: it passes each request on to the pods of the Service that its Host header names. */
   meshProxy?: MeshProxyName;
   routing?: ProxyRouting;
+  /** It is this official image, with its ports, its pages and its need for a password, unless the pod configures it. */
+  stock?: StockServerName;
   /** It is a DNS server of the cluster, as CoreDNS: it answers by its Corefile and by what it reads from the API. */
   dnsServer?: DnsServerProgram;
   /** It is the DNS cache of its node, as NodeLocal DNSCache. */

@@ -232,6 +232,11 @@ export const programSchema = object('What the program in an image does; everythi
     description: 'It passes requests on to the Service that their Host header names, as this proxy does.',
   },
   routing,
+  stock: {
+    type: 'string',
+    enum: stockServerNames,
+    description: 'Keeps the ports, pages and checks of this official image, when you describe that image yourself.',
+  },
   dnsServer: object('It is a DNS server of the cluster, like CoreDNS.', {
     cpuMsPerQuery: amount('CPU time of a query; 0.056 by default.'),
     forwardLatencyMs: amount('The latency of the upstream servers for names outside the cluster; 10 by default.'),

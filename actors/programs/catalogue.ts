@@ -81,16 +81,16 @@ const postgresCommands = [
 const mysqlCommands = [reply('admin ping', 'mysqld is alive')];
 
 const databases: readonly RegistryImage[] = [
-  server('redis', 'a key-value store', [6379], { commands: redisCommands }),
+  server('redis', 'a key-value store', [6379], { stock: 'redis', commands: redisCommands }),
   server('valkey/valkey', 'a key-value store', [6379], { commands: redisCommands }),
-  server('postgres', 'a database', [5432], { memoryBytes: 50 * mega, startupMs: 2000, commands: postgresCommands }),
+  server('postgres', 'a database', [5432], { stock: 'postgres', memoryBytes: 50 * mega, startupMs: 2000, commands: postgresCommands }),
   server('ghcr.io/cloudnative-pg/postgresql', 'a database, as CloudNativePG runs it', [5432, 9187, 8000], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
     commands: postgresCommands,
   }),
-  server('mysql', 'a database', [3306], { startupMs: 10_000, memoryBytes: 400 * mega, commands: mysqlCommands }),
-  server('mariadb', 'a database', [3306], { memoryBytes: 100 * mega, startupMs: 4000, commands: mysqlCommands }),
+  server('mysql', 'a database', [3306], { stock: 'mysql', startupMs: 10_000, memoryBytes: 400 * mega, commands: mysqlCommands }),
+  server('mariadb', 'a database', [3306], { stock: 'mariadb', memoryBytes: 100 * mega, startupMs: 4000, commands: mysqlCommands }),
   server('mongo', 'a document database', [27_017], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
@@ -135,9 +135,12 @@ const messaging: readonly RegistryImage[] = [
   }),
 ];
 
+/** The index page of a web server's image. It is served as the page about the request, which shows the pod that has answered. */
+export const stockPage = '<h1>It works!</h1>\n';
+
 const web: readonly RegistryImage[] = [
-  server('nginx', 'a web server', [80], { commands: [reply('nginx -v', 'nginx version: nginx/1.29.0')] }),
-  server('httpd', 'a web server', [80]),
+  server('nginx', 'a web server', [80], { stock: 'nginx', files: { '/usr/share/nginx/html/index.html': stockPage }, commands: [reply('nginx -v', 'nginx version: nginx/1.29.0')] }),
+  server('httpd', 'a web server', [80], { stock: 'httpd', files: { '/usr/local/apache2/htdocs/index.html': stockPage } }),
   server('caddy', 'a web server', [80]),
   server('haproxy', 'a load balancer, which needs a configuration', []),
   ingressController('traefik', 'traefik', [80], 1000),
@@ -158,7 +161,6 @@ const web: readonly RegistryImage[] = [
     ],
   }),
   server('hashicorp/http-echo', 'answers a fixed text', [5678]),
-  server('registry.k8s.io/e2e-test-images/nginx', 'a web server', [80]),
   { image: 'registry.k8s.io/pause', about: 'holds the namespaces of a pod', sizeBytes: 320_000 },
   {
     image: 'gcr.io/google-containers/pause',

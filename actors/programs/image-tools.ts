@@ -3,7 +3,6 @@
 import { parseReference } from '../../protocol/image-reference.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import { originalRepository } from './mirrors.ts';
-import { volumePathOf } from './volume-paths.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 
@@ -77,7 +76,7 @@ function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?
   if (repository === 'docker.io/curlimages/curl') return { lacks: (name) => /^(bash|jq|dig|apt-get)$/.test(name) };
   if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
   const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
-  if (tag.includes('alpine')) return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
+  if (/alpine|e2e-test-images/.test(image)) return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
   if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
   return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
 }
@@ -104,7 +103,9 @@ export function lacksProgram(container: Container, name: string, hasFile: (path:
   const isSystem = at < 0 || programFolders.includes(name.slice(0, at));
   if (isSystem ? !contents.lacks(name.slice(at + 1)) : !contents.isWhole || /^\/(usr|etc|lib)/.test(name)) return false;
   const paths = at < 0 ? programFolders.map((folder) => `${folder}/${name}`) : [name];
-  return !paths.some((path) => hasFile(path) || volumePathOf(container.config, path) !== undefined);
+  const { volumes, imageVolumes } = container.config;
+  const folders = Object.keys({ ...volumes, ...imageVolumes }).map((folder) => folder.replace(/\/?$/, '/'));
+  return !paths.some((path) => hasFile(path) || folders.some((folder) => `${path}/`.startsWith(folder)));
 }
 
 /** Returns whether the folders of `PATH` are the usual ones, so that nothing else can be found there. */

@@ -11,6 +11,9 @@ const byPath = new Map(references.flatMap((one) => (one.path.includes('/') ? [[o
 /** Registries, and folders of registries, in which a single name is that of an official image of Docker Hub. */
 const hubMirror = /^(mirror\.gcr\.io|(.*\.)?docker\.io|docker-?hub([-.].*)?)$/;
 
+/** The images that Kubernetes's e2e tests build from an official one, without a change. */
+const rebuiltImage = /\/e2e-test-images\/(busybox|nginx|httpd|perl)$/;
+
 /** Bitnami's builds of stores, by the images that they behave like. Its web servers have other ports. */
 const bitnamiPaths: ReadonlyMap<string, string> = new Map([
   ...['redis', 'mysql', 'mariadb', 'memcached', 'rabbitmq', 'nats', 'zookeeper', 'influxdb'].map(
@@ -33,7 +36,7 @@ export function originalRepository(image: string): string {
   const own = repositoryOf(reference);
   if (repositories.has(own)) return own;
   const parts = own.split('/');
-  const isOfficial = hubMirror.test(parts.at(-2) ?? '');
+  const isOfficial = hubMirror.test(parts.at(-2) ?? '') || rebuiltImage.test(own);
   const paths = isOfficial ? [`library/${parts.at(-1)}`] : parts.map((_, i) => parts.slice(i + 1).join('/'));
   return paths.map((path) => byPath.get(path)).find(Boolean) ?? own;
 }

@@ -4,6 +4,7 @@ import type { CommandReply, ContainerProgram } from '../../protocol/container-pr
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { isFile } from './shell/known-programs.ts';
 import { parseSeconds } from './shell/process-programs.ts';
+import { stockServerOf } from './stock-servers.ts';
 import { type DependencyTarget, targetOf } from './workload/dependency.ts';
 
 /** What a process will do if nothing happens to it. */
@@ -63,14 +64,16 @@ export function planCommand(image: ContainerProgram, argv: readonly string[]): P
  */
 export function planProcess(config: ContainerConfig, image: ContainerProgram, servesFromMs?: number): ProcessPlan {
   if (servesFromMs === undefined) return planServer(config, programOf(config, image), 0);
-  return { ...planServer(config, image, servesFromMs), servesFromMs };
+  // The image of an operating system has no server. A container with ports has installed one, or runs BusyBox's.
+  const isInstalled = config.ports.length > 0 && image.startupMs === 0 && shellImage.test(config.image);
+  return { ...planServer(config, isInstalled ? {} : image, servesFromMs), servesFromMs };
 }
 
 /** Returns the program that runs without a command. The container's settings override those of its image. */
 export function programOf({ workload }: ContainerConfig, image: ContainerProgram): ContainerProgram {
   if (workload === undefined) return image;
   // The end is taken only from the container's settings. Otherwise a shell's image would end at once.
-  const { exitAfterMs, exitCode, taskMs, taskCpuMs, applies, ...lasting } = image;
+  const { exitAfterMs, exitCode, taskMs, taskCpuMs, applies, stock, ...lasting } = image;
   return { ...lasting, ...workload };
 }
 
@@ -100,7 +103,7 @@ export function commandOf({ command, args, workload, image, stdin }: ContainerCo
     return [/busybox|alpine/.test(image) ? 'sh' : 'bash'];
   // Arguments alone go to the image's entry point. Many entry points run them if they are a command.
   const [name = ''] = args ?? [];
-  return isFile(name) && (shellImage.test(image) || !subcommands.has(name)) ? args : undefined;
+  return name !== '' && (shellImage.test(image) || (isFile(name) && !subcommands.has(name))) ? args : undefined;
 }
 
 /** Words that are more often subcommands of a program than commands: `troupe cluster join`, `go test`. */
@@ -137,8 +140,10 @@ function planServer(config: ContainerConfig, workload: ContainerProgram, fromMs:
   };
 }
 
-function declaredPorts({ ports }: ContainerConfig, { defaultPorts = [] }: ContainerProgram): readonly number[] {
-  return ports.length === 0 ? defaultPorts : ports.map(({ containerPort }) => containerPort);
+function declaredPorts(config: ContainerConfig, workload: ContainerProgram): readonly number[] {
+  const { ports } = config;
+  const { defaultPorts = [] } = workload;
+  return ports.length === 0 || stockServerOf(config, workload) ? defaultPorts : ports.map(({ containerPort }) => containerPort);
 }
 
 /** The fields that say nothing about how long a program runs. */

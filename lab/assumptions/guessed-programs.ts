@@ -6,6 +6,8 @@ import { findEntry } from '../../actors/outside/registry/catalogue.ts';
 import { defaultMemoryBytes } from '../../actors/programs/process-plan.ts';
 import { findExecutable } from '../../actors/programs/shell/image-executables.ts';
 import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
+import { runtimeBytes } from '../../actors/programs/start-errors.ts';
+import { findStockServer } from '../../actors/programs/stock-servers.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { ClientChoice } from '../../protocol/client-settings.ts';
 import { programAnnotation } from '../../protocol/container-program.ts';
@@ -18,7 +20,8 @@ import type { ServiceIndex } from './service-index.ts';
 
 /** Returns what is assumed about the programs of all containers. */
 export function findGuesses({ containers }: Inventory, services: ServiceIndex): Omission[] {
-  const checks = [guessImage, guessTask, guessProbes, guessMemory, findGrpcCalls];
+  const targets = targetPortsOf(services);
+  const checks = [guessImage, guessTask, (one: InventoryContainer) => guessProbes(one, targets.get(one)), guessMemory, findGrpcCalls];
   return [
     ...containers.filter((one) => !runsExecutables(one)).flatMap((one) => checks.flatMap((check) => check(one))),
     ...findClosedPorts(services),
@@ -54,15 +57,35 @@ function guessTask({ owner, container, program, describedBy, isTask }: Inventory
   return [{ name: 'tasks', subject: container.name, owner }];
 }
 
+/** Returns the ports that Services target, by the containers behind them. */
+function targetPortsOf(services: ServiceIndex): Map<InventoryContainer, unknown[]> {
+  const targets = new Map<InventoryContainer, unknown[]>();
+  for (const service of services.all) {
+    const ports = (service.spec.ports ?? []).map(({ port, targetPort = port }) => targetPort);
+    for (const one of services.containersBehind(service)) targets.set(one, [...(targets.get(one) ?? []), ...ports]);
+  }
+  return targets;
+}
+
+/** Returns whether a container runs a server of which the ports and the pages are known. */
+function isStock({ container, program }: Pick<InventoryContainer, 'container' | 'program'>): boolean {
+  const { image = '', env = [], volumeMounts = [] } = container;
+  const [variables, mountPaths] = [env.map(({ name }) => name), volumeMounts.map(({ mountPath }) => mountPath)];
+  return findStockServer(program, { ...container, image, variables, mountPaths }) !== undefined;
+}
+
 /** Finds probes that pass here only because the simulated program adapts to them, or fail because it cannot. */
-function guessProbes({ owner, container, program, describedBy }: InventoryContainer): Omission[] {
+function guessProbes({ owner, container, program, describedBy }: InventoryContainer, targets: readonly unknown[] = []): Omission[] {
   const { startupProbe, readinessProbe, livenessProbe, ports = [], image = '' } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe].filter((probe) => probe !== undefined);
   const texts: string[] = [];
   const usual = program.defaultPorts ?? [];
-  const declared = ports.map(({ containerPort }) => containerPort).join(', ');
-  for (const port of ports.length > 0 && program.ports === undefined ? probedPorts(container) : []) {
-    if (!usual.includes(port))
+  const declared = ports.map(({ containerPort }) => containerPort).join(', ') || 'no port';
+  const isKnown = isStock({ container, program });
+  const settings = JSON.stringify([container.command, container.args, container.env]);
+  for (const port of program.ports === undefined && program.executables === undefined && !isKnown ? probedPorts(container) : []) {
+    const isNamed = ports.length === 0 && (targets.includes(port) || new RegExp(`\\b${port}\\b`).test(settings));
+    if (!usual.includes(port) && !isNamed)
       texts.push(
         `a probe of ${owner} targets port ${port}, which is assumed to be open; the container declares ${declared}`,
       );
@@ -80,6 +103,7 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
     if (
       describedBy === 'catalogue' &&
       isPlainServer(image) &&
+      !isKnown &&
       (httpGet.path ?? '/') !== '/' &&
       !program.ingressController
     )
@@ -88,13 +112,10 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
   return texts.map((text) => ({ name: 'probes', subject: owner, text }));
 }
 
-/** The least memory with which runc starts a container. */
-const runtimeBytes = 6 * 1024 * 1024;
-
 function guessMemory({ owner, container, program }: InventoryContainer): Omission[] {
   const limit = container.resources?.limits?.memory;
-  const neededBytes = program.memoryBytes === undefined ? defaultMemoryBytes / 2 : runtimeBytes;
-  if (limit === undefined || byteCount(limit) === 0 || byteCount(limit) >= neededBytes) return [];
+  const bytes = limit === undefined ? 0 : byteCount(limit);
+  if (program.memoryBytes !== undefined || bytes < runtimeBytes || bytes >= defaultMemoryBytes / 2) return [];
   const text = `the container ${container.name} of ${owner} is assumed to start within its memory limit of ${limit}`;
   return [{ name: 'memory', subject: owner, text }];
 }

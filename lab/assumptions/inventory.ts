@@ -92,8 +92,9 @@ export class Inventory implements ClusterInventory {
       const facts = { owner, pod, container, isTask };
       const isIstio = (istioRoleOf(container) ?? 'router') !== 'router';
       if (annotation === undefined || isIstio) return { ...facts, program, describedBy };
+      const { stock, ...withoutStock } = program;
       const isDescribed = isMain && (own.container ?? container.name) === container.name;
-      return { ...facts, program: isDescribed ? { ...program, ...own } : program, describedBy: 'user' };
+      return { ...facts, program: isDescribed ? { ...withoutStock, ...own } : program, describedBy: 'user' };
     };
     return [...initContainers.map((one) => describe(one, false)), ...containers.map((one) => describe(one, true))];
   }

@@ -122,6 +122,7 @@ export function reapContainer(self: RuntimeSelf, id: string): Sandbox | undefine
   for (const requester of container.startAskers) {
     // The exit may be the only report of the start, but the container was started.
     if (startedAt > 0) self.reply<ContainerStarted>(requester, 'container.started', { containerId: id, startedAt });
+    else if (status.reason === 'StartError') refuseCall(self, requester, status.reason, status.message);
     else refuseCall(self, requester, 'RunContainerError', message);
   }
   container.createAskers = [];

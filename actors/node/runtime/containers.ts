@@ -13,7 +13,8 @@ import type {
 } from '../../../protocol/messages/cri.ts';
 import { clusterOf, containerAddress } from '../../../protocol/subjects.ts';
 import { processorGroupOf } from '../container/processor-group.ts';
-import { forgetContainer } from './container-end.ts';
+import { findStartError } from '../../programs/start-errors.ts';
+import { forgetContainer, recordContainerExit } from './container-end.ts';
 import { findContainerRecord, refuseCall, setStatus, writeContainerRecord } from './container-records.ts';
 import { execForkMessage, fullDiskMessage, notFoundMessage, startForkMessage } from './error-messages.ts';
 import { isDiskFull } from './file-systems/file-systems.ts';
@@ -169,6 +170,11 @@ export function startContainer(self: RuntimeSelf, event: ContainerStart): void {
   else {
     container.startAskers.push(event);
     if (container.startAskers.length > 1) return;
+    const message = findStartError(container.record);
+    if (message !== undefined) {
+      recordContainerExit(self, container, { exitCode: 128, reason: 'StartError', message });
+      return;
+    }
     const options = { deadlineMs: 60_000, retries: 11, note: { start: containerId } };
     self.request<ProcessStart>(container.address, 'process.start', { containerId }, options);
   }

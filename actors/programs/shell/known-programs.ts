@@ -152,7 +152,7 @@ function isMissing(run: CommandRun, name: string): boolean {
 }
 
 /** The file by which later commands know that packages were installed. */
-const packageLog = '/var/log/packages.log';
+export const packageLog = '/var/log/packages.log';
 
 function installPackages(run: CommandRun, args: readonly string[]): void {
   noteNotRun(run, programName(run), 'succeeds');

@@ -2,6 +2,7 @@
 
 import { isUtility } from '../image-tools.ts';
 import { type CommandRun, noteNotRun } from './command-run.ts';
+import { resolvePath } from './file-access.ts';
 import { isBuiltIn, isKnownCommand } from './known-programs.ts';
 import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import type { ListItem, ShellScript } from './shell.ts';
@@ -10,11 +11,13 @@ import { baseName, failWithMessage } from './standard-streams.ts';
 /** Guesses what a program or a script file of the image does. */
 export function runUnknown(run: CommandRun, argv: readonly string[], isScript = false): void {
   const [name = ''] = argv;
-  const { hasProgram } = run.environment;
+  const noScript = `sh: can't open '${name}': No such file or directory`;
+  const { hasProgram, lacksProgram } = run.environment;
   const option = codeOptionOf(argv);
   const what = option === undefined ? name : `${baseName(name)} ${option}`;
   const isTool = !isScript && (isBuiltIn(name) || isUtility(baseName(name)));
-  if (hasProgram === undefined && /^(top|watch|crond|syslogd|inotifyd)$/.test(name) && restOf(run).length === 0) {
+  if (isScript && lacksProgram?.(resolvePath(run, name))) failWithMessage(run, noScript, 2);
+  else if (hasProgram === undefined && /^(top|watch|crond|syslogd|inotifyd)$/.test(name) && restOf(run).length === 0) {
     noteNotRun(run, what, 'succeeds');
     run.proc.wait = { for: 'ever' };
   } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, name)) serve(run, what);
@@ -24,7 +27,7 @@ export function runUnknown(run: CommandRun, argv: readonly string[], isScript = 
     run.status = 0;
   } else {
     const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
-    if (isScript) failWithMessage(run, `sh: can't open '${name}': No such file or directory`, 2);
+    if (isScript) failWithMessage(run, noScript, 2);
     else failWithMessage(run, option === undefined ? `sh: ${name}: not found` : `${baseName(name)}: ${code}`, 127);
     noteNotRun(run, what, 'fails');
   }

@@ -10,6 +10,7 @@ import { type BuiltInProcess, type CallAddress, defineBuiltIn, type ServedReques
 import { type DependencyTarget, dependencyClientOf, nextDependency } from './dependency.ts';
 import { describedStatus, respondAsDescribed } from './described-response.ts';
 import { forwardRequest } from './forward.ts';
+import { continueStockServer, serveStockPage, startStockServer } from './stock-server.ts';
 
 /** A call to the dependency with this index, for a request. */
 export interface DependencyCall {
@@ -17,11 +18,14 @@ export interface DependencyCall {
   readonly dependency: number;
 }
 
-type WorkloadNote = ServedRequest | DependencyCall;
+type WorkloadNote = ServedRequest | DependencyCall | undefined;
 type WorkloadProcess = BuiltInProcess<undefined, WorkloadNote>;
 
 export const describedWorkload = defineBuiltIn<undefined, WorkloadNote>({
   name: 'workload',
+  runsIn: ({ workload }) => workload.stock !== undefined,
+  onStart: startStockServer,
+  onSynced: (process, note) => continueStockServer(process, note as ServedRequest | undefined),
   onRequest: (process, request) => continueFrom(process, request, 0),
   onResponse: (process, { answer }, note) => continueAfterCall(process, note as DependencyCall, answer),
   onComputed: (process, note) => answer(process, note as ServedRequest),
@@ -49,10 +53,11 @@ function doWork(process: WorkloadProcess, request: ServedRequest): void {
 
 /** Described errors and replies come before a user's program. A built-in one decides itself where they apply. */
 function answer(process: WorkloadProcess, request: ServedRequest): void {
-  const status = process.workload.program === undefined ? undefined : describedStatus(process, request);
+  const { program, stock } = process.workload;
+  const status = (program ?? stock) === undefined ? undefined : describedStatus(process, request);
   if (status !== undefined) respondAsDescribed(process, request, status);
-  else if (!process.passOn(request))
-    respondAsDescribed(process, request, process.workload.program === undefined ? undefined : 200);
+  else if (!process.passOn(request) && !serveStockPage(process, request))
+    respondAsDescribed(process, request, (program ?? stock) === undefined ? undefined : 200);
 }
 
 function callDependency(process: WorkloadProcess, asked: ServedRequest, dependency: number): void {

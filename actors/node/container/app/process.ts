@@ -24,6 +24,7 @@ import {
   programOf,
   scriptPlan,
 } from '../../../programs/process-plan.ts';
+import { findMissingPassword } from '../../../programs/stock-servers.ts';
 import { mentionsVolume } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { trackConnections } from './accepted-connections.ts';
@@ -74,6 +75,10 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
+  const refusal = findMissingPassword(config, programOf(config, workload));
+  if (refusal === undefined) return;
+  log.logOutput(self, 'stderr', `${refusal}\n`);
+  self.raise({ type: 'process.exit', body: { exitCode: 1 } });
 }
 
 /** Starts the programs of a process that has started up. One that names a program which is not loaded fails. */

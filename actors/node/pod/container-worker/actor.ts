@@ -68,6 +68,7 @@ export const containerWorker = defineActor({
       recordCreated: start.recordCreated,
       requestStart: start.requestStart,
       recordStarted: start.recordStarted,
+      recordStartError: start.recordStartError,
       handleStartFailure: start.handleStartFailure,
       showFailure: start.showFailure,
       startWatchingContainer: run.startWatchingContainer,
@@ -94,6 +95,7 @@ export const containerWorker = defineActor({
     },
     guards: {
       mayRun: ({ state }) => state.latest?.state === 'running' || state.latest?.state === 'created',
+      isStartError: (_, { body }: { body: { code: string } }) => body.code === 'StartError',
       hasExited: ({ state }) => state.latest?.state !== 'running',
       needsImage: ({ state }) => state.images.length > 0,
       isHalted: ({ state }) => state.latest?.state === 'exited' && state.kill?.isHalt === true,

@@ -150,6 +150,7 @@ export const machine = setup({
     'recordCreated',
     'requestStart',
     'recordStarted',
+    'recordStartError',
     'handleStartFailure',
     'showFailure',
     'startWatchingContainer',
@@ -180,6 +181,7 @@ export const machine = setup({
   guards: guards(
     'mayRun',
     'hasExited',
+    'isStartError',
     'needsImage',
     'isHalted',
     'isNotFound',

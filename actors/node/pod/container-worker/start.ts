@@ -276,6 +276,14 @@ export function recordStarted(self: ContainerWorkerSelf, event: ContainerStarted
   recordContainerEvent(self, 'Normal', 'Started', 'Container started');
 }
 
+/** Records that the runtime could not start the process. That counts as an exit, so the restart policy applies. */
+export function recordStartError(self: ContainerWorkerSelf, { body: { message } }: CriRefused): void {
+  const { state } = self;
+  if (state.latest?.state === 'created')
+    state.latest = { ...state.latest, state: 'exited', finishedAt: self.now(), exitCode: 128, reason: 'StartError', message };
+  recordContainerEvent(self, 'Warning', 'Failed', `Error: ${message}`);
+}
+
 /** The kubelet's reasons for a container that does not start, one for each request to the runtime. */
 export type StartFailure = 'ImageInspectError' | 'CreateContainerError' | 'RunContainerError';
 

@@ -64,7 +64,9 @@ export const startingState = {
       entry: 'requestStart',
       on: {
         'container.started': { actions: 'recordStarted', target: '#container-worker.running' },
-        'cri.refused': startFailure('RunContainerError'),
+        'cri.refused': [
+{ guard: 'isStartError', actions: 'recordStartError', target: '#container-worker.deciding' },
+startFailure('RunContainerError')],
         'request.expired': startFailure('RunContainerError'),
       },
     },

@@ -12,6 +12,7 @@ import {
   terminateCommand,
   variablesOf,
 } from './command-sessions.ts';
+import { execErrorOf, lacksCommand } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import type { CommandSession, ExecRequest, ShellHost, ShellNote } from './shell-state.ts';
 
@@ -34,6 +35,11 @@ export function runExec(process: ShellHost, { question, isHung }: ExecRequest): 
   const { command, isHook } = question.body;
   if (process.failsProbe(command.join(' '))) {
     replyCommandResult(process, question, 1, '');
+    return;
+  }
+  if (lacksCommand(process, command)) {
+    const message = `rpc error: code = Unknown desc = ${execErrorOf(process, command[0] ?? '')}`;
+    process.actor.reply<CriRefused>(question, 'cri.refused', { code: 'Unknown', message });
     return;
   }
   const timeout: ShellNote = { timedOut: question };

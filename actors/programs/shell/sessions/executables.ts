@@ -6,7 +6,8 @@ import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import type { ImageExecutables } from '../command-run.ts';
 import { findExecutable } from '../image-executables.ts';
-import { isFile } from '../known-programs.ts';
+import { isMissingCommand, notFoundError } from '../../start-errors.ts';
+import { isFile, packageLog } from '../known-programs.ts';
 import { findProcess } from '../script.ts';
 import type { CommandSession, ShellHost } from './shell-state.ts';
 
@@ -35,17 +36,28 @@ export function findExecError(
 ): { exitCode: number; message: string } | undefined {
   const [name = ''] = command;
   const { config, workload } = process.input;
-  if (isFile(name) || hasOwnProgram(config, name) || findReply(programOf(config, workload), command)) return undefined;
-  if (findExecutable(workload.executables ?? {}, name, config.env.PATH) !== undefined) return undefined;
-  const isPath = name.includes('/');
-  const reason = isPath ? `stat ${name}: no such file or directory` : 'executable file not found in $PATH';
-  const id = execId(process);
-  return {
-    exitCode: isPath ? 127 : 126,
-    message:
-      `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: ` +
-      `unable to start container process: exec: "${name}": ${reason}: unknown`,
-  };
+  const mayExist =
+    isFile(name) ||
+    hasOwnProgram(config, name) ||
+    process.readFile(name) !== undefined ||
+    findReply(programOf(config, workload), command) ||
+    findExecutable(workload.executables ?? {}, name, config.env.PATH);
+  if (mayExist && !lacksCommand(process, command)) return undefined;
+  return { exitCode: name.includes('/') ? 127 : 126, message: execErrorOf(process, name) };
+}
+
+/** Returns whether a command that runs without a shell is known not to exist. */
+export function lacksCommand(process: ShellHost, command: readonly string[]): boolean {
+  const hasFile = (path: string) => process.readFile(path) !== undefined;
+  return isMissingCommand(process.input, command, hasFile) && !hasFile(packageLog);
+}
+
+/** Returns the error of such a command. */
+export function execErrorOf(process: ShellHost, name: string): string {
+  return (
+    `failed to exec in container: failed to start exec "${execId(process)}": OCI runtime exec failed: exec failed: ` +
+    `unable to start container process: ${notFoundError(name)}: unknown`
+  );
 }
 
 /** Returns the id of an exec in containerd's format: 64 hexadecimal digits. */

@@ -18,7 +18,7 @@ export function knownServerPorts(image: string): readonly number[] | undefined {
 }
 
 /** Repositories whose images have one program, which does the same everywhere: official images, and test servers. */
-const plainImage = /^(docker\.io\/library\/|registry\.k8s\.io\/(pause|e2e-test-images\/nginx)$)/;
+const plainImage = /^(docker\.io\/library\/|registry\.k8s\.io\/pause$)/;
 
 /** Returns whether an image is a server and nothing else. Others have several commands, some of which end. */
 export function isPlainServer(image: string): boolean {

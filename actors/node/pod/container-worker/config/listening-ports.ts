@@ -60,6 +60,9 @@ const portFlag =
 /** Returns the ports in a program's flags. An address of another host is one that it calls. */
 function flagPorts({ command = [], args = [] }: Container): readonly number[] {
   const words = [...command, ...args];
+  // BusyBox's web server, also in a script.
+  const [, httpdPort] = /\bhttpd [^;&|]*?-[a-z]*p ?(\d+)/.exec(words.join(' ')) ?? [];
+  if (httpdPort !== undefined) return validPort(httpdPort);
   return words.flatMap((word, i) => {
     const [, name = '', inline] = /^--?([\w.-]+)(?:=(.*))?$/.exec(word) ?? [];
     const value = inline ?? words[i + 1] ?? '';

@@ -7,6 +7,7 @@ import {
   type DnsServerProgram,
   ingressControllers,
   meshProxies,
+  stockServerNames,
   type PathReply,
   type ProgramDependency,
   type ProgramList,

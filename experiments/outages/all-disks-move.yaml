@@ -43,7 +43,11 @@ manifests:
       template:
         metadata: { labels: { app: database } }
         spec:
-          containers: [{ name: postgres, image: postgres, volumeMounts: [{ name: data, mountPath: /data }] }]
+          containers:
+            - name: postgres
+              image: postgres
+              env: [{ name: POSTGRES_PASSWORD, value: secret }]
+              volumeMounts: [{ name: data, mountPath: /data }]
       volumeClaimTemplates:
         - metadata: { name: data }
           spec: { storageClassName: disk, accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }

@@ -135,7 +135,7 @@ export function findDeadline(client: ClientChoice | undefined, subject: string):
 function findClosedPorts(services: ServiceIndex): Omission[] {
   return services.all.flatMap((service) => {
     const behind = services.containersBehind(service).filter(({ isTask }) => !isTask);
-    if (behind.length === 0 || behind.every((one) => one.program.ports !== undefined || runsExecutables(one)))
+    if (behind.length === 0 || behind.every((one) => one.program.ports !== undefined || runsExecutables(one) || isStock(one)))
       return [];
     const open = new Set(
       behind.flatMap(({ pod, container, program, describedBy }) => [

@@ -5,7 +5,7 @@ spec:
   selector: { matchLabels: { app: db } }
   template:
     metadata: { labels: { app: db } }
-    spec: { containers: [{ name: db, image: postgres }] }
+    spec: { containers: [{ name: db, image: postgres, env: [{ name: POSTGRES_PASSWORD, value: secret }] }] }
 ---
 apiVersion: v1
 kind: Service

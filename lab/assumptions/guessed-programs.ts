@@ -83,7 +83,7 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
   const declared = ports.map(({ containerPort }) => containerPort).join(', ') || 'no port';
   const isKnown = isStock({ container, program });
   const settings = JSON.stringify([container.command, container.args, container.env]);
-  for (const port of program.ports === undefined && program.executables === undefined && !isKnown ? probedPorts(container) : []) {
+  for (const port of program.ports === undefined && !isKnown ? probedPorts(container) : []) {
     const isNamed = ports.length === 0 && (targets.includes(port) || new RegExp(`\\b${port}\\b`).test(settings));
     if (!usual.includes(port) && !isNamed)
       texts.push(

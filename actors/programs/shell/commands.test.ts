@@ -164,7 +164,36 @@ describe('a simulated command', () => {
     expect(ask(true, true, true)).toMatchObject({ end: 'exits', exitCode: 0, atMs: 30 });
   });
 
-  test('becomes the image’s own program at the first unknown program', () => {
+  test('sends the method, the headers and the body of a request', () => {
+    expect(sh('wget -O- --post-data=a=1 http://db:81/write?x').inquiry).toMatchObject({
+      port: 81,
+      path: '/write?x',
+      request: { method: 'POST', body: 'a=1' },
+    });
+    expect(sh('curl -sXPUT -H "Accept: a/b" -d @/etc/greeting -m 2 db').inquiry).toMatchObject({
+      host: 'db',
+      timeoutMs: 2000,
+      request: { method: 'PUT', headers: { accept: 'a/b' }, body: 'hello\n' },
+    });
+  });
+
+  test('passes on variables with odd names', () => {
+    expect(simulateCommand(['sh', '-c', 'env'], { env: { '2FA': 'a', '@b.c': 'd' } }).output).toBe('2FA=a\n@b.c=d\n');
+  });
+
+  test.each([
+    ['netstat; echo a; exit 7', 'exits', 'a\n', ['netstat']],
+    ['migrate && echo a && exec server', 'serves', 'a\n', ['migrate', 'server']],
+    ['server; echo a', 'serves', '', ['server', 'the rest of the script after server']],
+    ['server & wait', 'serves', '', ['server']],
+    ['while pidof x; do sleep 1; done; echo a', 'exits', 'a\n', ['pidof']],
+    ['set -e; netstat | grep x; echo a', 'exits', 'a\n', ['netstat', 'set -e after a command that failed']],
+    ['list=(a b); echo a', 'exits', 'a\n', ['list=(a b)']],
+  ])('names what it does not run of "%s"', (script, end, output, names) => {
+    expect(sh(script)).toMatchObject({ end, output, notRun: names.map((what) => ({ what })) });
+  });
+
+  test('becomes the image’s own program at an unknown last command', () => {
     expect(simulateCommand(['nginx', '-g', 'daemon off;'], surroundings)).toMatchObject({ end: 'serves', atMs: 0 });
     expect(sh('sleep 2 && exec /usr/bin/server --port 80')).toMatchObject({ end: 'serves', atMs: 2000 });
     expect(isKnownCommand(['nginx'])).toBe(false);

@@ -24,6 +24,8 @@ spec:
       containers:
         - name: database
           image: "{{ .Values.image }}"
+          env:
+            - { name: POSTGRES_HOST_AUTH_METHOD, value: trust }
           readinessProbe:
             exec: { command: [pg_isready, -U, postgres] }
           volumeMounts:

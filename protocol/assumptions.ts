@@ -22,6 +22,7 @@ export const assumptionNames = [
   'memory',
   'api-connections',
   'grpc',
+  'protocols',
   'proxies',
   'webhooks',
   'disks',

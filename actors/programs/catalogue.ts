@@ -74,6 +74,7 @@ const shells: readonly RegistryImage[] = [
 ];
 
 const redisCommands = [reply('redis-cli ping', 'PONG'), reply('valkey-cli ping', 'PONG')];
+const redisReplies = [{ onText: 'PING', content: '+PONG\r\n' }];
 const postgresCommands = [
   reply('pg_isready', '/var/run/postgresql:5432 - accepting connections'),
   reply('psql --version', 'psql (PostgreSQL) 17.5'),
@@ -81,22 +82,39 @@ const postgresCommands = [
 const mysqlCommands = [reply('admin ping', 'mysqld is alive')];
 
 const databases: readonly RegistryImage[] = [
-  server('redis', 'a key-value store', [6379], { stock: 'redis', commands: redisCommands }),
-  server('valkey/valkey', 'a key-value store', [6379], { commands: redisCommands }),
-  server('postgres', 'a database', [5432], { stock: 'postgres', memoryBytes: 50 * mega, startupMs: 2000, commands: postgresCommands }),
+  server('redis', 'a key-value store', [6379], {stock: 'redis', rawReplies: redisReplies, commands: redisCommands }),
+  server('valkey/valkey', 'a key-value store', [6379], { rawReplies: redisReplies, commands: redisCommands }),
+  server('postgres', 'a database', [5432], {
+stock: 'postgres',    memoryBytes: 50 * mega,
+    startupMs: 2000,
+    rawReplies: [],
+    commands: postgresCommands,
+  }),
   server('ghcr.io/cloudnative-pg/postgresql', 'a database, as CloudNativePG runs it', [5432, 9187, 8000], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
+    rawReplies: [],
     commands: postgresCommands,
   }),
-  server('mysql', 'a database', [3306], { stock: 'mysql', startupMs: 10_000, memoryBytes: 400 * mega, commands: mysqlCommands }),
-  server('mariadb', 'a database', [3306], { stock: 'mariadb', memoryBytes: 100 * mega, startupMs: 4000, commands: mysqlCommands }),
+  server('mysql', 'a database', [3306], {
+stock: 'mysql',    startupMs: 10_000,
+    memoryBytes: 400 * mega,
+    rawReplies: [],
+    commands: mysqlCommands,
+  }),
+  server('mariadb', 'a database', [3306], {
+stock: 'mariadb',    memoryBytes: 100 * mega,
+    startupMs: 4000,
+    rawReplies: [],
+    commands: mysqlCommands,
+  }),
   server('mongo', 'a document database', [27_017], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
+    rawReplies: [],
     commands: [reply('mongosh ping', '{ ok: 1 }')],
   }),
-  server('memcached', 'a cache', [11_211]),
+  server('memcached', 'a cache', [11_211], { rawReplies: [] }),
   server('influxdb', 'a time series database', [8086], { memoryBytes: 100 * mega, startupMs: 2000 }),
   server('clickhouse/clickhouse-server', 'a database for analysis', [8123, 9000], {
     memoryBytes: 400 * mega,

@@ -6,6 +6,7 @@ import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, RunningExecutable } from '../built-in-program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
+import type { SessionSockets } from './sessions/session-sockets.ts';
 import { setExported, storeVariable } from './variables.ts';
 
 /**
@@ -81,6 +82,7 @@ export interface ShellEnvironment {
   readonly mayServe?: (name: string, isPiped: boolean) => boolean;
   /** Whether a program runs in the container that is not simulated, and may have written any file. */
   readonly hasUnknownFiles?: boolean;
+  readonly sockets?: () => SessionSockets;
   readonly executables?: ImageExecutables | undefined;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;

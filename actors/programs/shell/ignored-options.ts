@@ -24,7 +24,6 @@ const knownOptions: Readonly<Record<string, string>> = {
   jq: 'cre compact-output raw-output exit-status',
   ls: 'la1',
   mv: 'fnv',
-  nc: 'zvnw:i:q:',
   ping: 'c:W:w:q',
   read: 'r',
   rm: 'rRfv',

@@ -2,6 +2,7 @@
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { RunningExecutable } from '../built-in-program.ts';
+import type { SocketNews } from './netcat.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { restoreVariables } from './variables.ts';
@@ -71,6 +72,7 @@ export interface ShellProcess {
 export type ProcessWait =
   | { readonly for: 'time' | 'child'; readonly untilMs: number }
   | { readonly for: 'input' | 'room'; readonly pipe: number }
+  | { readonly for: 'socket'; readonly pipes: readonly number[]; readonly untilMs: number }
   | { readonly for: 'answer' | 'ever' | 'spin'; readonly loop?: SkippedLoop };
 
 /** A loop whose rounds are not run, since they are all the same. */
@@ -152,6 +154,8 @@ export interface CallFrame {
   file: Pipe | undefined;
   readonly buffer: InputBuffer;
   answer: CommandAnswer | undefined;
+  /** What has happened to its sockets since its last call, if it has any. */
+  socketEvents?: SocketNews[];
   /** The executable of the image that it waits for. */
   executable?: RunningExecutable;
 }

@@ -16,6 +16,7 @@ import { waitsForCounters } from './counter-reads.ts';
 import { executablesOf, hasOwnProgram, killOrphans } from './executables.ts';
 import { reportNotRun } from './not-run.ts';
 import { scriptRoomBytes } from './script-memory.ts';
+import { closeLeftSockets, socketsOf } from './session-sockets.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
 
 /** The timeout of `nslookup`, `nc` and `wget` in ms. */
@@ -84,6 +85,7 @@ export function stepSession(
   const outcome = stepScript(session.script, { ...environmentOf(process, session), ...overrides });
   killOrphans(process, session);
   reportNotRun(process, session, outcome.notRun);
+  closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
   if (outcome.end === 'out-of-memory') {
@@ -122,6 +124,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     memoryBytes: scriptRoomBytes(process, session),
     awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
+    sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),
     knowsVariables: isWhollyKnown(input),
@@ -194,6 +197,7 @@ export function removeSession(process: ShellHost, session: CommandSession): void
   cancelWake(process, session);
   cancelWork(process, session);
   cancelQueries(process, session, true);
+  closeLeftSockets(process, session, true);
   killOrphans(process, session, true);
   setUsage(process, session, { busyCores: 0, memoryBytes: 0 });
   process.saveFiles(true);

@@ -1,9 +1,10 @@
 /** The builtins that change the shell itself: its variables, options, folder and traps. */
 
+import { missing } from '../files/file-system.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
 import { type CommandRun, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { compileScript, failShell, separatorOf } from './expansion.ts';
-import { isDirectory, noteMissingFile, resolvePath } from './file-access.ts';
+import { accessError, isDirectory, noteMissingFile, resolvePath, statFile } from './file-access.ts';
 import { type ShellProcess, unwind } from './script.ts';
 import { checkNesting } from './script-limits.ts';
 import { signalName, signalNumbers } from './signals.ts';
@@ -161,7 +162,9 @@ export const builtins: Readonly<Record<string, ShellProgram>> = {
     }
   },
   cd: (run, [path = run.proc.variables.get('HOME') ?? '/root']) => {
-    if (isDirectory(run, path) || mayBeInImage(run, `${path}/*`)) run.proc.cwd = resolvePath(run, path);
-    else failWithMessage(run, `sh: cd: can't cd to ${path}: No such file or directory`, 2);
+    const error = statFile(run, path) && !isDirectory(run, path) ? 'Not a directory' : accessError(run, path, 'x');
+    if (error === undefined || (error === missing && mayBeInImage(run, `${path}/*`)))
+      run.proc.cwd = resolvePath(run, path);
+    else failWithMessage(run, `sh: cd: can't cd to ${path}: ${error}`, 2);
   },
 };

@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, appendFile, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
@@ -120,6 +120,8 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
   else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
+  else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
+    failWithMessage(run, `sh: ${argv[0]}: Permission denied`, 126);
   else {
     const script = pilotAgentScript(argv);
     const interpreter = script === undefined ? interpreterOf(run, argv[0] ?? '') : ['sh', '-c', script];

@@ -14,7 +14,7 @@ import {
   type ShellEnvironment,
   shellFailed,
 } from './command-run.ts';
-import { pieceBytes } from './file-access.ts';
+import { FileRefusal, pieceBytes } from './file-access.ts';
 import { move } from './interpreter.ts';
 import { isBuiltIn } from './known-programs.ts';
 import {
@@ -29,7 +29,7 @@ import {
 } from './script.ts';
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
 import { hasExitTrap, startTrap } from './signals.ts';
-import { baseName } from './standard-streams.ts';
+import { baseName, writeOutput } from './standard-streams.ts';
 
 /**
  * A script that mostly waits takes no CPU time, and so keeps exact times: up to this much is not waited for, and a part
@@ -148,6 +148,10 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
     outcome.end = 'out-of-memory';
     return;
   }
+  if (error instanceof FileRefusal) {
+    failWrite(turn, error);
+    return;
+  }
   // JavaScript's own limits are met by deeply nested programs of awk, or deeply nested JSON.
   if (error !== brokenPipe && !(error instanceof ScriptLimitError || error instanceof RangeError)) throw error;
   const frame = proc.frames.at(-1);
@@ -161,6 +165,19 @@ function handleInterrupt(turn: ProcessTurn, error: unknown): void {
   proc.frames.pop();
   proc.status = error === brokenPipe ? brokenPipeStatus : 1;
   proc.changes++;
+}
+
+/** Ends a program, or a command with a redirection, that may not write a file. */
+function failWrite(turn: ProcessTurn, refusal: FileRefusal): void {
+  const { proc } = turn;
+  const frame = proc.frames.at(-1);
+  if (frame?.kind !== 'restore') proc.frames.pop();
+  proc.status = 1;
+  try {
+    writeOutput(turn, `${refusal.textOf(frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh')}\n`, 'stderr');
+  } catch {
+    // Its standard error cannot be written either.
+  }
 }
 
 /** Says that something is more than Troupe simulates. */

@@ -45,6 +45,8 @@ export interface ShellProcess {
   /** By how much it has made its variables longer. */
   variableBytes: number;
   cwd: string;
+  /** The default is 022. */
+  umask?: number;
   status: number;
   stdio: Stdio;
   /** The pipes that end with it: the one that it reads, and the one that it writes. */
@@ -256,6 +258,7 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   const child = makeProcess(++script.lastId, parent.pid, parent);
   child.frames.push(frame);
   child.isSubstitution = parent.isSubstitution;
+  if (parent.umask !== undefined) child.umask = parent.umask;
   child.options = isTested(parent) ? parent.options?.replace('e', '') : parent.options;
   child.unexported = parent.unexported && new Set(parent.unexported);
   child.functions = parent.functions;

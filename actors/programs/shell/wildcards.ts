@@ -1,7 +1,7 @@
 /** The shell's patterns with `*`, `?` and `[…]`, for `case`, parameters and the names of files. */
 
 import { type ProcessTurn, spend } from './command-run.ts';
-import { listFiles, noteMissingFile, resolvePath } from './file-access.ts';
+import { isDirectory, namesIn, noteMissingFile } from './file-access.ts';
 import { checkCount, wordsMax } from './script-limits.ts';
 
 /** Returns the pattern, or the regular expression, that matches only this text. */
@@ -70,21 +70,21 @@ export function findPaths(turn: ProcessTurn, pattern: string): string[] {
   const first = names.findIndex((name) => /[*?]|\[.*\]/.test(name.replace(/\\./g, '')));
   if (first < 0 || pattern.length > 1000) return [];
   const fixed = unescapePattern(names.slice(0, first).join('/')) + (first > 0 ? '/' : '');
-  const folder = resolvePath(turn, fixed).replace(/\/?$/, '/');
-  const wanted = names.slice(first);
-  const found = new Set<string>();
-  for (const path of listFiles(turn)) {
-    const own = path.startsWith(folder) ? path.slice(folder.length).split('/', wanted.length) : [];
+  let found = [fixed];
+  for (const [i, wanted] of names.slice(first).entries()) {
     // A pattern that ends with a slash matches only directories, and none matches a leading dot with a wildcard.
-    const isMatch = wanted.every((one, i) => {
-      const name = own[i];
-      if (name === undefined || (one === '' && i > 0)) return name !== undefined;
-      return name !== '' && (!name.startsWith('.') || /^\\?\./.test(one)) && matchesWildcards(turn, one, name);
+    const isMatch = (name: string) =>
+      (!name.startsWith('.') || /^\\?\./.test(wanted)) && matchesWildcards(turn, wanted, name);
+    found = found.flatMap((path) => {
+      const folder = i === 0 ? path : `${path}/`;
+      if (wanted === '') return isDirectory(turn, folder) ? folder : [];
+      return namesIn(turn, folder)
+        .filter(isMatch)
+        .map((name) => folder + name);
     });
-    if (isMatch) found.add(fixed + own.map((name, i) => (wanted[i] === '' ? '' : name)).join('/'));
   }
-  if (found.size === 0 && first > 0 && !fixed.includes(':')) noteMissingFile(turn, unescapePattern(pattern));
-  return [...found].sort();
+  if (found.length === 0 && first > 0 && !fixed.includes(':')) noteMissingFile(turn, unescapePattern(pattern));
+  return found.sort();
 }
 
 /** Expands `{1..3}` and `{a,b}` in a word without quotes before them, as bash does. */

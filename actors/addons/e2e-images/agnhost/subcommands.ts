@@ -9,6 +9,8 @@ import { grpcHealthChecking } from './grpc-health-checking.ts';
 import { guestbook } from './guestbook.ts';
 import { liveness } from './liveness.ts';
 import { logsGenerator } from './logs-generator.ts';
+import { mounttest } from './mounttest.ts';
+import { nonewprivs } from './nonewprivs.ts';
 import { netexec } from './netexec.ts';
 import { nettest } from './nettest.ts';
 import { pause } from './pause.ts';
@@ -28,6 +30,8 @@ export const subcommands: ReadonlyMap<string, Program> = new Map<string, Program
   ['grpc-health-checking', grpcHealthChecking],
   ['liveness', liveness],
   ['logs-generator', logsGenerator],
+  ['mounttest', mounttest],
+  ['nonewprivs', nonewprivs],
   ['pause', pause],
   ['porter', porter],
   ['connect', connect],

@@ -17,9 +17,11 @@ import type {
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
+import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
 import type {
+  FileStatus,
   HttpCall,
   HttpRequest,
   HttpResponse,
@@ -31,22 +33,21 @@ import type {
 import { portKey } from '../../network/host-ports.ts';
 import { beginWork, setIdleLoad } from './cpu.ts';
 import * as executables from './executables.ts';
+import { fileSystemOf } from './file-store.ts';
 import * as writes from './file-writes.ts';
-import { filePaths, readContainerFile } from './files.ts';
 import type { Kernel, ProgramTable } from './kernel.ts';
 import { fetchCounters } from './kernel-counters.ts';
 import { logOutput, writeLogLine } from './log.ts';
 import { enforceMemoryLimit, memoryBytes, reportWorkMemory } from './memory.ts';
 import { dropCall, startCall } from './outgoing-calls.ts';
 import { failsProbe } from './probes.ts';
-import { readProcFile } from './proc-files.ts';
 import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { listen, stopListening } from './sockets/listeners.ts';
 import * as sockets from './sockets/socket-calls.ts';
 import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
-import { awaitsToken, readToken } from './tokens.ts';
+import { awaitsToken } from './tokens.ts';
 
 /** One program's view of its container. It lasts for one step, and has no state of its own. */
 export class ContainerProcess implements BuiltInProcess, Kernel {
@@ -262,17 +263,32 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return enforceMemoryLimit(this);
   }
 
+  fileSystem() {
+    return fileSystemOf(this);
+  }
+  get user() {
+    return containerUser(this.input.config, this.input.workload);
+  }
   readFile(path: string) {
-    return readToken(this.self, path) ?? readContainerFile(this.self.state, path) ?? readProcFile(this, path);
+    return this.fileSystem().read(path);
   }
   awaitsFile(path: string) {
     return awaitsToken(this.self, path);
   }
   writeFile(path: string, text: string | undefined) {
-    return writes.writeFile(this.self, path, text);
+    return this.fileSystem().put(path, text);
+  }
+  stat(path: string) {
+    return this.fileSystem().find(path).inode as FileStatus | undefined;
+  }
+  chmod(path: string, mode: number) {
+    return this.fileSystem().change(path, { mode });
+  }
+  mountOf(path: string) {
+    return this.fileSystem().mountOf(path);
   }
   listFiles() {
-    return filePaths(this.self.state);
+    return this.fileSystem().paths();
   }
   saveFiles(isFinal?: boolean) {
     writes.saveFiles(this.self, isFinal);

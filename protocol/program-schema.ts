@@ -7,13 +7,13 @@ import {
   type DnsServerProgram,
   ingressControllers,
   meshProxies,
-  stockServerNames,
   type PathReply,
   type ProgramDependency,
   type ProgramList,
   type ProgramWrite,
   type ProxyRouting,
   type ServerConnections,
+  stockServerNames,
 } from './container-program.ts';
 
 type Schema = Readonly<Record<string, unknown>>;

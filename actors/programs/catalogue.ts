@@ -82,10 +82,11 @@ const postgresCommands = [
 const mysqlCommands = [reply('admin ping', 'mysqld is alive')];
 
 const databases: readonly RegistryImage[] = [
-  server('redis', 'a key-value store', [6379], {stock: 'redis', rawReplies: redisReplies, commands: redisCommands }),
+  server('redis', 'a key-value store', [6379], { stock: 'redis', rawReplies: redisReplies, commands: redisCommands }),
   server('valkey/valkey', 'a key-value store', [6379], { rawReplies: redisReplies, commands: redisCommands }),
   server('postgres', 'a database', [5432], {
-stock: 'postgres',    memoryBytes: 50 * mega,
+    stock: 'postgres',
+    memoryBytes: 50 * mega,
     startupMs: 2000,
     rawReplies: [],
     commands: postgresCommands,
@@ -97,13 +98,15 @@ stock: 'postgres',    memoryBytes: 50 * mega,
     commands: postgresCommands,
   }),
   server('mysql', 'a database', [3306], {
-stock: 'mysql',    startupMs: 10_000,
+    stock: 'mysql',
+    startupMs: 10_000,
     memoryBytes: 400 * mega,
     rawReplies: [],
     commands: mysqlCommands,
   }),
   server('mariadb', 'a database', [3306], {
-stock: 'mariadb',    memoryBytes: 100 * mega,
+    stock: 'mariadb',
+    memoryBytes: 100 * mega,
     startupMs: 4000,
     rawReplies: [],
     commands: mysqlCommands,
@@ -157,8 +160,15 @@ const messaging: readonly RegistryImage[] = [
 export const stockPage = '<h1>It works!</h1>\n';
 
 const web: readonly RegistryImage[] = [
-  server('nginx', 'a web server', [80], { stock: 'nginx', files: { '/usr/share/nginx/html/index.html': stockPage }, commands: [reply('nginx -v', 'nginx version: nginx/1.29.0')] }),
-  server('httpd', 'a web server', [80], { stock: 'httpd', files: { '/usr/local/apache2/htdocs/index.html': stockPage } }),
+  server('nginx', 'a web server', [80], {
+    stock: 'nginx',
+    files: { '/usr/share/nginx/html/index.html': stockPage },
+    commands: [reply('nginx -v', 'nginx version: nginx/1.29.0')],
+  }),
+  server('httpd', 'a web server', [80], {
+    stock: 'httpd',
+    files: { '/usr/local/apache2/htdocs/index.html': stockPage },
+  }),
   server('caddy', 'a web server', [80]),
   server('haproxy', 'a load balancer, which needs a configuration', []),
   ingressController('traefik', 'traefik', [80], 1000),

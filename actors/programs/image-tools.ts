@@ -76,7 +76,8 @@ function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?
   if (repository === 'docker.io/curlimages/curl') return { lacks: (name) => /^(bash|jq|dig|apt-get)$/.test(name) };
   if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
   const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
-  if (/alpine|e2e-test-images/.test(image)) return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
+  if (/alpine|e2e-test-images/.test(image))
+    return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
   if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
   return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
 }

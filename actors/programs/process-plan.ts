@@ -143,7 +143,9 @@ function planServer(config: ContainerConfig, workload: ContainerProgram, fromMs:
 function declaredPorts(config: ContainerConfig, workload: ContainerProgram): readonly number[] {
   const { ports } = config;
   const { defaultPorts = [] } = workload;
-  return ports.length === 0 || stockServerOf(config, workload) ? defaultPorts : ports.map(({ containerPort }) => containerPort);
+  return ports.length === 0 || stockServerOf(config, workload)
+    ? defaultPorts
+    : ports.map(({ containerPort }) => containerPort);
 }
 
 /** The fields that say nothing about how long a program runs. */

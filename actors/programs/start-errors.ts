@@ -31,10 +31,15 @@ export function findStartError(container: Container): string | undefined {
 const noProgram = /^(-|(cd|exit|export|source|set)$)|\s/;
 
 /** Returns whether a command that no shell runs is known not to exist. */
-export function isMissingCommand(container: Container, argv: readonly string[], hasFile: (path: string) => boolean): boolean {
+export function isMissingCommand(
+  container: Container,
+  argv: readonly string[],
+  hasFile: (path: string) => boolean,
+): boolean {
   const { config, workload } = container;
   const [name = ''] = argv;
-  if (findReply(programOf(config, workload), argv) || findExecutable(workload.executables ?? {}, name, config.env.PATH)) return false;
+  if (findReply(programOf(config, workload), argv) || findExecutable(workload.executables ?? {}, name, config.env.PATH))
+    return false;
   if (noProgram.test(name)) return !hasFile(name);
   if (name.includes('/') ? !name.startsWith('/') : config.env.PATH !== undefined) return false;
   return lacksProgram(container, name, hasFile);

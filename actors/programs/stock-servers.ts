@@ -55,7 +55,9 @@ export interface ServerSettings {
 
 /** Returns the server of an official image. Other builds, such as Bitnami's, have other settings. */
 function officialServer({ stock }: ContainerProgram, image: string): StockServer | undefined {
-  return stock !== undefined && originalRepository(image).startsWith('docker.io/library/') ? stockServers[stock] : undefined;
+  return stock !== undefined && originalRepository(image).startsWith('docker.io/library/')
+    ? stockServers[stock]
+    : undefined;
 }
 
 /** Returns the server that a container runs, unless the pod may have changed where it listens or what it serves. */
@@ -64,7 +66,8 @@ export function findStockServer(workload: ContainerProgram, settings: ServerSett
   const server = officialServer(workload, image);
   const line = [...command, ...args].join(' ');
   const isChanged =
-    (line !== '' && (!line.includes(workload.stock ?? '') || /conf|\/etc\/|\.sh\b|sentinel|[pP]ort|Listen| -p/.test(line))) ||
+    (line !== '' &&
+      (!line.includes(workload.stock ?? '') || /conf|\/etc\/|\.sh\b|sentinel|[pP]ort|Listen| -p/.test(line))) ||
     variables.some((name) => /^(PGPORT|MYSQL_TCP_PORT)$/.test(name)) ||
     mountPaths.some((path) => server?.settings.test(path));
   return isChanged ? undefined : server;
@@ -77,7 +80,10 @@ export function stockServerOf(config: ContainerConfig, workload: ContainerProgra
   if (workload.stock === undefined) return undefined;
   if (!serverByConfig.has(config)) {
     const mountPaths = Object.keys({ ...config.files, ...config.volumes, ...config.mounts });
-    serverByConfig.set(config, findStockServer(workload, { ...config, variables: Object.keys(config.env), mountPaths }));
+    serverByConfig.set(
+      config,
+      findStockServer(workload, { ...config, variables: Object.keys(config.env), mountPaths }),
+    );
   }
   return serverByConfig.get(config);
 }
@@ -86,6 +92,9 @@ export function stockServerOf(config: ContainerConfig, workload: ContainerProgra
 export function findMissingPassword(config: ContainerConfig, workload: ContainerProgram): string | undefined {
   const { image, command, args: [first = '-'] = [], env } = config;
   const password = officialServer(workload, image)?.password;
-  if (password === undefined || command !== undefined || !/^(-|(postgres|mysqld|mariadbd)$)/.test(first)) return undefined;
-  return Object.entries(env).some(([name, value]) => value !== '' && password.names.test(name)) ? undefined : password.error;
+  if (password === undefined || command !== undefined || !/^(-|(postgres|mysqld|mariadbd)$)/.test(first))
+    return undefined;
+  return Object.entries(env).some(([name, value]) => value !== '' && password.names.test(name))
+    ? undefined
+    : password.error;
 }

@@ -21,7 +21,13 @@ import type { ServiceIndex } from './service-index.ts';
 /** Returns what is assumed about the programs of all containers. */
 export function findGuesses({ containers }: Inventory, services: ServiceIndex): Omission[] {
   const targets = targetPortsOf(services);
-  const checks = [guessImage, guessTask, (one: InventoryContainer) => guessProbes(one, targets.get(one)), guessMemory, findGrpcCalls];
+  const checks = [
+    guessImage,
+    guessTask,
+    (one: InventoryContainer) => guessProbes(one, targets.get(one)),
+    guessMemory,
+    findGrpcCalls,
+  ];
   return [
     ...containers.filter((one) => !runsExecutables(one)).flatMap((one) => checks.flatMap((check) => check(one))),
     ...findClosedPorts(services),
@@ -75,7 +81,10 @@ function isStock({ container, program }: Pick<InventoryContainer, 'container' | 
 }
 
 /** Finds probes that pass here only because the simulated program adapts to them, or fail because it cannot. */
-function guessProbes({ owner, container, program, describedBy }: InventoryContainer, targets: readonly unknown[] = []): Omission[] {
+function guessProbes(
+  { owner, container, program, describedBy }: InventoryContainer,
+  targets: readonly unknown[] = [],
+): Omission[] {
   const { startupProbe, readinessProbe, livenessProbe, ports = [], image = '' } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe].filter((probe) => probe !== undefined);
   const texts: string[] = [];
@@ -135,7 +144,10 @@ export function findDeadline(client: ClientChoice | undefined, subject: string):
 function findClosedPorts(services: ServiceIndex): Omission[] {
   return services.all.flatMap((service) => {
     const behind = services.containersBehind(service).filter(({ isTask }) => !isTask);
-    if (behind.length === 0 || behind.every((one) => one.program.ports !== undefined || runsExecutables(one) || isStock(one)))
+    if (
+      behind.length === 0 ||
+      behind.every((one) => one.program.ports !== undefined || runsExecutables(one) || isStock(one))
+    )
       return [];
     const open = new Set(
       behind.flatMap(({ pod, container, program, describedBy }) => [

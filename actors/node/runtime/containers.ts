@@ -13,8 +13,8 @@ import type {
 } from '../../../protocol/messages/cri.ts';
 import { clusterOf, containerAddress } from '../../../protocol/subjects.ts';
 import { containerUser, findRootError } from '../../programs/files/users.ts';
-import { processorGroupOf } from '../container/processor-group.ts';
 import { findStartError } from '../../programs/start-errors.ts';
+import { processorGroupOf } from '../container/processor-group.ts';
 import { forgetContainer, recordContainerExit } from './container-end.ts';
 import { findContainerRecord, refuseCall, setStatus, writeContainerRecord } from './container-records.ts';
 import { execForkMessage, fullDiskMessage, notFoundMessage, startForkMessage } from './error-messages.ts';

@@ -56,7 +56,8 @@ export function serveStockPage(process: ServerProcess, request: ServedRequest): 
   const { config } = process.input;
   const root = stockServerOf(config, process.workload)?.root;
   if (root === undefined) return false;
-  if (volumePathOf(config, `${root}/index.html`) === undefined || !process.mayFetchVolumes()) servePage(process, request, root);
+  if (volumePathOf(config, `${root}/index.html`) === undefined || !process.mayFetchVolumes())
+    servePage(process, request, root);
   else {
     // Other containers may have changed the pages.
     process.hold(request);
@@ -94,8 +95,13 @@ function servePage(process: ServerProcess, request: ServedRequest, root: string)
   } else if (isNginx && method !== 'GET' && method !== 'HEAD') status = 405;
   if (status !== 200 || body === stockPage) body = undefined;
   if (logsToFiles(process))
-    appendLog(process, accessLog, `${clientIp} - - "${method} ${request.path} HTTP/1.1" ${status} ${body?.length ?? 0}\n`);
+    appendLog(
+      process,
+      accessLog,
+      `${clientIp} - - "${method} ${request.path} HTTP/1.1" ${status} ${body?.length ?? 0}\n`,
+    );
   if (status === 301) process.respond(request, { status, headers: { location: `${path.slice(root.length)}/` } });
   else if (body === undefined) respondAsDescribed(process, request, status);
-  else process.respond(request, { headers: { 'content-type': /\.html?$/.test(file) ? 'text/html' : 'text/plain' }, body });
+  else
+    process.respond(request, { headers: { 'content-type': /\.html?$/.test(file) ? 'text/html' : 'text/plain' }, body });
 }

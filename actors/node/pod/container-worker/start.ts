@@ -282,7 +282,14 @@ export function recordStarted(self: ContainerWorkerSelf, event: ContainerStarted
 export function recordStartError(self: ContainerWorkerSelf, { body: { message } }: CriRefused): void {
   const { state } = self;
   if (state.latest?.state === 'created')
-    state.latest = { ...state.latest, state: 'exited', finishedAt: self.now(), exitCode: 128, reason: 'StartError', message };
+    state.latest = {
+      ...state.latest,
+      state: 'exited',
+      finishedAt: self.now(),
+      exitCode: 128,
+      reason: 'StartError',
+      message,
+    };
   recordContainerEvent(self, 'Warning', 'Failed', `Error: ${message}`);
 }
 

@@ -65,8 +65,9 @@ export const startingState = {
       on: {
         'container.started': { actions: 'recordStarted', target: '#container-worker.running' },
         'cri.refused': [
-{ guard: 'isStartError', actions: 'recordStartError', target: '#container-worker.deciding' },
-startFailure('RunContainerError')],
+          { guard: 'isStartError', actions: 'recordStartError', target: '#container-worker.deciding' },
+          startFailure('RunContainerError'),
+        ],
         'request.expired': startFailure('RunContainerError'),
       },
     },

@@ -2,6 +2,8 @@
 
 import { parseReference } from '../../protocol/image-reference.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
+import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { originalRepository } from './mirrors.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
@@ -57,7 +59,7 @@ const bareImage =
   /^gcr.io\/distroless\/|\/(pause|hello-world|coredns|metrics-server|kube-state-metrics|cert-manager-(controller|webhook|cainjector)|http-echo)$/;
 
 /** Returns the test for what an image lacks, and whether it knows every program of the image. */
-function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?: true } | undefined {
+const contentsOf = memoizeByObject(({ image }: ContainerConfig): { lacks: (name: string) => boolean; isWhole?: true } | undefined => {
   const repository = originalRepository(image);
   const [, official = ''] =
     /^(?:docker.io\/library|registry.k8s.io|gcr.io\/google.containers)\/([^/]+)$/.exec(repository) ?? [];
@@ -80,7 +82,7 @@ function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?
     return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get)$/.test(name) };
   if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
   return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
-}
+});
 
 const programFolders = ['/bin', '/sbin', '/usr/bin', '/usr/sbin', '/usr/local/bin', '/usr/local/sbin'];
 
@@ -88,7 +90,7 @@ type Container = Pick<ContainerInput, 'config' | 'workload'>;
 
 /** An image that stands in for a described program is not the image of that name. */
 function contentsIn({ config, workload }: Container) {
-  return (config.workload ?? workload.program) === undefined ? contentsOf(config.image) : undefined;
+  return (config.workload ?? workload.program) === undefined ? contentsOf(config) : undefined;
 }
 
 /** Returns whether the container's image is a bare operating system, of which all is known. */
@@ -116,7 +118,7 @@ export function isUsualPath(path = ''): boolean {
 
 const utilities = setOf(
   `addgroup adduser arp bc bunzip2 bzip2 cal chattr cksum cmp comm diff dmesg dos2unix envsubst expand fold getopt
-  groupadd ifconfig install iptables killall ldconfig less logger lsmod lsof mkfifo modprobe more netstat nl od
+  groupadd ifconfig install iptables killall ldconfig less logger lsmod lsof mkfifo modprobe more nl od
   openssl paste patch pgrep pidof pkill pstree rev route shuf split ss stat strings tac traceroute tree truncate umount
   unzip update-ca-certificates useradd usleep xxd xz`,
 );

@@ -141,11 +141,9 @@ function planServer(config: ContainerConfig, workload: ContainerProgram, fromMs:
 }
 
 function declaredPorts(config: ContainerConfig, workload: ContainerProgram): readonly number[] {
-  const { ports } = config;
-  const { defaultPorts = [] } = workload;
-  return ports.length === 0 || stockServerOf(config, workload)
-    ? defaultPorts
-    : ports.map(({ containerPort }) => containerPort);
+  const stock = stockServerOf(config, workload);
+  if (stock !== undefined) return [stock.port];
+  return config.ports.length === 0 ? (workload.defaultPorts ?? []) : config.ports.map(({ containerPort }) => containerPort);
 }
 
 /** The fields that say nothing about how long a program runs. */

@@ -6,6 +6,7 @@ import { originalRepository } from './mirrors.ts';
 
 /** A server with the configuration of its image. */
 export interface StockServer {
+  readonly port: number;
   /** The folders in which a mounted file changes its configuration. */
   readonly settings: RegExp;
   /** The folder of a web server's pages. */
@@ -17,6 +18,7 @@ export interface StockServer {
 }
 
 const mysql = (error: string): StockServer => ({
+  port: 3306,
   settings: /^\/etc\/(my\.cnf|mysql)/,
   ready: 'ready for connections.',
   password: {
@@ -27,11 +29,11 @@ const mysql = (error: string): StockServer => ({
 
 /** The stock servers, by the names of their images. */
 export const stockServers: Readonly<Record<StockServerName, StockServer>> = {
-  nginx: { settings: /^\/(etc\/nginx|docker-entrypoint)/, root: '/usr/share/nginx/html' },
-  httpd: { settings: /^\/usr\/local\/apache2(\/conf|\/?$)/, root: '/usr/local/apache2/htdocs' },
-  redis: { settings: /redis\.conf/ },
+  nginx: {port: 80, settings: /^\/(etc\/nginx|docker-entrypoint)/, root: '/usr/share/nginx/html' },
+  httpd: {port: 80, settings: /^\/usr\/local\/apache2(\/conf|\/?$)/, root: '/usr/local/apache2/htdocs' },
+  redis: {port: 6379, settings: /redis\.conf/ },
   postgres: {
-    settings: /postgresql\.conf|initdb/,
+port: 5432,    settings: /postgresql\.conf|initdb/,
     ready: 'LOG:  database system is ready to accept connections',
     password: {
       names: /^POSTGRES_(PASSWORD(_FILE)?|HOST_AUTH_METHOD)$/,

@@ -184,12 +184,12 @@ describe('a simulated command', () => {
   });
 
   test.each([
-    ['netstat; echo a; exit 7', 'exits', 'a\n', ['netstat']],
+    ['pstree; echo a; exit 7', 'exits', 'a\n', ['pstree']],
     ['migrate && echo a && exec server', 'serves', 'a\n', ['migrate', 'server']],
     ['server; echo a', 'serves', '', ['server', 'the rest of the script after server']],
     ['server & wait', 'serves', '', ['server']],
     ['while pidof x; do sleep 1; done; echo a', 'exits', 'a\n', ['pidof']],
-    ['set -e; netstat | grep x; echo a', 'exits', 'a\n', ['netstat', 'set -e after a command that failed']],
+    ['set -e; pstree | grep x; echo a', 'exits', 'a\n', ['pstree', 'set -e after a command that failed']],
     ['list=(a b); echo a', 'exits', 'a\n', ['list=(a b)']],
   ])('names what it does not run of "%s"', (script, end, output, names) => {
     expect(sh(script)).toMatchObject({ end, output, notRun: names.map((what) => ({ what })) });

@@ -243,6 +243,8 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
   const { proc, script } = turn;
   const raws = redirections.map(({ word }) => word);
   const { words } = expandWords(turn, frame, raws, 'whole');
+  // Opening a file may have to wait, and this move is then repeated.
+  const inputs = redirections.map(({ operator }, i) => (/^0?<$/.test(operator) ? openFile(turn, words[i] ?? '') : undefined));
   const pipes: number[] = [];
   // With its check, `set -e` ends the script if a file cannot be opened.
   const { length } = proc.frames;
@@ -257,7 +259,7 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
       continue;
     }
     const text = operator.endsWith('<<<') ? `${word}\n` : word;
-    const file = operator.includes('<<') ? { text, zeros: 0, isOpen: false } : openFile(turn, word);
+    const file = operator.includes('<<') ? { text, zeros: 0, isOpen: false } : inputs[i];
     if (file === undefined) {
       const reason = readError(turn, word).replace(/No such file.*/, 'no such file');
       writeOutput(turn, `sh: can't open ${word}: ${reason}\n`, 'stderr');

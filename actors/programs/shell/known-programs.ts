@@ -82,7 +82,8 @@ export function callProgram(turn: ProcessTurn, call: CallFrame): void {
   const run: CommandRun = { environment, script, proc, outcome, workBefore, call, status, cwd, isUnfinished: false };
   const index = proc.frames.length - 1;
   try {
-    if (call.isStarted || startProgram(run, argv)) runProgram(run, argv);
+    const isFirst = !call.isStarted;
+    if (!isFirst || startProgram(run, argv)) runProgram(run, argv, isFirst);
   } finally {
     call.status = run.status;
   }
@@ -111,14 +112,14 @@ function startProgram(run: CommandRun, argv: readonly string[]): boolean {
   return true;
 }
 
-function runProgram(run: CommandRun, argv: readonly string[]): void {
+function runProgram(run: CommandRun, argv: readonly string[], isFirst: boolean): void {
   const program = knownPrograms.get(baseName(argv[0] ?? ''));
   spend(run, argv.length / 20, 0);
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
-  else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
+  else if (isFirst && isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
     failWithMessage(run, `sh: ${argv[0]}: Permission denied`, 126);
@@ -144,8 +145,8 @@ function answer(run: CommandRun, { output = '', errors = '', exitCode = 0, after
 
 /** Returns whether the image is known to lack a program. After a package was installed, nothing is known. */
 function isMissing(run: CommandRun, name: string): boolean {
-  const { environment, proc, call } = run;
-  if (isBuiltIn(name) || call.memo !== undefined || call.operand > 0 || call.answer !== undefined) return false;
+  const { environment, proc } = run;
+  if (isBuiltIn(name)) return false;
   if (!name.includes('/') && !isUsualPath(proc.variables.get('PATH'))) return false;
   return (
     environment.lacksProgram?.(name.includes('/') ? resolvePath(run, name) : name) === true &&

@@ -9,7 +9,7 @@ import { stockServerOf, stockServers } from '../stock-servers.ts';
 import { volumePathOf } from '../volume-paths.ts';
 import { respondAsDescribed } from './described-response.ts';
 
-type ServerProcess = BuiltInProcess<undefined, ServedRequest | undefined>;
+type ServerProcess = BuiltInProcess;
 
 const accessLog = '/var/log/nginx/access.log';
 
@@ -25,8 +25,9 @@ export function startStockServer(process: ServerProcess): void {
   } else if (stock === 'nginx' && config.security !== undefined) {
     for (const path of ['/var/cache/nginx/client_temp', '/run/nginx.pid']) {
       // `/var/run` is a link to `/run`.
-      const error = volumePathOf(config, `/var${path}`) === undefined ? process.writeFile(path, '') : undefined;
-      if (error === undefined) continue;
+      if (volumePathOf(config, path) ?? volumePathOf(config, `/var${path}`)) continue;
+      const error = process.mountOf(path).isReadOnly ? '30: Read-only file system' : process.user.uid > 0 && '13: Permission denied';
+      if (!error) continue;
       process.log(`nginx: [emerg] ${path.endsWith('pid') ? 'open' : 'mkdir'}() "${path}" failed (${error})`, 'stderr');
       process.exit(1);
       return;

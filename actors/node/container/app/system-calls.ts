@@ -99,6 +99,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   get argv0() {
     return (this.#running?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
   }
+  get isFirstProcess() {
+    return this.#child === undefined;
+  }
   get #running() {
     return this.self.state.executables?.get(this.program.name);
   }
@@ -154,8 +157,8 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
       content: body,
     };
     if (headers.connection === 'close') payload.closes = true;
-    this.#child?.held?.delete(request.id);
     sendResponse(this, request as ServedRequest, status, payload);
+    if (this.#child?.held?.delete(request.id) && this.#child.isClosing) this.shutDown();
   }
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
     sendResponse(this, request, status, payload);
@@ -317,6 +320,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   kill(running: RunningExecutable) {
     executables.removeExecutable(this, running);
   }
+  terminate(running: RunningExecutable) {
+    return executables.terminateExecutable(this, running);
+  }
   becomeProgram(invocation?: Invocation) {
     becomeProgram(this, invocation);
   }
@@ -325,6 +331,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   shutDown() {
     if (this.#child === undefined) this.self.raise({ type: 'shutdown.begun' });
+    else if (this.#child.held?.size) this.#child.isClosing = true;
     else this.exit(0);
   }
   exit(exitCode: number, reason?: 'OOMKilled') {

@@ -114,7 +114,7 @@ test('nginx serves what a sidecar writes, and logs into a shared folder', () => 
     { name: 'scratch', mountPath: '/var/log/nginx', subPath: 'logs' },
   ];
   const script =
-    'sleep 30; echo new > /s/pages/a; sleep 1; wget -qO- localhost/a; wget -q localhost/b; sleep 1; cat /s/logs/access.log';
+    'sleep 30; mkdir -p /s/pages; echo new > /s/pages/a; sleep 1; wget -qO- localhost/a; wget -q localhost/b; sleep 1; cat /s/logs/access.log';
   createPod('shared', [
     { ...sh(script), ...mounts('scratch', '/s') },
     { image: 'nginx', volumeMounts },

@@ -18,7 +18,7 @@ export function webService(spec: Partial<Service['spec']> = {}, metadata: Partia
  * nodes.
  */
 export function webPods(replicas: number, container: Partial<Container> = {}): ReplicationController {
-  const server: Container = { name: 'server', image: 'httpd:2.4', ports: [{ containerPort: 80 }], ...container };
+  const server: Container = { name: 'server', image: 'httpd:2.4-alpine', ports: [{ containerPort: 80 }], ...container };
   return {
     apiVersion: 'v1',
     kind: 'ReplicationController',

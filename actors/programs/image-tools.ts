@@ -1,8 +1,8 @@
 /** The programs that well-known images have, and those that they lack for sure. */
 
 import { parseReference } from '../../protocol/image-reference.ts';
-import type { ContainerInput } from '../../protocol/messages/container.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
+import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { originalRepository } from './mirrors.ts';
 
@@ -59,31 +59,36 @@ const bareImage =
   /^gcr.io\/distroless\/|\/(pause|hello-world|coredns|metrics-server|kube-state-metrics|cert-manager-(controller|webhook|cainjector)|http-echo)$/;
 
 /** Returns the test for what an image lacks, and whether it knows every program of the image. */
-const contentsOf = memoizeByObject(({ image }: ContainerConfig): { lacks: (name: string) => boolean; isWhole?: true } | undefined => {
-  const repository = originalRepository(image);
-  const [, official = ''] =
-    /^(?:docker.io\/library|registry.k8s.io|gcr.io\/google.containers)\/([^/]+)$/.exec(repository) ?? [];
-  const { tag } = parseReference(image);
-  if (official === 'busybox') return { lacks: (name) => !applets.has(name), isWhole: true };
-  if (official === 'alpine') {
-    const lacks = (name: string) =>
-      name === 'httpd' || !(applets.has(name) || /^(apk|ld.*|scanelf|getconf|getent|iconv)$/.test(name));
-    return { lacks, isWhole: true };
-  }
-  // Releases before 2017 had more.
-  if (/^(debian|ubuntu)$/.test(official) && !/^([6-9]|1[246]\.04|wheezy|jessie|stretch|trusty|xenial)/.test(tag))
-    return { lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)), isWhole: true };
-  if (bareImage.test(repository) && !tag.includes('debug'))
-    return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
-  if (repository === 'docker.io/curlimages/curl')
-    return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
-  if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
-  const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
-  if (/alpine|e2e-test-images/.test(image))
-    return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get|kubectl)$/.test(name) };
-  if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
-  return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
-});
+const contentsOf = memoizeByObject(
+  ({ image }: ContainerConfig): { lacks: (name: string) => boolean; isWhole?: true } | undefined => {
+    const repository = originalRepository(image);
+    const [, official = ''] =
+      /^(?:docker.io\/library|registry.k8s.io|gcr.io\/google.containers)\/([^/]+)$/.exec(repository) ?? [];
+    const { tag } = parseReference(image);
+    if (official === 'busybox') return { lacks: (name) => !applets.has(name), isWhole: true };
+    if (official === 'alpine') {
+      const lacks = (name: string) =>
+        name === 'httpd' || !(applets.has(name) || /^(apk|ld.*|scanelf|getconf|getent|iconv)$/.test(name));
+      return { lacks, isWhole: true };
+    }
+    // Releases before 2017 had more.
+    if (/^(debian|ubuntu)$/.test(official) && !/^([6-9]|1[246]\.04|wheezy|jessie|stretch|trusty|xenial)/.test(tag))
+      return {
+        lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)),
+        isWhole: true,
+      };
+    if (bareImage.test(repository) && !tag.includes('debug'))
+      return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
+    if (repository === 'docker.io/curlimages/curl')
+      return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
+    if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
+    const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
+    if (/alpine|e2e-test-images/.test(image))
+      return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get|kubectl)$/.test(name) };
+    if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
+    return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
+  },
+);
 
 const programFolders = ['/bin', '/sbin', '/usr/bin', '/usr/sbin', '/usr/local/bin', '/usr/local/sbin'];
 

@@ -143,7 +143,9 @@ function planServer(config: ContainerConfig, workload: ContainerProgram, fromMs:
 function declaredPorts(config: ContainerConfig, workload: ContainerProgram): readonly number[] {
   const stock = stockServerOf(config, workload);
   if (stock !== undefined) return [stock.port];
-  return config.ports.length === 0 ? (workload.defaultPorts ?? []) : config.ports.map(({ containerPort }) => containerPort);
+  return config.ports.length === 0
+    ? (workload.defaultPorts ?? [])
+    : config.ports.map(({ containerPort }) => containerPort);
 }
 
 /** The fields that say nothing about how long a program runs. */

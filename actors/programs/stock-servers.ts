@@ -29,11 +29,12 @@ const mysql = (error: string): StockServer => ({
 
 /** The stock servers, by the names of their images. */
 export const stockServers: Readonly<Record<StockServerName, StockServer>> = {
-  nginx: {port: 80, settings: /^\/(etc\/nginx|docker-entrypoint)/, root: '/usr/share/nginx/html' },
-  httpd: {port: 80, settings: /^\/usr\/local\/apache2(\/conf|\/?$)/, root: '/usr/local/apache2/htdocs' },
-  redis: {port: 6379, settings: /redis\.conf/ },
+  nginx: { port: 80, settings: /^\/(etc\/nginx|docker-entrypoint)/, root: '/usr/share/nginx/html' },
+  httpd: { port: 80, settings: /^\/usr\/local\/apache2(\/conf|\/?$)/, root: '/usr/local/apache2/htdocs' },
+  redis: { port: 6379, settings: /redis\.conf/ },
   postgres: {
-port: 5432,    settings: /postgresql\.conf|initdb/,
+    port: 5432,
+    settings: /postgresql\.conf|initdb/,
     ready: 'LOG:  database system is ready to accept connections',
     password: {
       names: /^POSTGRES_(PASSWORD(_FILE)?|HOST_AUTH_METHOD)$/,

@@ -85,7 +85,7 @@ test('commands answer what the image says, and its files are there and in volume
   cluster.create(podOf('db', 'database'));
   const volumes = [{ name: 'data', image: { reference: 'database', pullPolicy: 'IfNotPresent' } }];
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
-  cluster.create(podOf('reader', 'busybox', { command: ['sleep', 'infinity'], volumeMounts }, { volumes }));
+  cluster.create(podOf('reader', 'example.com/tools', { command: ['sleep', 'infinity'], volumeMounts }, { volumes }));
   cluster.until('both run', () => cluster.readyPods().length === 2);
   expect(cluster.exec('db', ['psql', 'ask', 'for', 'version'])).toEqual({ exitCode: 0, output: '17\n' });
   expect(cluster.exec('db', ['sh', '-c', 'ask version && cat /etc/motd']).output).toBe('17\nhi\n');

@@ -121,7 +121,7 @@ describe('any two pods', () => {
       metadata: { name: 'host', labels: { app: 'host' } },
       spec: {
         hostNetwork: true,
-        containers: [{ name: 'server', image: 'httpd:2.4', ports: [{ containerPort: 8080 }] }],
+        containers: [{ name: 'server', image: 'example.com/server', ports: [{ containerPort: 8080 }] }],
       },
     };
     cluster.create(host);

@@ -34,8 +34,7 @@ describe('a container reports what it did not run', () => {
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
     [sh('cat /sys/fs/cgroup/io.stat'), 'command fails the file /sys/fs/cgroup/io.stat'],
-    [sh('set -e; false; sleep 9'), 'command succeeds set -e after a command that failed'],
-    [sh('echo `date`'), 'command succeeds a command in backquotes'],
+    [sh('cat <(date)'), 'command succeeds <(date)'],
     [sh('printf %99999999s x'), 'command fails printf with a text of more than 16 MiB'],
     [sh('echo a | sed y/a/b/'), "command fails sed 'y/a/b/'"],
   ])('%j: %s', (command, report) => {
@@ -45,7 +44,7 @@ describe('a container reports what it did not run', () => {
   test("the start of an image's program only where a task's script would have gone on after it", () => {
     expect(start({ command: ['server', '--port', '80'] }).reports).toEqual([]);
     expect(start({ command: ['sh', '/start.sh'] }).reports).toEqual([]);
-    expect(start({ command: sh('kubectl get pods'), isTask: true }).reports).toEqual(['command serves kubectl']);
+    expect(start({ command: sh('helm list'), isTask: true }).reports).toEqual(['command serves helm']);
   });
 
   test('once, and with the place where it happened', () => {

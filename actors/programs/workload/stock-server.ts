@@ -26,7 +26,9 @@ export function startStockServer(process: ServerProcess): void {
     for (const path of ['/var/cache/nginx/client_temp', '/run/nginx.pid']) {
       // `/var/run` is a link to `/run`.
       if (volumePathOf(config, path) ?? volumePathOf(config, `/var${path}`)) continue;
-      const error = process.mountOf(path).isReadOnly ? '30: Read-only file system' : process.user.uid > 0 && '13: Permission denied';
+      const error = process.mountOf(path).isReadOnly
+        ? '30: Read-only file system'
+        : process.user.uid > 0 && '13: Permission denied';
       if (!error) continue;
       process.log(`nginx: [emerg] ${path.endsWith('pid') ? 'open' : 'mkdir'}() "${path}" failed (${error})`, 'stderr');
       process.exit(1);

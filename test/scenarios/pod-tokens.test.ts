@@ -141,7 +141,13 @@ test("the kubelet's port refuses clients without a token, and those without the 
   const rules = [{ apiGroups: [''], resources: ['nodes/proxy'], verbs: ['get'] }];
   const subjects = [{ kind: 'ServiceAccount', name: 'scraper', namespace: 'default' }];
   cluster.create({ apiVersion, kind: 'ClusterRole', metadata, rules });
-  cluster.create({ apiVersion, kind: 'ClusterRoleBinding', metadata, subjects, roleRef: { kind: 'ClusterRole', ...metadata } });
+  cluster.create({
+    apiVersion,
+    kind: 'ClusterRoleBinding',
+    metadata,
+    subjects,
+    roleRef: { kind: 'ClusterRole', ...metadata },
+  });
   const healthz = url.replace('metrics', 'healthz');
   expect(run('scraper', `curl -sk -H "Authorization: Bearer $(cat ${folder}/token)" ${healthz}`)).toBe('ok');
 });

@@ -36,7 +36,8 @@ export function kubeletCheckOf(self: ApiServerSelf, { from }: PacketForward, req
   const verb = request.method === 'POST' ? 'create' : 'get';
   const target = { user, verb, resource: 'nodes', name: nodeOf(from) ?? '' };
   // These pages are also open to those who may use `nodes/proxy`.
-  const proxy = /^(pods|healthz|configz)$/.test(own) && { ...target, group: '', namespace: '', subresource: 'proxy' };
+  const proxy = user &&
+    /^(pods|healthz|configz)$/.test(own) && { ...target, user, group: '', namespace: '', subresource: 'proxy' };
   const subresource = proxy && authorize(self.state, proxy).decision === 'allow' ? 'proxy' : own;
   return { type: 'access.check', body: { ...target, subresource } };
 }

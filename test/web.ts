@@ -18,7 +18,7 @@ export function webService(spec: Partial<Service['spec']> = {}, metadata: Partia
  * nodes.
  */
 export function webPods(replicas: number, container: Partial<Container> = {}): ReplicationController {
-  const server: Container = { name: 'server', image: 'httpd:2.4', ports: [{ containerPort: 80 }], ...container };
+  const server: Container = { name: 'server', image: 'httpd:2.4-alpine', ports: [{ containerPort: 80 }], ...container };
   return {
     apiVersion: 'v1',
     kind: 'ReplicationController',
@@ -34,7 +34,9 @@ export function webPods(replicas: number, container: Partial<Container> = {}): R
 /** Returns the same, with pods that are ready while `/healthz` succeeds. */
 export function probedPods(replicas: number, container: Partial<Container> = {}): ReplicationController {
   const readinessProbe = { httpGet: { path: '/healthz', port: 80 }, periodSeconds: 1, failureThreshold: 2 };
-  return webPods(replicas, { readinessProbe, ...container });
+  // The stock server has no such page.
+  const args = ['httpd', '-f', 'conf/health.conf'];
+  return webPods(replicas, { args, readinessProbe, ...container });
 }
 
 /** Returns a pod that serves nothing, for running commands inside the cluster. */

@@ -1,9 +1,10 @@
 /** The programs that well-known images have, and those that they lack for sure. */
 
 import { parseReference } from '../../protocol/image-reference.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
+import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { originalRepository } from './mirrors.ts';
-import { volumePathOf } from './volume-paths.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
 
@@ -58,31 +59,36 @@ const bareImage =
   /^gcr.io\/distroless\/|\/(pause|hello-world|coredns|metrics-server|kube-state-metrics|cert-manager-(controller|webhook|cainjector)|http-echo)$/;
 
 /** Returns the test for what an image lacks, and whether it knows every program of the image. */
-function contentsOf(image: string): { lacks: (name: string) => boolean; isWhole?: true } | undefined {
-  const repository = originalRepository(image);
-  const [, official = ''] =
-    /^(?:docker.io\/library|registry.k8s.io|gcr.io\/google.containers)\/([^/]+)$/.exec(repository) ?? [];
-  const { tag } = parseReference(image);
-  if (official === 'busybox') return { lacks: (name) => !applets.has(name), isWhole: true };
-  if (official === 'alpine') {
-    const lacks = (name: string) =>
-      name === 'httpd' || !(applets.has(name) || /^(apk|ld.*|scanelf|getconf|getent|iconv)$/.test(name));
-    return { lacks, isWhole: true };
-  }
-  // Releases before 2017 had more.
-  if (/^(debian|ubuntu)$/.test(official) && !/^([6-9]|1[246]\.04|wheezy|jessie|stretch|trusty|xenial)/.test(tag))
-    return { lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)), isWhole: true };
-  if (bareImage.test(repository) && !tag.includes('debug'))
-    return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
-  if (repository === 'docker.io/curlimages/curl')
-    return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
-  if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
-  const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
-  if (tag.includes('alpine'))
-    return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get|kubectl)$/.test(name) };
-  if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
-  return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
-}
+const contentsOf = memoizeByObject(
+  ({ image }: ContainerConfig): { lacks: (name: string) => boolean; isWhole?: true } | undefined => {
+    const repository = originalRepository(image);
+    const [, official = ''] =
+      /^(?:docker.io\/library|registry.k8s.io|gcr.io\/google.containers)\/([^/]+)$/.exec(repository) ?? [];
+    const { tag } = parseReference(image);
+    if (official === 'busybox') return { lacks: (name) => !applets.has(name), isWhole: true };
+    if (official === 'alpine') {
+      const lacks = (name: string) =>
+        name === 'httpd' || !(applets.has(name) || /^(apk|ld.*|scanelf|getconf|getent|iconv)$/.test(name));
+      return { lacks, isWhole: true };
+    }
+    // Releases before 2017 had more.
+    if (/^(debian|ubuntu)$/.test(official) && !/^([6-9]|1[246]\.04|wheezy|jessie|stretch|trusty|xenial)/.test(tag))
+      return {
+        lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)),
+        isWhole: true,
+      };
+    if (bareImage.test(repository) && !tag.includes('debug'))
+      return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
+    if (repository === 'docker.io/curlimages/curl')
+      return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
+    if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
+    const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
+    if (/alpine|e2e-test-images/.test(image))
+      return { lacks: (name) => name !== has && /^(bash|curl|jq|dig|apt|apt-get|kubectl)$/.test(name) };
+    if (/^(python|node)$/.test(official) && !tag.includes('slim')) return undefined;
+    return { lacks: (name) => name !== has && (notInSlimImages.has(name) || name === 'apk') };
+  },
+);
 
 const programFolders = ['/bin', '/sbin', '/usr/bin', '/usr/sbin', '/usr/local/bin', '/usr/local/sbin'];
 
@@ -90,7 +96,7 @@ type Container = Pick<ContainerInput, 'config' | 'workload'>;
 
 /** An image that stands in for a described program is not the image of that name. */
 function contentsIn({ config, workload }: Container) {
-  return (config.workload ?? workload.program) === undefined ? contentsOf(config.image) : undefined;
+  return (config.workload ?? workload.program) === undefined ? contentsOf(config) : undefined;
 }
 
 /** Returns whether the container's image is a bare operating system, of which all is known. */
@@ -106,7 +112,9 @@ export function lacksProgram(container: Container, name: string, hasFile: (path:
   const isSystem = at < 0 || programFolders.includes(name.slice(0, at));
   if (isSystem ? !contents.lacks(name.slice(at + 1)) : !contents.isWhole || /^\/(usr|etc|lib)/.test(name)) return false;
   const paths = at < 0 ? programFolders.map((folder) => `${folder}/${name}`) : [name];
-  return !paths.some((path) => hasFile(path) || volumePathOf(container.config, path) !== undefined);
+  const { volumes, imageVolumes } = container.config;
+  const folders = Object.keys({ ...volumes, ...imageVolumes }).map((folder) => folder.replace(/\/?$/, '/'));
+  return !paths.some((path) => hasFile(path) || folders.some((folder) => `${path}/`.startsWith(folder)));
 }
 
 /** Returns whether the folders of `PATH` are the usual ones, so that nothing else can be found there. */
@@ -116,7 +124,7 @@ export function isUsualPath(path = ''): boolean {
 
 const utilities = setOf(
   `addgroup adduser arp bc bunzip2 bzip2 cal chattr cksum cmp comm diff dmesg dos2unix envsubst expand fold getopt
-  groupadd ifconfig install iptables killall ldconfig less logger lsmod lsof mkfifo modprobe more netstat nl od
+  groupadd ifconfig install iptables killall ldconfig less logger lsmod lsof mkfifo modprobe more nl od
   openssl paste patch pgrep pidof pkill pstree rev route shuf split ss stat strings tac traceroute tree truncate umount
   unzip update-ca-certificates useradd usleep xxd xz`,
 );

@@ -25,6 +25,11 @@ export interface Selection {
   readonly labels: Selector;
   /** The conditions on other fields than these three. */
   readonly terms: readonly FieldTerm[];
+  /**
+   * The conditions on selectable fields of a custom resource; absent if there are none. They apply to the requested
+   * version, so `isSelected` leaves them to `hasServedFields`, which takes the converted object.
+   */
+  readonly servedTerms?: readonly FieldTerm[];
   /** True if namespace, name and node are the only criteria. */
   readonly isPlain: boolean;
 }
@@ -72,18 +77,26 @@ function select(
   let { namespace = '', name = '' } = request;
   let node = '';
   const rest: FieldTerm[] = [];
+  const servedTerms: FieldTerm[] = [];
   for (const term of terms) {
     const { field, op, value } = term;
-    if (op === '=' && field === 'metadata.name' && (name === '' || name === value)) name = value;
+    if (kind.selectableFields?.includes(field)) servedTerms.push(term);
+    else if (op === '=' && field === 'metadata.name' && (name === '' || name === value)) name = value;
     else if (op === '=' && field === 'metadata.namespace' && (namespace === '' || namespace === value))
       namespace = value;
     else if (op === '=' && field === 'spec.nodeName' && value !== '' && node === '') node = value;
     else rest.push(term);
   }
+  if (servedTerms.length > 0) return { kind, namespace, name, node, labels, terms: rest, servedTerms, isPlain: false };
   return { kind, namespace, name, node, labels, terms: rest, isPlain: rest.length === 0 && isEverything(labels) };
 }
 
-/** Returns whether an object matches a selection. */
+/** Returns whether a custom object in the requested version has the selected fields. */
+export function hasServedFields({ kind, servedTerms }: Selection, object: KubernetesObject): boolean {
+  return servedTerms === undefined || hasFields(kind, servedTerms, object);
+}
+
+/** Returns whether a stored object matches a selection. */
 export function isSelected(selection: Selection, object: KubernetesObject): boolean {
   const { metadata } = object;
   if (selection.namespace !== '' && metadata.namespace !== selection.namespace) return false;

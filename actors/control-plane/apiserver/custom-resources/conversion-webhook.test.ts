@@ -26,7 +26,13 @@ const definition = {
     scope: 'Cluster',
     versions: [
       { name: 'v1', served: true, storage: true, schema: schema('size') },
-      { name: 'v2', served: true, storage: false, schema: schema('width') },
+      {
+        name: 'v2',
+        served: true,
+        storage: false,
+        schema: schema('width'),
+        selectableFields: [{ jsonPath: '.spec.width' }],
+      },
     ],
     conversion: {
       strategy: 'Webhook',
@@ -84,6 +90,40 @@ it('converts lists with one call, and watches in order', () => {
     ['ADDED', 'b', { width: 2 }],
     ['DELETED', 'a', { width: 1 }],
   ]);
+});
+
+it('selects by the fields of the requested version, in lists, pages and deletions', () => {
+  for (const [name, size] of Object.entries({ a: 1, b: 2, c: 1, d: 1 }))
+    world.create(boxes, box('v1', name, { size }), { version: 'v1' });
+  const ask = (type: 'object.list' | 'object.delete-collection', options: object) =>
+    world.expectSuccess(type, { ...target, ...options }).object;
+  const names = (list: { items: { metadata: { name: string } }[] }) => list.items.map(({ metadata }) => metadata.name);
+  const narrow = { fieldSelector: 'spec.width=1' };
+  expect(names(ask('object.list', narrow))).toEqual(['a', 'c', 'd']);
+  expect(names(ask('object.list', { fieldSelector: 'spec.width!=1' }))).toEqual(['b']);
+  const page = ask('object.list', { ...narrow, limit: 2 });
+  expect(names(page)).toEqual(['a', 'c']);
+  expect(names(ask('object.list', { ...narrow, limit: 2, continue: page.metadata.continue }))).toEqual(['d']);
+  ask('object.delete-collection', narrow);
+  expect(names(ask('object.list', {}))).toEqual(['b']);
+});
+
+it('tells a watch when an object enters or leaves its selection in the requested version', () => {
+  world.create(boxes, box('v1', 'a', { size: 1 }), { version: 'v1' });
+  const { resourceVersion } = world.create(boxes, box('v1', 'b', { size: 2 }), { version: 'v1' }).metadata;
+  const selected = { ...target, fieldSelector: 'spec.width=1' };
+  const watch = world.watch(selected);
+  const change = (name: string, patch: object) =>
+    world.expectSuccess('object.patch', { resource: boxes, version: 'v1', name, patchType: 'merge', patch });
+  change('a', { metadata: { labels: { seen: 'yes' } } });
+  change('a', { spec: { size: 3 } });
+  change('b', { spec: { size: 1 } });
+  for (const name of ['a', 'b']) world.expectSuccess('object.delete', { resource: boxes, name });
+  const seen = (one: typeof watch) =>
+    one.takeEvents().map(({ type, object }) => `${type} ${object.metadata.name} ${object.spec.width}`);
+  const changes = ['MODIFIED a 1', 'DELETED a 1', 'ADDED b 1', 'DELETED b 1'];
+  expect(seen(watch)).toEqual(['ADDED a 1', ...changes]);
+  expect(seen(world.watch({ ...selected, resourceVersion }))).toEqual(changes);
 });
 
 it('refuses a version while the webhook fails', () => {

@@ -62,6 +62,7 @@ export function eventInVersion(
   event: ObjectChanged['body'],
 ): ObjectChanged['body'] | undefined {
   if (custom === undefined) return event;
+  if (selection.servedTerms !== undefined) return undefined;
   const { apiVersion } = event.object;
   if (isConvertedByWebhook(custom) && apiVersion !== apiVersionOf(selection.kind)) return undefined;
   if (!hasVersion(custom, apiVersion)) return undefined;

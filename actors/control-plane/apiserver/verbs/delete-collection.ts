@@ -15,9 +15,8 @@ import {
 import { isRefusal } from '../request/refusal.ts';
 import { type StageTable, stagesOf } from '../request/stages.ts';
 import type { DecisionContext } from '../state.ts';
-import { cacheOf, selectObjects } from '../watch/watch-cache.ts';
 import { deletionWarnings, optionsRefusal } from './deletion.ts';
-import { makeList } from './list.ts';
+import { makeList, selectCached } from './list.ts';
 
 /** The number of deletions that begin at once. A refusal among them ends the request. */
 const deletionsAtOnce = 500;
@@ -87,9 +86,9 @@ export const deleteCollectionStages: StageTable<DeleteCollectionStages> = {
   }),
 };
 
-function chooseObjects({ state }: DecisionContext, request: InFlightRequest, selection: Selection) {
-  const chosen = selectObjects(cacheOf(state, request.resource), selection);
-  return deleteNext(request, { chosen, revision: state.revision, begun: 0 });
+function chooseObjects(context: DecisionContext, request: InFlightRequest, selection: Selection) {
+  const chosen = selectCached(context, request, selection);
+  return deleteNext(request, { chosen, revision: context.state.revision, begun: 0 });
 }
 
 function deleteNext(request: InFlightRequest, { chosen, revision, begun }: ChosenObjects) {

@@ -10,7 +10,12 @@ import { ConversionFailure, hasVersion } from '../../../../protocol/kubernetes/c
 import { apiVersionOf } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { listOptionsRefusal, tooLarge, versionOf } from '../../../../protocol/kubernetes/storage/resource-version.ts';
-import { isSelected, type Selection, selectionOf } from '../../../../protocol/kubernetes/storage/selection.ts';
+import {
+  hasServedFields,
+  isSelected,
+  type Selection,
+  selectionOf,
+} from '../../../../protocol/kubernetes/storage/selection.ts';
 import { collectionPrefix } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import type { KubernetesList, ObjectList } from '../../../../protocol/messages/api.ts';
 import { type EtcdRefused, type KvRanged, prefixEnd, type RangeBody } from '../../../../protocol/messages/etcd.ts';
@@ -138,9 +143,15 @@ function whenCached(context: DecisionContext, request: InFlightRequest, query: L
     : replyFromCache(context, request, query);
 }
 
-function replyFromCache({ state }: DecisionContext, request: InFlightRequest, { selection }: ListQuery): RequestEnd {
+function replyFromCache(context: DecisionContext, request: InFlightRequest, { selection }: ListQuery): RequestEnd {
+  return replyWith(request, 200, makeList(request, selectCached(context, request, selection), context.state.revision));
+}
+
+/** Returns the selected objects of the cache. They are in the requested version if the selection needs that. */
+export function selectCached({ state }: DecisionContext, request: InFlightRequest, selection: Selection) {
   const objects = selectObjects(cacheOf(state, request.resource), selection);
-  return replyWith(request, 200, makeList(request, objects, state.revision));
+  if (selection.servedTerms === undefined) return objects;
+  return readable(request, objects).filter((object) => hasServedFields(selection, object));
 }
 
 /** Makes the list for a reply from stored objects. */
@@ -185,11 +196,11 @@ function handlePage(context: DecisionContext, request: InFlightRequest, data: Pa
   const continued = from !== undefined && from.revision > 0 ? from.revision : revisionOf(request, reply);
   const revision = data.revision === 0 ? continued : data.revision;
   let consumed = 0;
-  for (const kv of kvs) {
+  const stored = kvs.map((kv) => objectOfKey(context.state, request.resource, kv));
+  for (const object of selection.servedTerms === undefined ? stored : readable(request, stored)) {
     if (limit > 0 && found.length >= limit) break;
     consumed++;
-    const object = objectOfKey(context.state, request.resource, kv);
-    if (isSelected(selection, object)) found.push(object);
+    if (isSelected(selection, object) && hasServedFields(selection, object)) found.push(object);
   }
   const lastKey = kvs[consumed - 1]?.key;
   const isLast = !more && consumed === kvs.length;

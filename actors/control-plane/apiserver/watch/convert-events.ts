@@ -1,8 +1,10 @@
 /**
- * The events of watches whose objects a webhook converts. They wait in the order in which they happened, and are
- * converted in batches, by a request of the server to itself.
+ * The events of watches whose objects a webhook converts, or that select by fields of the converted objects. They wait
+ * in the order in which they happened, and are converted in batches, by a request of the server to itself.
  */
 
+import { hasServedFields, type Selection } from '../../../../protocol/kubernetes/storage/selection.ts';
+import { atVersion } from '../../../../protocol/kubernetes/storage/stored-object.ts';
 import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { allToRequestedVersion } from '../custom-resources/versions.ts';
@@ -11,17 +13,17 @@ import type { SentReply } from '../request/recent-writes.ts';
 import { type StageTable, stagesOf } from '../request/stages.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { endWatch } from './serve-watch.ts';
-import type { Watcher } from './watcher-index.ts';
+import type { UnconvertedEvent, Watcher } from './watcher-index.ts';
 
 type EventBody = ObjectChanged['body'];
 
 interface ConvertStages {
-  begun: { readonly events: readonly EventBody[] };
+  begun: { readonly events: readonly UnconvertedEvent[] };
 }
 
 /** The reply to a conversion, which only this server reads. */
 interface EventList extends KubernetesObject {
-  readonly items: readonly EventBody[];
+  readonly items: readonly UnconvertedEvent[];
 }
 
 /** The only stage of a conversion. Bookmarks have no object. */
@@ -30,10 +32,13 @@ export const convertStages: StageTable<ConvertStages> = {
     for: 'seat',
     next: [],
     after(_context, request, { events }) {
-      const objects = events.filter(({ type }) => type !== 'BOOKMARK').map(({ object }) => object);
+      const objects = events
+        .filter(({ type }) => type !== 'BOOKMARK')
+        .flatMap(({ object, old }) => (old ? [object, old] : [object]));
       const converted = allToRequestedVersion(request, objects)[Symbol.iterator]();
+      const next = () => converted.next().value as KubernetesObject;
       const items = events.map((event) =>
-        event.type === 'BOOKMARK' ? event : { type: event.type, object: converted.next().value as KubernetesObject },
+        event.type === 'BOOKMARK' ? event : { type: event.type, object: next(), ...(event.old && { old: next() }) },
       );
       return replyWith(request, 200, { kind: 'List', apiVersion: 'v1', metadata: { name: '' }, items } as EventList);
     },
@@ -87,7 +92,21 @@ export function sendConverted(self: ApiServerSelf, request: InFlightRequest, rep
     return;
   }
   const { items } = reply.body.object as EventList;
-  for (const event of items) self.sendToStream<ObjectChanged>(watcher, 'object.changed', event);
+  for (const item of items) {
+    const event = selectedEvent(watcher.selection, item);
+    if (event !== undefined) self.sendToStream<ObjectChanged>(watcher, 'object.changed', event);
+  }
   if (watcher.unconverted?.length === 0) watcher.unconverted = undefined;
   else self.raise({ type: 'events.unconverted', watcher: id });
+}
+
+/** Returns what a watch sees of a converted event: an object that enters or leaves its selection is added or deleted. */
+function selectedEvent(selection: Selection, { type, object, old }: UnconvertedEvent): EventBody | undefined {
+  if (type === 'BOOKMARK') return { type, object };
+  const isShown = type !== 'DELETED' && hasServedFields(selection, object);
+  const wasShown = type !== 'ADDED' && hasServedFields(selection, old ?? object);
+  if (isShown) return { type: wasShown ? 'MODIFIED' : 'ADDED', object };
+  if (!wasShown) return undefined;
+  const hasLeft = type === 'MODIFIED' && old !== undefined;
+  return { type: 'DELETED', object: hasLeft ? atVersion(old, Number(object.metadata.resourceVersion)) : object };
 }

@@ -80,21 +80,23 @@ export function dispatchEvent(self: WatchSender, index: WatcherIndex, event: Cac
   });
 }
 
-function sendChange(self: WatchSender, watcher: Watcher, { revision }: CacheEvent, messages: WatchEventMessages): void {
+function sendChange(self: WatchSender, watcher: Watcher, event: CacheEvent, messages: WatchEventMessages): void {
+  const { revision, old } = event;
   if (revision <= watcher.sinceRevision) return;
   const body = messages.for(watcher.selection);
   if (body === undefined) return;
   watcher.toldRevision = revision;
-  sendEvent(self, watcher, body);
+  sendEvent(self, watcher, body, old);
 }
 
-/** Sends an event to a watch, in the version that the watch requested. */
-export function sendEvent(self: WatchSender, watcher: Watcher, body: WatchEventBody): void {
+/** Sends an event to a watch, in the version that the watch requested. `old` is the object before the change. */
+export function sendEvent(self: WatchSender, watcher: Watcher, body: WatchEventBody, old?: KubernetesObject): void {
   const converted =
     watcher.unconverted !== undefined ? undefined : body.type === 'BOOKMARK' ? body : eventInVersion(watcher, body);
   if (converted === undefined) {
     watcher.unconverted ??= [];
-    watcher.unconverted.push(body);
+    const needsOld = old !== undefined && watcher.selection.servedTerms !== undefined;
+    watcher.unconverted.push(needsOld ? { ...body, old } : body);
     self.raise({ type: 'events.unconverted', watcher: watcher.id });
     return;
   }

@@ -109,7 +109,7 @@ function sendFirstEvents(self: ApiServerSelf, watcher: Watcher, start: WatchStar
       const body = new WatchEventMessages(event).for(selection);
       if (body === undefined) return;
       watcher.toldRevision = event.revision;
-      sendEvent(self, watcher, body);
+      sendEvent(self, watcher, body, event.old);
     });
     return;
   }

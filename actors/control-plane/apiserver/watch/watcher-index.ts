@@ -26,9 +26,12 @@ export interface Watcher extends StreamKey {
   toldRevision: number;
   readonly wantsBookmarks: boolean;
   readonly endsAtMs: number;
-  /** The events that wait until a webhook has converted them; undefined if there are none. */
-  unconverted?: ObjectChanged['body'][] | undefined;
+  /** The events that wait for their conversion; undefined if there are none. */
+  unconverted?: UnconvertedEvent[] | undefined;
 }
+
+/** An event in the stored version. `old` is the object before a change, where the watch selects by converted fields. */
+export type UnconvertedEvent = ObjectChanged['body'] & { readonly old?: KubernetesObject };
 
 /** Each watch is in the narrowest group: by its object, its node or its namespace, or else in `others`. */
 export interface WatcherIndex {

@@ -110,7 +110,7 @@ export class UpSession extends LiveSession<UpOptions> {
     const etcd = etcdAddresses(cluster.spec);
     const disks = folder && new Map(etcd.map((address, i) => [address, folder.etcd(i, { acceptsLoss })] as const));
     if (disks !== undefined) checkDisks(disks.values(), disks.size, this.output);
-    const { epochMs, behindMs } = this.#clockStart(cluster, folder);
+    const epochMs = this.#clockStart(cluster, folder);
     const credentials = await makeCredentials(Date.now(), {
       reachedBy: certificateNames,
       ...(folder !== undefined && { store: folder }),
@@ -160,7 +160,7 @@ export class UpSession extends LiveSession<UpOptions> {
     for (const file of [state, folder?.lock]) file?.update(access);
     keeper?.start();
     this.#startFlightRecorder(state, live, cluster);
-    const running = live.start(behindMs);
+    const running = live.start(live.behindWallClockMs());
     await this.#serveControl(state.state.control, cluster, live, clientFaults, front.client);
     const view = { cluster: cluster.spec.name, host: hostname(), engine: live.engine };
     this.atEnd(monitor.observeHost({ ...view, unwritableFolders: () => live.unwritableFolders() }, front));
@@ -218,17 +218,12 @@ export class UpSession extends LiveSession<UpOptions> {
   }
 
   /**
-   * Returns when the clock of the cluster begins, and by how much it is behind real time.
+   * Returns when the clock of the cluster begins.
    *
    * It begins early enough to reach real time when the start is complete, but never before the saved clock.
    */
-  #clockStart(
-    { spec }: ClusterToStart,
-    folder: DataFolder<StoryCluster> | undefined,
-  ): { epochMs: number; behindMs: number } {
-    const now = Date.now();
-    const epochMs = Math.max(now - startMs - startPerNodeMs * spec.nodes.length, folder?.readClock() ?? 0);
-    return { epochMs, behindMs: Math.max(0, now - epochMs) };
+  #clockStart({ spec }: ClusterToStart, folder: DataFolder<StoryCluster> | undefined): number {
+    return Math.max(Date.now() - startMs - startPerNodeMs * spec.nodes.length, folder?.readClock() ?? 0);
   }
 
   #kubeconfigPath(): string {

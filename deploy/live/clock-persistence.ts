@@ -9,8 +9,8 @@ import type { DataFolder } from './data-folder.ts';
 
 /** Interval between two writes, in ms of real time. */
 const writeEveryMs = 1_000;
-/** How far ahead of the clock the stored time is, in intervals. */
-const intervalsAhead = 3;
+/** How far ahead of the clock the stored time is, in ms of real time. */
+export const storedAheadMs = 3 * writeEveryMs;
 /**
  * How far ahead the stored time is for a run at full speed, in ms of virtual time. The run waits where that is not
  * enough.
@@ -50,8 +50,9 @@ export class ClockPersistence {
 
   #writeAhead(): void {
     const { speed } = this.#engine.time.pace;
-    const aheadMs = speed === 'max' ? aheadAtFullSpeedMs : writeEveryMs * intervalsAhead * speed;
-    const beforeMs = this.#engine.now() + aheadMs;
+    const aheadMs = speed === 'max' ? aheadAtFullSpeedMs : storedAheadMs * speed;
+    // A run that is behind the wall clock must be free to catch up with it.
+    const beforeMs = Math.max(this.#engine.now(), Date.now()) + aheadMs;
     const isStored = this.#store(beforeMs);
     const previousHold = this.#hold;
     // A run whose clock cannot be stored goes on: to live matters more than a clock that never goes back.

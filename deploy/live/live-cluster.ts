@@ -22,6 +22,7 @@ import { logSlowRequests } from '../log/slow-requests.ts';
 import { type EarlierTrace, keepEarlierTrace } from '../trace/earlier-trace.ts';
 import type { RunHeader } from '../trace/header.ts';
 import { type RecordingOptions, RunRecorder } from '../trace/run-recorder.ts';
+import { storedAheadMs } from './clock-persistence.ts';
 import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 
 /** One host's part of a cluster. */
@@ -157,6 +158,16 @@ export class LiveCluster {
       this.#every(markEveryMs, () => this.flushRecording());
     }
     return this.engine.start(behindMs);
+  }
+
+  /**
+   * Returns how far the cluster's clock is behind the wall clock now, for `start`. After a crash it is a little ahead,
+   * and the result is negative. A clock that a higher speed has taken further ahead stays there.
+   */
+  behindWallClockMs(): number {
+    const behindMs = Date.now() - this.engine.now();
+    const canWait = this.engine.time.pace.speed === 1 && -behindMs <= storedAheadMs;
+    return canWait ? behindMs : Math.max(0, behindMs);
   }
 
   /** Writes all that was recorded until now to the file, with the present moment as its end. */

@@ -19,6 +19,13 @@ class TestTime implements TimeSource {
     return this.ms;
   }
 
+  /** ms for which the machine has slept, while its monotonic clock stood still. */
+  sleptMs = 0;
+
+  wall(): number {
+    return this.ms + this.sleptMs;
+  }
+
   wait(ms: number, call: () => void): () => void {
     this.onWait();
     const mine = { at: this.ms + ms, call };
@@ -71,6 +78,30 @@ test('virtual time keeps up with the clock at the configured speed', async () =>
   await run;
   time.pass(60_000);
   expect(elapsed()).toBeLessThan(602_000);
+});
+
+test('a run that starts ahead of the clock waits for it', () => {
+  const { time, engine, elapsed } = setUp();
+  void engine.start(-2000);
+  time.pass(1500);
+  expect(elapsed()).toBe(0);
+  time.pass(3500);
+  engine.catchUp();
+  expect(elapsed()).toBe(3000);
+});
+
+test('a run catches up with the time that its machine has slept, but not with a sleep during a pause', () => {
+  const { time, engine, elapsed } = setUp();
+  void engine.start();
+  time.sleptMs += 60_000;
+  time.pass(2000);
+  engine.time.pause();
+  expect(elapsed()).toBe(62_000);
+  time.sleptMs += 60_000;
+  engine.time.resume();
+  time.pass(2000);
+  engine.catchUp();
+  expect(elapsed()).toBe(64_000);
 });
 
 test('an input from outside gets the current time', () => {

@@ -9,7 +9,7 @@ import type { EventLoop } from './event-loop.ts';
 import { callInNextTurn } from './next-turn.ts';
 
 /** The source of real time; tests use their own. */
-export interface TimeSource extends Pick<Clock, 'now' | 'wait'> {
+export interface TimeSource extends Pick<Clock, 'now' | 'wait'>, Partial<Pick<Clock, 'wall'>> {
   /** Calls a function once after other pending work of the process. Returns a function that cancels it. */
   yield(call: () => void): () => void;
 }
@@ -71,6 +71,8 @@ const restingTurnMs = 20;
 const restsAfterMs = 500;
 /** ms of real time by which a turn is so late that the process must have stood still. */
 const stalledMs = 100;
+/** ms by which the time of day must have moved ahead of the monotonic clock before the run follows it. */
+const sleptMinMs = 250;
 /** ms of real time that the run must be behind before this is reported, and the time between two such reports. */
 const lagMinMs = 1000;
 const lagReportIntervalMs = 10_000;
@@ -91,6 +93,8 @@ export class WallClock {
   /** The real clock and the virtual one (µs) when the run was started. */
   private startedAt = 0;
   private startedUs = 0;
+  /** How far the time of day is ahead of the monotonic clock, in ms; undefined for a run on a shared clock. */
+  private wallOffsetMs: number | undefined;
   /** Where a shared clock stops (µs), and who waits for that. */
   private untilUs = Number.POSITIVE_INFINITY;
   private onPause: (() => void) | undefined;
@@ -140,6 +144,7 @@ export class WallClock {
     this.speed = factorOf(speed);
     this.startedAt = this.time.now();
     this.startedUs = Math.round((nowMs - epochMs) * 1000);
+    this.wallOffsetMs = undefined;
     this.untilUs = Math.round((untilMs - epochMs) * 1000);
     this.onPause = onPause;
     if (this.isPaused && this.core.nowUs >= this.untilUs) onPause?.();
@@ -190,6 +195,7 @@ export class WallClock {
   #restartClock(): void {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs;
+    this.wallOffsetMs = this.#readWallOffset();
     this.hasCaughtUp = true;
     this.hurry();
   }
@@ -198,11 +204,12 @@ export class WallClock {
     return this.ended !== undefined;
   }
 
-  /** Starts the run, which first catches up `behindMs` of its own time as fast as it can. */
+  /** Starts the run, which first catches up `behindMs` of its own time as fast as it can, or waits if that is negative. */
   start(behindMs = 0): Promise<void> {
     if (this.ended !== undefined) throw new Error('the run has already started');
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs + Math.round(behindMs * 1000);
+    this.wallOffsetMs = this.#readWallOffset();
     this.hasCaughtUp = behindMs <= 0;
     return new Promise((resolve, reject) => {
       this.ended = { resolve, reject };
@@ -274,6 +281,7 @@ export class WallClock {
   #turn(): void {
     this.cancelTurn = undefined;
     this.isHurried = false;
+    this.#countSleep();
     const startedAt = this.time.now();
     try {
       this.#processDue(startedAt, this.speed === Number.POSITIVE_INFINITY ? shortSliceMs : sliceMs);
@@ -285,6 +293,19 @@ export class WallClock {
     this.#reportLag(startedAt);
     if (this.isBehind) this.#takeTurnSoon();
     else if (!this.isHurried) this.#waitForNext();
+  }
+
+  /** Lets the run catch up with the time that this machine has slept, in which its monotonic clock stood still. */
+  #countSleep(): void {
+    if (this.wallOffsetMs === undefined) return;
+    const sleptMs = (this.#readWallOffset() ?? 0) - this.wallOffsetMs;
+    if (sleptMs < sleptMinMs) return;
+    this.wallOffsetMs += sleptMs;
+    this.startedAt -= sleptMs;
+  }
+
+  #readWallOffset(): number | undefined {
+    return this.time.wall && this.time.wall() - this.time.now();
   }
 
   /** Waits until the next event is due. A real disk that blocks the run schedules the next turn itself. */

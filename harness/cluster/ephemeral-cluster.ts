@@ -82,7 +82,7 @@ export class EphemeralCluster {
     const clientFaults = new ClientFaults(() => newestRevision(live.cluster));
     const gateway = new LiveGateway(live.cluster, credentials, { clientFaults, tokens, ...options.gateway });
     const server = await gateway.open(listen?.port ?? 0, listen?.address);
-    const cluster = new EphemeralCluster(live, gateway, clientFaults, server, credentials, startMs);
+    const cluster = new EphemeralCluster(live, gateway, clientFaults, server, credentials);
     const names = spec.nodes.map(({ name }) => name);
     const started = nodesReady(gateway.client, live.cluster.apiserver, names, {
       onProgress: () => {},
@@ -98,7 +98,6 @@ export class EphemeralCluster {
     clientFaults: ClientFaults,
     server: string,
     serverCredentials: ServerCredentials,
-    startMs: number,
   ) {
     this.live = live;
     this.gateway = gateway;
@@ -110,7 +109,7 @@ export class EphemeralCluster {
       spawned: (actor) => this.etcd.handleSpawned(actor),
       ended: (actor) => this.etcd.handleEnded(actor),
     });
-    this.running = live.start(startMs);
+    this.running = live.start(live.behindWallClockMs());
     // The failure reaches the caller that waits for the run.
     this.running.catch(() => {});
   }

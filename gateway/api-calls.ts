@@ -38,6 +38,8 @@ export async function apiCallOf(
   const target = requestTargetOf(info, kind, requester);
   if (isWrongMethod(info)) throw new StatusError(failure.noSuchMethod());
   switch (verb) {
+    case '':
+      throw new StatusError(failure.noSuchMethod());
     case 'get':
       return { type: 'object.get', body: withVersion(target, info) };
     case 'list':

@@ -106,7 +106,7 @@ export class ApiHandler {
     try {
       const requester = await this.#authenticate(info, request);
       exchange = this.#options.auditor?.begin(request, info, requester);
-      if (!isKnownMethod(request.method)) throw new StatusError(failure.noSuchMethod());
+      if (!isKnownMethod(info)) throw new StatusError(failure.noSuchMethod());
       const authenticated = { requester, request, exchange };
       const response = await (info.isResource
         ? this.#handleResource(info, authenticated)

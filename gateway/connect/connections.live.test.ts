@@ -1,8 +1,13 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
 import { Auditor } from '../audit/auditor.ts';
 import { defaultPolicy } from '../audit/policy.ts';
+import { requestOfHttp1 } from '../http/http-exchange.ts';
 import { RestMapper } from '../kinds/served-kinds.ts';
 import { FrameReader, type SpdyFrame, writeFrame } from '../spdy/frames.ts';
 import { HeaderPacker } from '../spdy/headers.ts';
@@ -95,6 +100,11 @@ describe('a proxy', () => {
     expect(text).toContain('question');
   });
 
+  test('forwards OPTIONS, which the rest of the API refuses', async () => {
+    expect((await gateway.request('OPTIONS', `${pods}/web/proxy/a`)).text).toContain('OPTIONS /a');
+    expect((await gateway.request('OPTIONS', `${pods}/web`)).status).toBe(405);
+  });
+
   test('reports that nobody listens, and redirects a URL without its last slash', async () => {
     expect((await gateway.request('GET', `${pods}/web:81/proxy/`)).json).toMatchObject({
       code: 503,
@@ -165,6 +175,53 @@ class Client {
 }
 
 const spdy = { 'x-stream-protocol-version': 'v4.channel.k8s.io, v3.channel.k8s.io' };
+
+describe('WebSockets', () => {
+  /** Opens a WebSocket, and returns all its messages when the server has closed it. @throws Error if it is refused */
+  async function messagesOf(url: string, protocols: string[]): Promise<string[]> {
+    const server = createServer().on('upgrade', (request, socket, head) =>
+      connections.upgrade(requestOfHttp1(request), socket, head),
+    );
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const webSocket = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}${url}`, protocols);
+    const messages: string[] = [];
+    webSocket.on('message', (data) => messages.push(String(data)));
+    let isOver = false;
+    const closed = once(webSocket, 'close').finally(() => {
+      isOver = true;
+    });
+    closed.catch(() => {});
+    for (; !isOver; await turn()) gateway.engine.step();
+    await closed;
+    return messages;
+  }
+
+  test('carry a log as bytes or in base64, after an empty message', async () => {
+    const log = `${pods}/web/log?container=job&tailLines=1`;
+    expect(await messagesOf(log, [])).toEqual(['', 'three\n']);
+    expect(await messagesOf(log, ['binary.k8s.io'])).toEqual(['', 'three\n']);
+    expect(await messagesOf(log, ['base64.binary.k8s.io'])).toEqual(['', btoa('three\n')]);
+    await expect(messagesOf(log, ['channel.k8s.io'])).rejects.toThrow('403');
+    await expect(messagesOf(`${pods}/gone/log`, [])).rejects.toThrow('404');
+  });
+
+  const success = '{"metadata":{},"status":"Success"}';
+  test.each([
+    [[], ['\x01', '\x01hi\n']],
+    [['channel.k8s.io'], ['\x01', '\x01hi\n']],
+    [['base64.channel.k8s.io'], ['1', `1${btoa('hi\n')}`]],
+    [['v4.channel.k8s.io'], ['\x01', '\x01hi\n', `\x03${success}`]],
+    [['v4.base64.channel.k8s.io'], ['1', `1${btoa('hi\n')}`, `3${btoa(success)}`]],
+    [
+      ['v5.channel.k8s.io', 'v4.channel.k8s.io'],
+      ['\x01hi\n', `\x03${success}`],
+    ],
+  ])('carry a command with the subprotocols %j', async (protocols, expected) => {
+    const exec = `${pods}/web/exec?container=job&command=echo&command=hi&stdout=true`;
+    expect(await messagesOf(exec, protocols)).toEqual(expected);
+  });
+});
 
 describe('exec over SPDY', () => {
   test('runs a command with its input, and reports how it ended', async () => {

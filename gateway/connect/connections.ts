@@ -18,6 +18,7 @@ import { acceptWebSocket, agreedProtocol, ChannelSocket, execProtocols, isWebSoc
 import { execByChannels, execBySpdy, failByChannels } from './exec.ts';
 import { execOptions } from './exec-options.ts';
 import { logOptions, logResponse, type ReadOutside } from './log.ts';
+import { serveLogSocket } from './log-socket.ts';
 import { connectOutside, findOutsideKubelet, readOutsideLog } from './outside-kubelet.ts';
 import { PacketClient } from './packets.ts';
 import { forwardPorts } from './port-forward.ts';
@@ -75,11 +76,7 @@ export class Connections {
   ): Promise<HttpResponse> {
     const { subresource } = info;
     const sender = { requester, exchange };
-    if (subresource === 'log') {
-      const options = logOptions(info.query);
-      const route = await findRoute(this.#options, info, kind, sender, { ...options });
-      return logResponse(this.#options, route as PodRoute, options, request, this.#readOutside);
-    }
+    if (subresource === 'log') return this.#readLog(info, kind, sender, request);
     if (subresource === 'proxy') {
       const route = await findRoute(this.#options, info, kind, sender, {});
       if (route.to === 'address') return proxyRequest(this.#options, this.packets, info, route, request);
@@ -88,6 +85,12 @@ export class Connections {
     // server's errors.
     await findRoute(this.#options, info, kind, sender, optionsOf(info));
     throw new StatusError(failure.badRequest('Upgrade request required'));
+  }
+
+  async #readLog(info: ResourceRequest, kind: ResourceKind, sender: RouteSender, request: HttpRequest) {
+    const options = logOptions(info.query);
+    const route = await findRoute(this.#options, info, kind, sender, { ...options });
+    return logResponse(this.#options, route as PodRoute, options, request, this.#readOutside);
   }
 
   readonly #readOutside: ReadOutside = async (route, { url, signal, remoteAddress }) => {
@@ -136,11 +139,15 @@ export class Connections {
   async #connect(info: ResourceRequest, sender: RouteSender, upgrade: Upgrade): Promise<void> {
     const kind = this.#options.kinds.find(info.group, info.version, info.resource);
     if (kind === undefined) throw new StatusError(failure.noSuchResource());
+    const { request, socket, head } = upgrade;
+    if (info.subresource === 'log' && isWebSocket(request)) {
+      return serveLogSocket(await this.#readLog(info, kind, sender, request), request, socket, head);
+    }
     if (info.subresource === 'log' || info.subresource === 'proxy') {
       throw new StatusError(failure.badRequest('this path does not support upgrades'));
     }
     const route = (await findRoute(this.#options, info, kind, sender, optionsOf(info))) as PodRoute;
-    const kubelet = await findOutsideKubelet(this.#options, route.node, upgrade.request);
+    const kubelet = await findOutsideKubelet(this.#options, route.node, request);
     if (kubelet !== undefined) await connectOutside(kubelet, info, route, upgrade);
     else if (info.subresource === 'portforward') {
       const found = await findContainer(this.#options, route, 'portforward');

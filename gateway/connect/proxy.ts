@@ -11,6 +11,7 @@ import { StatusError } from '../http/status-error.ts';
 import { commonHeaders } from '../responses/encoding.ts';
 import { cadvisorMetrics, resourceMetrics } from './kubelet-metrics.ts';
 import type { PacketClient } from './packets.ts';
+import { rewriteResponse } from './proxy-links.ts';
 import { responseBody } from './response-body.ts';
 import type { AddressRoute, RouteOptions } from './route.ts';
 
@@ -29,6 +30,9 @@ const hopByHopHeaders = new Set([
   'authorization',
 ]);
 
+/** The headers by which a pod could open the API server's origin to other sites. The proxy removes them. */
+const corsHeader = /^access-control-allow-(?:credentials|headers|methods|origin)$/;
+
 /** Timeout for a connection to be answered, in ms. */
 const dialTimeoutMs = 30_000;
 
@@ -40,7 +44,7 @@ export async function proxyRequest(
   route: AddressRoute,
   request: HttpRequest,
 ): Promise<HttpResponse> {
-  const { path, query } = pathOf(request.url);
+  const { prefix, path, query } = pathOf(request.url);
   if (path === '' && (info.method === 'GET' || info.method === 'HEAD')) {
     return { status: 301, headers: { location: `${info.path}/${query}` }, body: '' };
   }
@@ -50,11 +54,15 @@ export async function proxyRequest(
   for (const [name, value] of Object.entries(request.headers)) {
     if (value !== undefined && !name.startsWith(':') && !hopByHopHeaders.has(name)) headers[name] = value;
   }
+  headers['x-forwarded-uri'] = prefix + path;
+  const senders = [request.headers['x-forwarded-for'], request.remoteAddress].filter(Boolean);
+  if (senders.length > 0) headers['x-forwarded-for'] = senders.join(', ');
+  const host = request.headers.host ?? request.headers[':authority'] ?? route.ip;
   const payload = {
     kind: 'request',
     method: info.method,
     path: (path === '' ? '/' : path) + query,
-    host: request.headers.host ?? request.headers[':authority'] ?? route.ip,
+    host,
     bytes: request.body.length,
     headers,
     ...contentOf(request.body),
@@ -77,17 +85,20 @@ export async function proxyRequest(
     );
   }
   const body = responseBody(options.client, reply, request.signal);
-  return { status: reply.status, headers: { ...commonHeaders, ...reply.headers }, body };
+  const passed = Object.entries(reply.headers ?? {}).filter(([name]) => !corsHeader.test(name));
+  const response = { status: reply.status, headers: { ...commonHeaders, ...Object.fromEntries(passed) }, body };
+  return rewriteResponse(response, { prefix, host, backend: `${route.ip}:${route.port}` });
 }
 
 const reasons = { refused: 'connect: connection refused', unreachable: 'connect: no route to host' } as const;
 
-/** Returns what follows `proxy` in a URL, without decoding it. */
-function pathOf(url: string): { path: string; query: string } {
+/** Divides a URL after `proxy`, without decoding it. */
+function pathOf(url: string): { prefix: string; path: string; query: string } {
   const queryStart = url.indexOf('?');
   const fullPath = queryStart < 0 ? url : url.slice(0, queryStart);
   const [, path = ''] = /^\/api\/v1\/(?:namespaces\/[^/]+\/)?[^/]+\/[^/]+\/proxy(\/.*)?$/.exec(fullPath) ?? [];
-  return { path, query: queryStart < 0 ? '' : url.slice(queryStart) };
+  const prefix = fullPath.slice(0, fullPath.length - path.length);
+  return { prefix, path, query: queryStart < 0 ? '' : url.slice(queryStart) };
 }
 
 /** Answers a request to a kubelet, about its health or the use of resources. @throws StatusError 503 if the kubelet does not reply */

@@ -1,7 +1,7 @@
 /** Request attributes from method and path, as in apiserver's `RequestInfoFactory`. */
 
-/** The verbs for authorization and the audit log. */
-export type RequestVerb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
+/** The verbs for authorization and the audit log. OPTIONS has none, so only a rule for all verbs allows it. */
+export type RequestVerb = '' | 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'delete' | 'deletecollection';
 
 /** A request about objects. */
 export interface ResourceRequest {
@@ -39,11 +39,12 @@ const verbs: Readonly<Record<string, RequestVerb>> = {
   PUT: 'update',
   PATCH: 'patch',
   DELETE: 'delete',
+  OPTIONS: '',
 };
 
-/** Returns whether the API supports a method. */
-export function isKnownMethod(method: string): boolean {
-  return verbs[method] !== undefined;
+/** Returns whether the API supports the method of a request. Only a proxy takes OPTIONS. */
+export function isKnownMethod(info: RequestInfo): boolean {
+  return Boolean(verbs[info.method]) || (info.isResource && info.subresource === 'proxy');
 }
 
 /** Subresources of a namespace. Any other word after its name is a resource in the namespace. */

@@ -8,6 +8,7 @@ import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { ObjectList, WriteOptions } from '../../protocol/messages/api.ts';
 import type { CommandAnswer, ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../protocol/messages/cri.ts';
+import type { DnsQuestion } from '../../protocol/messages/dns-records.ts';
 import type { InformerChanged, InformerInput } from '../../protocol/messages/informer.ts';
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
 import type { AttachRun, LogLine } from '../../protocol/messages/streaming.ts';
@@ -43,6 +44,7 @@ export interface CallAddress {
   waitsForResolver?: boolean;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
+  question?: DnsQuestion;
   /** The Host header, if it is not `host`. */
   hostHeader?: string;
   /** The whole request, if it is more than a GET of the path. */
@@ -67,6 +69,26 @@ export type MessageNote =
   | { readonly lookup: Lookup }
   | { readonly forwarded: ServedRequest };
 
+/** A command that runs an executable of the image. */
+export interface Invocation {
+  readonly program: string;
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** An executable that runs. Its parent takes what it has printed, and resets `isNoticed` to be woken again. */
+export interface RunningExecutable extends Invocation {
+  /** The kernel knows it as a program of this name. */
+  readonly name: string;
+  /** Undefined for the container's first process, whose output is the log. */
+  readonly parent: { readonly program: string; readonly note: unknown } | undefined;
+  readonly printed: { readonly stream: LogLine['stream']; readonly text: string }[];
+  exitCode: number | undefined;
+  isNoticed: boolean;
+  /** The numbers of the requests that it has not answered yet. */
+  held?: Set<number>;
+}
+
 /** The process as a built-in program sees it. */
 export interface BuiltInProcess<State = unknown, Note = unknown> extends Process<State, Note> {
   /** It is made by `initialState` when it is first read. Without a state the program gets no more events. */
@@ -82,8 +104,6 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   readonly startedAt: number;
   readonly isDiskFull: boolean;
 
-  /** Listens on one more port, for clients that open a connection. */
-  listen(port: number): void;
   /** Hands a request to the other programs of the process. Returns false if none of them serves requests. */
   passOn(request: ServedRequest): boolean;
   /** Answers a request with any payload, such as a reset or the response of another server. */
@@ -125,13 +145,18 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */
   fetchVolumes(note: Note, deadlineMs?: number): void;
+  /** Fetches the counters of `/proc` and `/sys`, unless they are new. If it returns true, `onSynced` gets the note. */
+  fetchCounters(note: Note): boolean;
   /** Returns whether a program that polls a volume may fetch its contents again. */
   mayFetchVolumes(): boolean;
-  /** Logs output that may end in the middle of a line. */
-  print(stream: LogLine['stream'], text: string): void;
 
-  /** Ends the container's command: the process becomes the image's program, as with `exec`. */
-  becomeProgram(): void;
+  /** Returns whether a program of this name can run. */
+  isLoaded(program: string): boolean;
+  /** Starts an executable beside this program. `onTimer` gets the note when it has printed or ended. */
+  spawn(invocation: Invocation, note: Note): RunningExecutable;
+  kill(running: RunningExecutable): void;
+  /** Ends the container's command: the process becomes an executable or the image's program, as with `exec`. */
+  becomeProgram(invocation?: Invocation): void;
   /** Ends the container's command, and with it the process. */
   endCommand(exitCode: number): void;
   exit(code: number, reason?: 'OOMKilled'): void;

@@ -1,0 +1,71 @@
+/** Runs an executable that the image describes as a program: beside the script, or in its place as the first process. */
+
+import { type CommandRun, noteNotRun } from './command-run.ts';
+import { resolvePath } from './file-access.ts';
+import { endProcess, type Frame, findProcess, type ShellProcess } from './script.ts';
+import { writeOutput } from './standard-streams.ts';
+
+const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Returns the path of the executable that a command names: by a path, or by a name in `PATH`. */
+export function findExecutable(programs: object, name: string, path = defaultPath): string | undefined {
+  const candidates = name.includes('/')
+    ? [name.replace(/^\.?\/?/, '/')]
+    : path.split(':').map((folder) => `${folder.replace(/\/$/, '')}/${name}`);
+  return candidates.find((candidate) => Object.hasOwn(programs, candidate));
+}
+
+/** Runs a command if it is an executable of the image. It is called again whenever that has printed or ended. */
+export function runExecutable(run: CommandRun, argv: readonly string[]): boolean {
+  const { environment, call, proc, script, outcome } = run;
+  const { executables } = environment;
+  if (executables === undefined) return false;
+  if (call.executable === undefined) {
+    const [name = ''] = argv;
+    const path = findExecutable(
+      executables.programs,
+      name.includes('/') ? resolvePath(run, name) : name,
+      proc.variables.get('PATH'),
+    );
+    const program = executables.programs[path ?? ''];
+    if (program === undefined) return false;
+    if (!executables.isLoaded(program)) {
+      noteNotRun(run, `the program ${program}`, 'serves');
+      return false;
+    }
+    const env = Object.fromEntries([...proc.variables].filter(([key]) => !/^(\d+|\W)$/.test(key)));
+    if (executables.isFirstProcess && replacesShell(run)) {
+      outcome.end = 'serves';
+      outcome.invocation = { program, argv, env };
+      script.isServing = true;
+      script.isOver = true;
+      for (const one of [script.shell, ...script.processes.values()]) if (one.job === 0) endProcess(script, one, 0);
+      return true;
+    }
+    call.executable = executables.start({ program, argv, env }, proc.pid);
+  }
+  const running = call.executable;
+  for (const { stream, text } of running.printed.splice(0)) writeOutput(run, text, stream);
+  running.isNoticed = false;
+  if (running.exitCode !== undefined) run.status = running.exitCode;
+  else {
+    run.isUnfinished = true;
+    proc.wait ??= { for: 'child', untilMs: Number.POSITIVE_INFINITY };
+  }
+  return true;
+}
+
+/** Returns whether a command takes the place of the first process, as the last one of `sh -c` does. */
+function replacesShell({ proc, script }: CommandRun): boolean {
+  if (proc.job !== 0 || proc.stdio.output !== 'stdout' || proc.stdio.errors !== 'stderr') return false;
+  for (let one: ShellProcess | undefined = proc; one !== undefined; one = findProcess(script, one.parent)) {
+    const last = one.frames.at(-1);
+    const waitsForIt = one === proc || (last?.kind === 'join' && last.pids.length === 1);
+    if (!waitsForIt || !one.frames.slice(0, -1).every(isDone)) return false;
+  }
+  return true;
+}
+
+function isDone(frame: Frame): boolean {
+  return frame.kind === 'script' && frame.script.kind === 'list' && frame.at >= frame.script.items.length;
+}

@@ -7,7 +7,6 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { Auditor } from '../audit/auditor.ts';
 import { defaultPolicy } from '../audit/policy.ts';
-import { requestOfHttp1 } from '../http/http-exchange.ts';
 import { RestMapper } from '../kinds/served-kinds.ts';
 import { FrameReader, type SpdyFrame, writeFrame } from '../spdy/frames.ts';
 import { HeaderPacker } from '../spdy/headers.ts';
@@ -105,6 +104,16 @@ describe('a proxy', () => {
     expect((await gateway.request('OPTIONS', `${pods}/web`)).status).toBe(405);
   });
 
+  test('shows the pods that a kubelet knows, and those that run', async () => {
+    const { nodeName } = (await gateway.request('GET', `${pods}/web`)).json.spec;
+    const web = async (page: string) => {
+      const { items } = (await gateway.request('GET', `/api/v1/nodes/${nodeName}/proxy/${page}`)).json;
+      return items.find(({ metadata }: { metadata: { name: string } }) => metadata.name === 'web');
+    };
+    expect(await web('pods')).toMatchObject({ metadata: { labels: { app: 'web' } }, status: { phase: 'Running' } });
+    expect((await web('runningpods/')).spec.containers).toMatchObject([{ name: 'web' }, { image: 'busybox' }]);
+  });
+
   test('reports that nobody listens, and redirects a URL without its last slash', async () => {
     expect((await gateway.request('GET', `${pods}/web:81/proxy/`)).json).toMatchObject({
       code: 503,
@@ -180,20 +189,15 @@ describe('WebSockets', () => {
   /** Opens a WebSocket, and returns all its messages when the server has closed it. @throws Error if it is refused */
   async function messagesOf(url: string, protocols: string[]): Promise<string[]> {
     const server = createServer().on('upgrade', (request, socket, head) =>
-      connections.upgrade(requestOfHttp1(request), socket, head),
+      connections.upgrade(requestOf('GET', url, { headers: request.headers as Record<string, string> }), socket, head),
     );
     onTestFinished(() => void server.close());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const webSocket = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}${url}`, protocols);
     const messages: string[] = [];
     webSocket.on('message', (data) => messages.push(String(data)));
-    let isOver = false;
-    const closed = once(webSocket, 'close').finally(() => {
-      isOver = true;
-    });
-    closed.catch(() => {});
-    for (; !isOver; await turn()) gateway.engine.step();
-    await closed;
+    const end = await gateway.settle(once(webSocket, 'close').catch((error: Error) => error));
+    if (end instanceof Error) throw end;
     return messages;
   }
 

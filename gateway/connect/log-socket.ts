@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import type { HttpRequest, HttpResponse } from '../http/http.ts';
+import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { acceptWebSocket, agreedProtocol } from './channels.ts';
 import { refuseUpgrade } from './refuse-upgrade.ts';
 

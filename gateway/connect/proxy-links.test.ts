@@ -2,7 +2,7 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { rewriteResponse } from './proxy-links.ts';
 
 const site = { prefix: '/pods/web/proxy', host: 'localhost:8001', backend: '10.244.1.5:80' };

@@ -6,7 +6,7 @@
 import { posix } from 'node:path';
 import { promisify } from 'node:util';
 import { deflateRaw, gunzip, gzip, inflateRaw } from 'node:zlib';
-import type { HttpResponse } from '../http/http.ts';
+import type { HttpResponse } from '../../protocol/rest/http.ts';
 
 /** Where a proxied page is. */
 export interface ProxiedSite {

@@ -1,15 +1,13 @@
 /** `proxy` of pods, Services and nodes: it forwards a request to an address in the cluster and returns the response. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
-import type { NodeStats, NodeStatsGiven } from '../../protocol/messages/streaming.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
 import { commonHeaders } from '../../protocol/rest/responses.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 import { clusterOf, nodeAddress } from '../../protocol/subjects.ts';
-import { toRfc3339 } from '../../protocol/time.ts';
 import { contentOf } from '../http/content.ts';
-import { cadvisorMetrics, resourceMetrics } from './kubelet-metrics.ts';
+import { kubeletResponse } from './kubelet-pages.ts';
 import type { PacketClient } from './packets.ts';
 import { rewriteResponse } from './proxy-links.ts';
 import { responseBody } from './response-body.ts';
@@ -99,47 +97,4 @@ function pathOf(url: string): { prefix: string; path: string; query: string } {
   const [, path = ''] = /^\/api\/v1\/(?:namespaces\/[^/]+\/)?[^/]+\/[^/]+\/proxy(\/.*)?$/.exec(fullPath) ?? [];
   const prefix = fullPath.slice(0, fullPath.length - path.length);
   return { prefix, path, query: queryStart < 0 ? '' : url.slice(queryStart) };
-}
-
-/** Answers a request to a kubelet, about its health or the use of resources. @throws StatusError 503 if the kubelet does not reply */
-async function kubeletResponse({ client }: RouteOptions, node: string, path: string): Promise<HttpResponse> {
-  const kubelet = nodeAddress(clusterOf(client.address), node, 'kubelet');
-  const reply = await client.request<NodeStats>(kubelet, 'node.stats', undefined, { deadlineMs: 10_000 });
-  if (reply.type !== 'node.stats-given') {
-    throw new StatusError(
-      failure.serviceUnavailable(`error trying to reach service: the kubelet of ${node} is not responding`),
-    );
-  }
-  const stats = (reply as NodeStatsGiven).body;
-  if (path === '/healthz') return text(200, 'ok');
-  if (path === '/stats/summary') return json(summaryOf(node, stats));
-  if (path === '/metrics/cadvisor') return text(200, cadvisorMetrics(stats));
-  if (path === '/metrics/resource') return text(200, resourceMetrics(stats));
-  return text(404, '404 page not found\n');
-}
-
-function text(status: number, body: string): HttpResponse {
-  return { status, headers: { 'content-type': 'text/plain; charset=utf-8' }, body };
-}
-
-function json(value: object): HttpResponse {
-  return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(value, undefined, 1) };
-}
-
-/** Makes the kubelet's `/stats/summary`: cumulative CPU time in ns, memory in bytes. */
-function summaryOf(nodeName: string, { at, pods, cpu }: NodeStatsGiven['body']): object {
-  const time = toRfc3339(at);
-  const used = cpu === undefined ? {} : { cpu: { time, usageCoreNanoSeconds: Math.round(cpu.usedMs * 1e6) } };
-  return {
-    node: { nodeName, ...used },
-    pods: pods.map(({ namespace, name, containers }) => ({
-      podRef: { name, namespace },
-      containers: containers.map(({ name, startedAt, usedCpuMs, memoryBytes }) => ({
-        name: name,
-        startTime: toRfc3339(startedAt),
-        cpu: { time, usageCoreNanoSeconds: Math.round(usedCpuMs * 1e6) },
-        memory: { time, workingSetBytes: memoryBytes },
-      })),
-    })),
-  };
 }

@@ -1,6 +1,7 @@
 /** Messages for logs, commands and attached clients of containers (CRI's streaming role). */
 
 import type { ProcessorUsage } from '../actor.ts';
+import type { Pod } from '../objects.ts';
 import type { Message } from '../message.ts';
 
 /** A line of a container's log, without its end. */
@@ -89,6 +90,10 @@ export type NodeStatsGiven = Message<
     pods: readonly { namespace: string; name: string; containers: readonly ContainerStats[] }[];
   }
 >;
+
+/** Asks a kubelet for the pods that it knows (`/pods`). Reply: `node.pods-given`. */
+export type NodePods = Message<'node.pods', undefined>;
+export type NodePodsGiven = Message<'node.pods-given', { pods: readonly Pod[] }>;
 
 /** The field of metrics with the length of their time window: a constant, because a literal key looks like the browser's global. */
 export const windowField = 'window';

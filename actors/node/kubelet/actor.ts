@@ -105,6 +105,7 @@ export const kubelet = defineActor({
       handleMirrorFailure: mirrors.handleMirrorFailure,
       syncMirrors: mirrors.syncMirrors,
       findContainer: server.findContainer,
+      replyPods: server.replyPods,
       requestStats: server.requestStats,
       replyStats: server.replyStats,
       registerPlugin: plugins.registerPlugin,

@@ -47,7 +47,7 @@ import type {
   ServiceVariables,
   VolumesAwait,
 } from '../../../protocol/messages/pod-worker.ts';
-import type { ContainerFind, NodeStats } from '../../../protocol/messages/streaming.ts';
+import type { ContainerFind, NodePods, NodeStats } from '../../../protocol/messages/streaming.ts';
 import type { ActorEnded, RequestExpired, StreamBroken } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import type { ImageListed, ImagesRemoved } from '../runtime/image-list.ts';
@@ -102,6 +102,7 @@ type Event =
   | ManifestRemove
   | ContainerFind
   | NodeStats
+  | NodePods
   | NodeShutdown
   | PluginRegister
   | DevicesReported
@@ -181,6 +182,7 @@ export const machine = setup({
     'handleMirrorFailure',
     'syncMirrors',
     'findContainer',
+    'replyPods',
     'requestStats',
     'replyStats',
     'registerPlugin',
@@ -256,6 +258,7 @@ export const machine = setup({
     ],
     'runtime.usage': { guard: isAbout('stats'), actions: 'replyStats' },
     'container.find': { actions: 'findContainer' },
+    'node.pods': { actions: 'replyPods' },
     'node.stats': { actions: 'requestStats' },
     'manifest.place': { actions: 'addManifest' },
     'manifest.remove': { actions: 'removeManifest' },

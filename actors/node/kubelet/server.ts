@@ -5,6 +5,8 @@ import type {
   ContainerFind,
   ContainerStats,
   ContainerUnfound,
+  NodePods,
+  NodePodsGiven,
   NodeStats,
   NodeStatsGiven,
 } from '../../../protocol/messages/streaming.ts';
@@ -31,6 +33,12 @@ function findPod({ state }: KubeletSelf, namespace: string, name: string): Manag
     if (metadata.name === name && metadata.namespace === namespace) return entry;
   }
   return undefined;
+}
+
+/** Replies with the pods that the kubelet has from the API and from files. */
+export function replyPods(self: KubeletSelf, event: NodePods): void {
+  const pods = [...self.state.pods.values()].flatMap(({ pod, isVanished }) => (isVanished ? [] : pod));
+  self.reply<NodePodsGiven>(event, 'node.pods-given', { pods });
 }
 
 /** Requests the resource usage of all containers from the runtime. */

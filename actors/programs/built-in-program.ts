@@ -90,7 +90,7 @@ export interface RunningExecutable extends Invocation {
 }
 
 /** The process as a built-in program sees it. */
-export interface BuiltInProcess<State = unknown, Note = unknown> extends Process<State, Note> {
+export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Process<State, Note>, 'useCertificate'> {
   /** It is made by `initialState` when it is first read. Without a state the program gets no more events. */
   get state(): State;
   set state(state: State | undefined);
@@ -141,6 +141,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Process
 
   /** Returns false if there is no room for the text, so that only its size is kept. @throws ScriptLimitError */
   writeFile(path: string, text: string | undefined): boolean;
+  /** Returns whether a file is a token that is still on its way. The first call requests it. */
+  awaitsFile(path: string): boolean;
   /** Sends written files to their volumes. A large one that was just sent waits, unless `isFinal`. */
   saveFiles(isFinal?: boolean): void;
   /** Fetches the contents of the volumes. `onSynced` gets the note, also after the deadline. */

@@ -18,6 +18,7 @@
 import { actions, delays, guards, isAbout } from '../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
+import type { CgroupsList } from '../../../protocol/messages/container.ts';
 import type {
   ContainerChanged,
   CriRefused,
@@ -103,6 +104,7 @@ type Event =
   | ManifestPlace
   | ManifestRemove
   | ContainerFind
+  | CgroupsList
   | NodeStats
   | NodePods
   | NodeShutdown
@@ -186,6 +188,7 @@ export const machine = setup({
     'syncMirrors',
     'findContainer',
     'replyPods',
+    'listCgroups',
     'requestStats',
     'replyStats',
     'registerPlugin',
@@ -263,6 +266,7 @@ export const machine = setup({
     'runtime.usage': { guard: isAbout('stats'), actions: 'replyStats' },
     'container.find': { actions: 'findContainer' },
     'node.pods': { actions: 'replyPods' },
+    'cgroups.list': { actions: 'listCgroups' },
     'node.stats': { actions: 'requestStats' },
     'manifest.place': { actions: 'addManifest' },
     'manifest.remove': { actions: 'removeManifest' },

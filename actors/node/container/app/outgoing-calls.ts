@@ -171,7 +171,7 @@ function useAddresses(
   if (method === 'NAME' || method === 'HOST') return endTry(self, call, { isGood: true, name, addresses });
   if (call.target.waitsForResolver) {
     dropTask(self, call.timer);
-    startTimer(self, call);
+    startTimer(self, call, call.target.connectTimeoutMs);
   }
   return openCall(self, call, pickAddress(self, call.client, call.target.host, addresses));
 }

@@ -3,7 +3,7 @@
 import { defineBuiltIn } from '../../built-in-program.ts';
 import { startCommand } from '../script.ts';
 import { answerQuery } from '../script-steps.ts';
-import { addSession, removeIfDone, stepSession } from './command-sessions.ts';
+import { addSession, removeIfDone, stepSession, terminateCommand, variablesOf } from './command-sessions.ts';
 import * as execs from './exec.ts';
 import { wakeParent } from './executables.ts';
 import * as lives from './interactive-sessions.ts';
@@ -22,9 +22,9 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
   onLaunch: launch,
   onExec: (process, question, isHung) => execs.startExec(process, { question, isHung }),
   onAttach: lives.attachMain,
-  onResponse(process, { answer }, note) {
+  onResponse(process, { answer, headers }, note) {
     const session = sessionOf(process, note);
-    if (session !== undefined) answerQuery(session.script, note.pid ?? 0, answer);
+    if (session !== undefined) answerQuery(session.script, note.pid ?? 0, { ...answer, headers });
     continueSession(process, session);
   },
   onTimer(process, note) {
@@ -41,6 +41,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
       if (note.timedOut !== undefined) execs.replyCommandResult(process, note.timedOut, 137, '');
   },
   on: {
+    'signal.send': terminateCommand,
     'exec.run': lives.startExec,
     'input.typed': lives.handleInput,
     'stream.broken': lives.closeInput,
@@ -54,7 +55,7 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
 function launch(process: ShellHost, argv: readonly string[]): void {
   if (process.input.config.stdin === true && lives.isBareShell(argv)) lives.startMainShell(process, argv);
   else if (!process.plan.isWhole) {
-    const session = addSession(process, 'command', process.env, mainSessionNumber);
+    const session = addSession(process, 'command', variablesOf(process), mainSessionNumber);
     startCommand(session.script, argv);
     continueCommand(process, session);
   }

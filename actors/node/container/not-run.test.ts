@@ -30,7 +30,7 @@ describe('a container reports what it did not run', () => {
   test.each([
     [['python', '-c', 'raise SystemExit(3)'], 'command serves python -c'],
     [sh('v=$(vault read x); sleep 9'), 'command succeeds vault'],
-    [sh('echo pong | nc -l -p 7300'), 'command succeeds nc -l'],
+    [sh('echo pong | nc -i 1 -l -p 7300'), 'command succeeds nc -i'],
     [sh('echo a | sort -k2'), 'command succeeds sort -k'],
     [sh('git clone https://example.com/a.git'), 'command succeeds git'],
     [sh('cat /sys/fs/cgroup/io.stat'), 'command fails the file /sys/fs/cgroup/io.stat'],
@@ -84,4 +84,13 @@ test('a probe can read the status of the first process', () => {
   const probe =
     'test -f /proc/1/status && grep -q sleep /proc/1/cmdline && cat /proc/1/comm && grep State /proc/1/status';
   expect(exec(sh(probe)).body).toMatchObject({ exitCode: 0, output: 'sleep\nState:\tS (sleeping)\n' });
+});
+
+test('without the programs of images, as in a browser, agnhost is a plain server and says so', () => {
+  const { world, containerId, reports } = start({
+    image: 'registry.k8s.io/e2e-test-images/agnhost',
+    args: ['netexec'],
+  });
+  expect(reports).toEqual(['command serves agnhost']);
+  expect(world.containerStatus(containerId).state).toBe('running');
 });

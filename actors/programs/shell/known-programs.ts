@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, appendFile, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
@@ -13,6 +13,7 @@ import { shellPrograms } from './programs.ts';
 import { type CallFrame, callFrame } from './script.ts';
 import { forkCpuMs, programCpuMs } from './script-limits.ts';
 import { baseName, failWithMessage, programName, writeOutput } from './standard-streams.ts';
+import { connectDevice, tcpDevice } from './tcp-device.ts';
 import { runUnknown } from './unknown-programs.ts';
 
 const shell: ShellProgram = (run, args) => runScript(run, [run.call.argv[0] ?? '', ...args]);
@@ -117,9 +118,12 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   // What a shell runs is asked for by itself.
   const reply = program === shell || argv[0] === 'eval' ? undefined : run.environment.replyOf?.(argv);
   if (reply !== undefined) answer(run, reply);
+  else if (tcpDevice.test(argv[0] ?? '')) connectDevice(run, argv[0] ?? '');
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
   else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
+  else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
+    failWithMessage(run, `sh: ${argv[0]}: Permission denied`, 126);
   else {
     const script = pilotAgentScript(argv);
     const interpreter = script === undefined ? interpreterOf(run, argv[0] ?? '') : ['sh', '-c', script];

@@ -18,7 +18,7 @@ import type {
   VolumesRead,
   VolumeWrite,
 } from '../../../../protocol/messages/container.ts';
-import type { PacketForward, PortClose, PortListen } from '../../../../protocol/messages/network.ts';
+import type { PacketForward, PortClose, PortListen, PortsList } from '../../../../protocol/messages/network.ts';
 import { setup } from '../../../../protocol/setup.ts';
 
 export const machine = setup({
@@ -30,6 +30,7 @@ export const machine = setup({
       | PacketForward
       | PortListen
       | PortClose
+      | PortsList
       | PortRedirect
       | VolumesRead
       | VolumeWrite
@@ -44,6 +45,7 @@ export const machine = setup({
     'acknowledge',
     'listen',
     'closePorts',
+    'listPorts',
     'redirect',
     'routePacket',
     'listVolumes',
@@ -72,6 +74,7 @@ export const machine = setup({
         'packet.forward': { actions: 'routePacket' },
         'port.listen': { actions: 'listen' },
         'port.close': { actions: 'closePorts' },
+        'ports.list': { actions: 'listPorts' },
         'port.redirect': { actions: 'redirect' },
         'volumes.read': { actions: 'listVolumes' },
         'volumes.listed': { actions: 'addFolders' },

@@ -71,7 +71,10 @@ export function executablesOf(process: ShellHost, session: CommandSession): Imag
         return false;
       },
       isFirstProcess: session.place === 'command',
+      terminate: (running) => process.terminate(running),
       start(invocation, pid) {
+        // One that has ended in this step frees its ports first.
+        killOrphans(process, session);
         const running = process.spawn(invocation, { session: session.number, pid });
         session.executables = [...(session.executables ?? []), { pid, running }];
         return running;

@@ -121,6 +121,10 @@ describe.each([
     expect({ status, text, length: headers['content-length'] }).toEqual({ status: 200, text: '', length: '8' });
   });
 
+  it('a URL may be long, as that of an exec with a script', async () => {
+    expect((await ask({ method: 'GET', path: `/exec?command=${'a'.repeat(30_000)}` })).status).toBe(200);
+  });
+
   it('a response may be empty', async () => {
     respond = () => ({ status: 200, headers: {}, body: '' });
     expect(await ask({ method: 'GET', path: '/' })).toMatchObject({ status: 200, text: '' });

@@ -59,9 +59,10 @@ export class GatewayServer {
       requestCert: true,
       rejectUnauthorized: false,
       allowHTTP1: true,
-      maxHeaderSize: maxHeaderBytes,
       settings: { maxConcurrentStreams: 100 },
-    } as Parameters<typeof createSecureServer>[0]);
+    });
+    // Node takes no such option for HTTP/1.1 on this server, and reads the property. The command of an exec is in the URL.
+    Object.assign(this.#server, { maxHeaderSize: maxHeaderBytes });
     this.#server.on('request', (request, response) => {
       void this.#serve(new Http1Exchange(request as unknown as IncomingMessage, response as unknown as ServerResponse));
     });

@@ -13,12 +13,10 @@ const container = {
   lifecycle: allOf('postStart preStop'),
   ports: allOf('containerPort hostPort name protocol'),
   ...allOf('terminationMessagePath terminationMessagePolicy'),
-  // `findReadOnlyMounts` has the exception.
-  volumeMounts: { ...allOf('mountPath name readOnly subPath'), mountPropagation: only('None') },
+  // `findSecurityGuess` has the exceptions.
+  ...allOf('securityContext workingDir'),
+  volumeMounts: { ...allOf('mountPath name readOnly recursiveReadOnly subPath subPathExpr'), mountPropagation: only('None') },
 };
-
-const defaultMode = only(0o644);
-const files = { items: allOf('key path'), defaultMode };
 
 const podSpec = {
   ...allOf('activeDeadlineSeconds dnsConfig dnsPolicy enableServiceLinks hostAliases hostNetwork hostname'),
@@ -27,13 +25,12 @@ const podSpec = {
   initContainers: container,
   ephemeralContainers: container,
   hostUsers: only(true),
+  securityContext: true,
   volumes: {
-    ...allOf('emptyDir ephemeral image name persistentVolumeClaim'),
-    hostPath: { path: true, type: only('DirectoryOrCreate') },
-    configMap: { ...files, ...allOf('name optional') },
-    secret: { ...files, ...allOf('secretName optional') },
-    downwardAPI: { items: allOf('fieldRef path resourceFieldRef'), defaultMode },
-    projected: { defaultMode, sources: allOf('configMap downwardAPI secret serviceAccountToken') },
+    ...allOf('configMap downwardAPI emptyDir ephemeral image name persistentVolumeClaim secret'),
+    // Nobody knows which paths a node has.
+    hostPath: { path: true, type: only('DirectoryOrCreate', 'FileOrCreate') },
+    projected: { defaultMode: true, sources: allOf('configMap downwardAPI secret serviceAccountToken') },
   },
 } as const;
 
@@ -53,18 +50,26 @@ export const nodeScope: DeclareScope = ({ containers }) => ({
     pods: { fields: { spec: podSpec }, annotations: [programAnnotation, 'kubernetes.io/config.*'] },
     services: { fields: { spec: serviceSpec }, annotations: ['troupe/forwarded-selector'] },
   },
-  omissions: containers.flatMap((one) => [...findReadOnlyMounts(one), ...findMemoryVolumes(one), ...findMusl(one)]),
+  omissions: containers.flatMap((one) => [...findSecurityGuess(one), ...findMemoryVolumes(one), ...findMusl(one)]),
 });
 
-/** Finds mounts of writable volumes that should be read-only. */
-function findReadOnlyMounts({ owner, pod, container }: InventoryContainer): Omission[] {
-  const isIgnored = container.volumeMounts?.some(({ name, readOnly }) => {
-    const volume = pod.spec.volumes?.find((one) => one.name === name);
-    return (
-      readOnly && !(volume?.configMap ?? volume?.secret ?? volume?.downwardAPI ?? volume?.projected ?? volume?.image)
-    );
-  });
-  return isIgnored ? [{ name: 'fields', subject: 'readOnly', owner }] : [];
+/** Finds what is assumed about a container's security context. */
+function findSecurityGuess({ owner, pod, container, program, describedBy }: InventoryContainer): Omission[] {
+  const context = { ...pod.spec.securityContext, ...container.securityContext };
+  const { runAsNonRoot, runAsUser, readOnlyRootFilesystem, capabilities, seccompProfile } = context;
+  const ignored = Object.keys(context).find(
+    (key) => /^(seLinuxOptions|appArmor|procMount|windows)/.test(key) || (key === 'seccompProfile' && seccompProfile?.type === 'Localhost'),
+  );
+  // Scripts and programs in TypeScript make their system calls, which are checked.
+  const isPlayed = (program.program ?? program.executables) !== undefined || (describedBy === 'catalogue' && program.startupMs === 0);
+  const isRestricted = runAsUser || runAsNonRoot || readOnlyRootFilesystem || capabilities?.drop?.length;
+  const name = `the container ${container.name} of ${owner}`;
+  let text: string | undefined;
+  if (runAsNonRoot && (runAsUser ?? program.user) === undefined)
+    text = `${name} has runAsNonRoot, and its image is assumed to have a numeric user other than root`;
+  else if (ignored !== undefined) text = `${ignored} is not enforced in ${name}`;
+  else if (isRestricted && !isPlayed) text = `${name} is assumed to need no access that its securityContext denies`;
+  return text === undefined ? [] : [{ name: 'fields', subject: 'securityContext', owner, text }];
 }
 
 /** Finds volumes in memory that a program fills beside other containers. Alone, it has the limit of its pod. */

@@ -1,7 +1,7 @@
 /** What users have put into a cluster: their objects, the templates in them, and the programs of their containers. */
 
 import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
-import { findEntry } from '../../actors/outside/registry/catalogue.ts';
+import { findEntry, findImage } from '../../actors/outside/registry/catalogue.ts';
 import { wellKnownImages } from '../../actors/programs/catalogue.ts';
 import { describingRepository } from '../../actors/programs/mirrors.ts';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
@@ -108,7 +108,8 @@ type ImageProgram = Pick<InventoryContainer, 'program' | 'describedBy'>;
 function findProgram(images: readonly RegistryImage[], image: string): ImageProgram {
   const described = findEntry(images, image);
   const entry = described ?? findEntry(wellKnownImages, describingRepository(image));
-  const program: ContainerProgram = entry?.workload ?? {};
+  const user = findImage(images, image).workload?.user;
+  const program: ContainerProgram = { ...entry?.workload, ...(user !== undefined && { user }) };
   if (described === undefined) return { program, describedBy: entry === undefined ? 'nobody' : 'catalogue' };
   // An entry with only a size says nothing about the program. An image that cannot be pulled runs none.
   return { program, describedBy: (described.workload ?? described.failure) === undefined ? 'nobody' : 'user' };

@@ -172,7 +172,7 @@ test('fields are named where they ask for something, also those of HTTPRoutes', 
     definition(group, 'HTTPRoute'),
     { apiVersion: `${group}/v1`, kind: 'HTTPRoute', metadata: { name: 'a' }, spec },
   ];
-  const volumeMounts = [{ name: 'tmp', mountPath: '/tmp', subPathExpr: '$(POD)', readOnly: true }];
+  const volumeMounts = [{ name: 'tmp', mountPath: '/tmp', mountPropagation: 'HostToContainer', readOnly: true }];
   const container = { image: 'traefik', securityContext: { runAsNonRoot: true }, volumeMounts };
   const outcome = play([
     deployment('edge', container, { hostPID: false, volumes: [{ name: 'tmp', emptyDir: {} }] }),
@@ -182,8 +182,18 @@ test('fields are named where they ask for something, also those of HTTPRoutes', 
     itemsOf(outcome)
       .filter((name) => name.startsWith('fields'))
       .sort(),
-  ).toEqual(['readOnly', 'securityContext', 'subPathExpr', 'timeouts'].map((name) => `fields:${name}`));
+  ).toEqual(['mountPropagation=HostToContainer', 'securityContext', 'timeouts'].map((name) => `fields:${name}`));
   expect(itemsOf(play(route))).toEqual(['kinds:HTTPRoute/a']);
+});
+
+test.each([
+  ['example.com/app', { runAsNonRoot: true }, 'its image is assumed to have a numeric user other than root'],
+  ['example.com/app', { readOnlyRootFilesystem: true }, 'is assumed to need no access that its securityContext denies'],
+  ['busybox', { seLinuxOptions: { level: 's0' } }, 'seLinuxOptions is not enforced'],
+  ['busybox', { runAsUser: 5, readOnlyRootFilesystem: true }, undefined],
+])('the security context of %s with %j is named where its effect is a guess', (image, securityContext, text) => {
+  const { assumptions } = play([deployment('web', { image, command: ['sleep', '999'], securityContext })]);
+  expect(assumptions.find(({ name }) => name === 'fields')?.text).toEqual(text && expect.stringContaining(text));
 });
 
 test('what a step adds is named, also if a later one removes it', () => {

@@ -56,6 +56,11 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
 
 /** Describes omissions of the same name in one sentence. */
 export function describeOmissions(name: AssumptionName, omissions: readonly Omission[]): string {
+  // A field with a sentence of its own is simulated in part.
+  const [partly, ignored] = [true, false].map((hasText) =>
+    omissions.filter(({ text }) => name === 'fields' && (text !== undefined) === hasText),
+  );
+  if (partly?.length) return [...(ignored?.length ? [describeOmissions(name, ignored)] : []), firstText(partly)].join('; ');
   const subjects = [...new Set(omissions.map(({ subject }) => subject))];
   const owners = [...new Set(omissions.flatMap(({ owner }) => owner ?? []))];
   const texts = omissions.flatMap(({ text }) => text ?? []);
@@ -65,8 +70,12 @@ export function describeOmissions(name: AssumptionName, omissions: readonly Omis
     texts,
     word: (one, many) => (subjects.length === 1 ? one : many),
   });
+  return worded ?? firstText(omissions);
+}
+
+function firstText(omissions: readonly Omission[]): string {
   const others = omissions.length > 1 ? ` (and ${omissions.length - 1} more like it)` : '';
-  return worded ?? `${omissions[0]?.text}${others}`;
+  return `${omissions[0]?.text}${others}`;
 }
 
 /** Lists words: `a, b and c`, or `a, b and 5 more`. */

@@ -12,7 +12,7 @@ import type { ImageLayer } from '../../../protocol/messages/registry.ts';
 import { matchesPattern } from '../../../protocol/star-pattern.ts';
 import { wellKnownImages } from '../../programs/catalogue.ts';
 import { userOfImage } from '../../programs/files/image-users.ts';
-import { describingRepository, originalRepository } from '../../programs/mirrors.ts';
+import { describingRepository } from '../../programs/mirrors.ts';
 
 /**
  * The catalogue as nodes get it. The kubelet knows the usual ports of these images, and gives each to one container of a
@@ -30,7 +30,7 @@ export function findImage(images: readonly RegistryImage[], image: string): Regi
   const repository = describingRepository(image);
   const known = findEntry(catalogue, repository);
   // Bitnami's builds behave like the originals, but do not run as root.
-  const isRebuilt = known !== undefined && repository !== originalRepository(image);
+  const isRebuilt = known !== undefined && /(^|\/)bitnami\w*\//.test(image);
   return (
     findEntry(images, image) ??
     (isRebuilt ? { ...known, workload: { ...known.workload, user: '1001' } } : known) ?? { image }

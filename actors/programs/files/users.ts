@@ -8,6 +8,7 @@ import type { ProcessUser } from '../program.ts';
 /** The user of a container. An assumed one, of an image whose user is not known, passes every permission check. */
 export interface ContainerUser extends ProcessUser {
   readonly isAssumed: boolean;
+  readonly home: string;
 }
 
 /** The accounts of an image that does not describe its own. */
@@ -61,6 +62,7 @@ export const containerUser = memoizeByPair((config: ContainerConfig, image: Cont
     // A process that is not root loses its capabilities when it starts.
     capabilities: uid === 0 ? capabilitiesOf(config) : [],
     canEscalate: security.noNewPrivileges !== true,
+    home: account?.[5] ?? '/',
     isAssumed: isUnknown || Number.isNaN(id),
   };
 });

@@ -50,6 +50,8 @@ export interface ShellEnvironment {
   readonly nowMs: number;
   readonly dateMs: number;
   readonly files: FileSystem;
+  /** Whether other containers may have changed the volumes since this one fetched them. */
+  readonly hasOldVolumes?: boolean;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
   readonly memoryBytes?: number;
   /** Returns whether a file cannot be read yet. */

@@ -3,6 +3,7 @@
 import { isSizeOnly, sizeOfContent } from '../files/file-content.ts';
 import { type FileSystem, missing } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
+import { mountAt } from '../files/mounts.ts';
 import type { FileError } from '../program.ts';
 import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
@@ -52,6 +53,17 @@ export function readFile(run: PathContext, path: string): string | undefined {
     run.proc.wait = { for: 'time', untilMs: run.environment.nowMs + 5 };
     throw blocked;
   });
+}
+
+/** Lets a command that names a path in a volume wait until the container has fetched that again. Returns whether it waits. */
+export function awaitsVolumes({ environment, proc }: ProcessTurn, [name = '', ...args]: readonly string[]): boolean {
+  const { files, hasOldVolumes, nowMs } = environment;
+  if (!hasOldVolumes || /^(echo|printf|sleep|date|(ba)?sh|true|:)$/.test(name)) return false;
+  const isInVolume = (path: string) => mountAt(files.store.config, path.startsWith('/') ? path : proc.cwd).volume;
+  if (!args.some(isInVolume)) return false;
+  files.hasReadVolumes = true;
+  proc.wait = { for: 'time', untilMs: nowMs + 0.01 };
+  return true;
 }
 
 /** Returns what is at a path. With `isLink`, a link is not followed. */

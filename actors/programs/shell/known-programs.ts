@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { accessError, appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, awaitsVolumes, appendFile, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
@@ -81,6 +81,7 @@ export function callProgram(turn: ProcessTurn, call: CallFrame): void {
   const { cwd } = proc;
   const run: CommandRun = { environment, script, proc, outcome, workBefore, call, status, cwd, isUnfinished: false };
   const index = proc.frames.length - 1;
+  if (!call.isStarted && awaitsVolumes(run, argv)) return;
   try {
     if (call.isStarted || startProgram(run, argv)) runProgram(run, argv);
   } finally {

@@ -5,6 +5,8 @@ import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { FileSystem } from '../../../programs/files/file-system.ts';
 import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
+import { findWriteError } from '../../../programs/files/required-writes.ts';
+import { writeLogLine } from './log.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
@@ -30,6 +32,17 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
   });
+}
+
+/** Ends a described program that cannot write where it has to. */
+export function checkWrites(kernel: Kernel): void {
+  const { self } = kernel;
+  const { input, plan } = self.state;
+  if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return;
+  const error = findWriteError(fileSystemOf(kernel), plan.workload);
+  if (error === undefined) return;
+  writeLogLine(self, error, 'stderr');
+  self.raise({ type: 'process.exit', body: { exitCode: 1 } });
 }
 
 function readKernelFile(kernel: Kernel, path: string): string | undefined {

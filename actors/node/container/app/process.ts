@@ -29,6 +29,7 @@ import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
+import { checkWrites } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -75,6 +76,7 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
+  if (argv === undefined) checkWrites(kernel);
 }
 
 /** Starts the programs of a process that has started up. One that names a program which is not loaded fails. */

@@ -5,6 +5,7 @@
 
 import type { CallAddress } from '../../built-in-program.ts';
 import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
+import { containerUser } from '../../files/users.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
@@ -19,6 +20,8 @@ import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-
 
 /** The timeout of `nslookup`, `nc` and `wget` in ms. */
 const queryTimeoutMs = 5000;
+/** For this long, the volumes that a container has got at its start count as current. */
+const freshMs = 100;
 /** The most sessions for which jobs go on in the background. A probe may leave one behind every time. */
 const sessionsMax = 100;
 
@@ -47,13 +50,13 @@ export function addSession(
 
 /** Returns the container's variables, with those that the runtime and the image add. */
 export function variablesOf({ input }: ShellHost, hasTty = false): Record<string, string> {
-  const { hostname, config } = input;
+  const { hostname, config, workload } = input;
   return {
     PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
     HOSTNAME: hostname,
     ...(hasTty && { TERM: 'xterm' }),
     ...config.env,
-    HOME: config.env.HOME ?? '/root',
+    HOME: config.env.HOME ?? containerUser(config, workload).home,
   };
 }
 
@@ -112,6 +115,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     nowMs: process.monotonic(),
     dateMs: process.now(),
     files: process.fileSystem(),
+    hasOldVolumes: input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),
     awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,

@@ -119,6 +119,11 @@ describe('a script', () => {
     ]);
   });
 
+  test('unpacks an archive into new directories, and edits a file that it may only replace', () => {
+    const script = 'mkdir -p a/b c; echo 1 > a/b/x; tar c a | tar x -C c; chmod 444 c/a/b/x; sed -i s/1/2/ c/a/b/x; cat c/a/b/x';
+    expect(run(script, { ...user, workingDir: '/tmp' })).toEqual(['2']);
+  });
+
   test('has directories, links, modes and a umask', () => {
     const script = `echo x > /none/x; umask 027; mkdir -p d/e; echo hi > d/f; ln -s d/f l; chmod u+x,o=g l; mv d m; rmdir m
       stat -c '%n %A' m m/*; cat l; ln -sf m/f l; readlink -f l; cp -r m c; rm -r m; find . -type d -o -name f`;

@@ -3,7 +3,7 @@
 import { gunzipSync, gzipSync } from 'fflate';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import { type CommandRun, operands, type ShellProgram, spend } from './command-run.ts';
-import { isDirectory, listFiles, noSuchFile, readFile, resolvePath, writeFile } from './file-access.ts';
+import { isDirectory, listFiles, noSuchFile, putFile, readFile, resolvePath, writeFile } from './file-access.ts';
 import { byteCpuMs, checkSize, keptBytesMax } from './script-limits.ts';
 import { failWithMessage, readAll, readWholeFile, writeOutput } from './standard-streams.ts';
 import { readTar, type TarFile, writeTar } from './tar-format.ts';
@@ -63,7 +63,9 @@ function createArchive(run: CommandRun, { archive, folder, isCompressed, isVerbo
   const files = paths
     .flatMap((path) => filesBelow(run, path))
     .map(({ name, path }): TarFile => {
-      const text = readWholeFile(run, path, keptBytesMax) ?? '';
+      const whole = readWholeFile(run, path, keptBytesMax);
+      if (whole === undefined) failWithMessage(run, noSuchFile(run, 'tar', name));
+      const text = whole ?? '';
       size += text.length + 1024;
       checkSize(size, keptBytesMax);
       spend(run, text.length / 200);
@@ -109,7 +111,7 @@ function readArchive(run: CommandRun, { action, archive, folder, isVerbose, path
   if (action === 't' || isVerbose) writeOutput(run, chosen.map(({ name }) => `${name}\n`).join(''));
   if (action === 't') return;
   run.cwd = resolvePath(run, folder || '.');
-  for (const { name, content } of chosen) writeFile(run, name.replace(/^\/+/, ''), decodeBytes(content));
+  for (const { name, content } of chosen) putFile(run, name.replace(/^\/+/, ''), decodeBytes(content));
 }
 
 function isWithin(name: string, path: string): boolean {

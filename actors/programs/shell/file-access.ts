@@ -104,6 +104,7 @@ export class FileRefusal extends Error {
   textOf(program: string): string {
     const { path, message } = this;
     if (program === 'sh') return `sh: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
+    if (program === 'sed') return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
     return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;
   }
 }
@@ -117,6 +118,19 @@ export function newMode({ proc }: ProcessTurn, mode: number): number {
 export function writeFile(run: PathContext, path: string, content: string | undefined): void {
   changeFile(run, path, (files, whole) =>
     content === undefined ? files.put(whole, undefined) : files.write(whole, content, newMode(run, 0o666)),
+  );
+}
+
+/** Writes a file with the directories that it needs. @throws FileRefusal */
+export function putFile(run: PathContext, path: string, content: string): void {
+  changeFile(run, path, (files, whole) => files.put(whole, content));
+}
+
+/** Puts a new file in the place of another, as `sed -i` does. It needs the right to write the directory. @throws FileRefusal */
+export function replaceFile(run: PathContext, path: string, content: string): void {
+  const { mode = 0o644, isAssumed } = statFile(run, path) ?? {};
+  changeFile(run, path, (files, whole) =>
+    isAssumed ? files.write(whole, content, mode) : (files.remove(whole) ?? files.write(whole, content, mode)),
   );
 }
 

@@ -10,7 +10,6 @@ import {
   isDevice,
   isDirectory,
   newMode,
-  openFile,
   readError,
   readFile,
   readOptions,
@@ -106,7 +105,8 @@ const rmdir: ShellProgram = (run, args) => {
 /** Returns the sources in the operands of `cp`, `mv` or `ln`, each with its target. */
 function pairsOf(run: CommandRun, paths: readonly string[], isName: boolean): (readonly [string, string])[] {
   const to = paths.at(-1) ?? '';
-  const isInto = !isName && (paths.length > 2 || to.endsWith('/') || isDirectory(run, to));
+  const isNew = paths.length === 2 && isDirectory(run, paths[0] ?? '') && !run.environment.files.mayExist(resolvePath(run, to));
+  const isInto = !isName && (paths.length > 2 || (to.endsWith('/') && !isNew) || isDirectory(run, to));
   if (paths.length < 2) failWithMessage(run, `Usage: ${programName(run)} SOURCE... DEST`);
   return paths
     .slice(0, -1)
@@ -119,6 +119,7 @@ function copyTree(run: CommandRun, from: string, to: string, has: (letters: stri
   const copy = (path: string, inode: Inode) => {
     const rest = path.slice(from.replace(/\/$/, '').length);
     const target = rest === '/' ? to : to + rest;
+    if (inode.type === 'device' && !path.endsWith('/null')) noteNotRun(run, `the content of ${path}`, 'succeeds');
     const isKept = has('n') && statFile(run, target) !== undefined;
     if (inode.type === 'directory' && !isRecursive) failWithMessage(run, `cp: omitting directory '${path}'`);
     else if (inode.type !== 'link' && accessError(run, path, 'r'))
@@ -126,7 +127,8 @@ function copyTree(run: CommandRun, from: string, to: string, has: (letters: stri
     else return isKept || copyEntry(run, readFile(run, path) ?? '', inode, target, has('pa'));
     return false;
   };
-  if (isRecursive && resolvePath(run, to).startsWith(`${resolvePath(run, from)}/`))
+  if (resolvePath(run, to) === resolvePath(run, from)) failWithMessage(run, `cp: '${from}' and '${to}' are the same file`);
+  else if (isRecursive && resolvePath(run, to).startsWith(`${resolvePath(run, from)}/`))
     failWithMessage(run, `cp: recursion detected, omitting directory '${to}'`);
   else walkFiles(run, from, copy, { follows: has('L') || !(isRecursive || has('dP')) });
 }
@@ -170,7 +172,7 @@ function copyMissing(run: CommandRun, from: string, to: string, isRecursive: boo
 const cp: ShellProgram = (run, args) => {
   const { has, paths } = readOptions(args);
   for (const [from, to] of pairsOf(run, paths, has('T'))) {
-    if (statFile(run, from, true) ?? openFile(run, from)) copyTree(run, from, to, has);
+    if (statFile(run, from, true)) copyTree(run, from, to, has);
     else copyMissing(run, from, to, has('rRa'), "cp: can't stat");
   }
 };

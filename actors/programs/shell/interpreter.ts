@@ -291,7 +291,7 @@ function openTarget(turn: ProcessTurn, operator: string, word: string): OutputTa
   if (path === '/proc/1/fd/2') return 'stderr';
   if (/^\/dev\/(tcp|udp)\//.test(path)) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
   if (isDevice(path)) return 'null';
-  if (operator.endsWith('>>')) appendFile(turn, path, '');
-  else writeFile(turn, path, '');
+  if (operator.endsWith('>>')) appendFile(turn, word, '');
+  else writeFile(turn, word, '');
   return { path };
 }

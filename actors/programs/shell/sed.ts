@@ -1,7 +1,7 @@
 /** The simulated `sed`: its scripts with `s`, `d`, `p` and `q`, on lines chosen by number or pattern. */
 
 import { type CommandRun, memoOf, noteNotRun, type ShellProgram, spend } from './command-run.ts';
-import { noSuchFile, writeFile } from './file-access.ts';
+import { noSuchFile, replaceFile } from './file-access.ts';
 import { compilePattern, isMatch, replaceMatches } from './regular-expressions.ts';
 import { checkSize } from './script-limits.ts';
 import { failWithMessage, readLines, readWholeFile, splitLines, writeOutput } from './standard-streams.ts';
@@ -65,7 +65,7 @@ export const sed: ShellProgram = (run, args) => {
     const text = readWholeFile(run, path);
     memo.number = 0;
     if (text === undefined) failWithMessage(run, noSuchFile(run, 'sed', path));
-    else writeFile(run, path, edit(context, splitLines(run, text), commands, isQuiet));
+    else replaceFile(run, path, edit(context, splitLines(run, text), commands, isQuiet));
   }
 };
 

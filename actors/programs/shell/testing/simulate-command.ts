@@ -1,5 +1,6 @@
 /** Runs a command for tests, step by step, with a core of its own and files in a table. */
 
+import type { ContainerProgram } from '../../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { attributesKey } from '../../../../protocol/messages/volume-files.ts';
 import { FileSystem } from '../../files/file-system.ts';
@@ -12,6 +13,7 @@ export interface TestSurroundings extends Partial<ShellEnvironment> {
   /** The files of its image, and its mounts and security context. */
   readonly readFile?: (path: string) => string | undefined;
   readonly listFiles?: () => readonly string[];
+  readonly image?: ContainerProgram;
   readonly config?: Partial<ContainerConfig>;
   readonly env?: Readonly<Record<string, string>>;
   /** The results of its queries, in order. It stops at a query without one. */
@@ -42,7 +44,7 @@ export function simulateCommand(argv: readonly string[], surroundings: TestSurro
   const given = surroundings.listFiles?.() ?? [];
   const fileSystem = new FileSystem({
     config: { name: 'main', attempt: 0, image: 'app', env, ports: [], resources: {}, ...surroundings.config },
-    image: {},
+    image: surroundings.image ?? {},
     startedAt: 0,
     now: () => totals.atMs,
     read,

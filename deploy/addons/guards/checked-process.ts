@@ -86,6 +86,7 @@ export function checkedProcess(process: BuiltInProcess<ProcessAccount, WrappedNo
       return { uid, gid, groups: [...groups], capabilities: [...capabilities], canEscalate };
     },
     argv0: process.argv0,
+    isFirstProcess: process.isFirstProcess,
     hostname: process.hostname,
     namespace: process.namespace,
     ip: process.ip,

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { startTestCluster } from '../../../../test/test-cluster.ts';
-import { exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
+import { agnhostImage, exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 startPod(cluster, 'client', { ports: [{ containerPort: 8080 }] });
@@ -43,6 +43,12 @@ describe('as a command', () => {
     expect(cluster.logs('client')).toHaveLength(2);
   });
 
+  test('`kill` reaches its handler for SIGTERM', () => {
+    const stop = (args: string) => sh(`/agnhost ${args} & sleep 1; kill $!; wait $!; echo $?`).output;
+    expect(stop('pause')).toMatch(/signal "terminated"\n2\n$/);
+    expect(stop('porter')).toBe('143\n');
+  });
+
   test('it gets SIGTERM as the last command of a script', () => {
     startPod(cluster, 'last', { command: ['sh', '-c', 'sleep 1; /agnhost pause'] }, { activeDeadlineSeconds: 5 });
     expect(exitCodeOf(cluster, 'last')).toBe(2);
@@ -59,9 +65,29 @@ describe('the servers', () => {
     expect(sh(`wget -qO- http://${ip}/missing`).output).toContain('404');
   });
 
+  test('test-webserver sees what another container writes', () => {
+    const volumeMounts = [{ name: 'out', mountPath: '/out' }];
+    const writer = {
+      name: 'writer',
+      image: 'busybox',
+      command: ['sh', '-c', 'sleep 3; echo late > /out/a'],
+      volumeMounts,
+    };
+    const server = { name: 'main', image: agnhostImage, args: ['test-webserver'], volumeMounts };
+    const { status } = startPod(
+      cluster,
+      'files',
+      {},
+      { containers: [server, writer], volumes: [{ name: 'out', emptyDir: {} }] },
+    );
+    expect(sh(`sleep 9; wget -qO- http://${status?.podIP}/out/a`).output).toBe('late\n');
+  });
+
   test('porter serves the text of each port', () => {
     const env = [80, 81].map((port) => ({ name: `SERVE_PORT_${port}`, value: `at ${port};` }));
+    env.push({ name: 'SERVE_UDP_PORT_80', value: 'by UDP' });
     const ip = ipOf('porter', { args: ['porter'], env });
     expect(sh(`wget -qO- http://${ip}:81; wget -qO- http://${ip}`).output).toBe('at 81;at 80;');
+    expect(sh(`echo hi | nc -u -w 1 ${ip} 80`).output).toBe('by UDP');
   });
 });

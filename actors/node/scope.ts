@@ -15,7 +15,10 @@ const container = {
   ...allOf('terminationMessagePath terminationMessagePolicy'),
   // `findSecurityGuess` has the exceptions.
   ...allOf('securityContext workingDir'),
-  volumeMounts: { ...allOf('mountPath name readOnly recursiveReadOnly subPath subPathExpr'), mountPropagation: only('None') },
+  volumeMounts: {
+    ...allOf('mountPath name readOnly recursiveReadOnly subPath subPathExpr'),
+    mountPropagation: only('None'),
+  },
 };
 
 const podSpec = {
@@ -58,10 +61,13 @@ function findSecurityGuess({ owner, pod, container, program, describedBy }: Inve
   const context = { ...pod.spec.securityContext, ...container.securityContext };
   const { runAsNonRoot, runAsUser, readOnlyRootFilesystem, capabilities, seccompProfile } = context;
   const ignored = Object.keys(context).find(
-    (key) => /^(seLinuxOptions|appArmor|procMount|windows)/.test(key) || (key === 'seccompProfile' && seccompProfile?.type === 'Localhost'),
+    (key) =>
+      /^(seLinuxOptions|appArmor|procMount|windows)/.test(key) ||
+      (key === 'seccompProfile' && seccompProfile?.type === 'Localhost'),
   );
   // Scripts and programs in TypeScript make their system calls, which are checked.
-  const isPlayed = (program.program ?? program.executables) !== undefined || (describedBy === 'catalogue' && program.startupMs === 0);
+  const isPlayed =
+    (program.program ?? program.executables) !== undefined || (describedBy === 'catalogue' && program.startupMs === 0);
   const isRestricted = runAsUser || runAsNonRoot || readOnlyRootFilesystem || capabilities?.drop?.length;
   const name = `the container ${container.name} of ${owner}`;
   let text: string | undefined;

@@ -60,7 +60,8 @@ export function describeOmissions(name: AssumptionName, omissions: readonly Omis
   const [partly, ignored] = [true, false].map((hasText) =>
     omissions.filter(({ text }) => name === 'fields' && (text !== undefined) === hasText),
   );
-  if (partly?.length) return [...(ignored?.length ? [describeOmissions(name, ignored)] : []), firstText(partly)].join('; ');
+  if (partly?.length)
+    return [...(ignored?.length ? [describeOmissions(name, ignored)] : []), firstText(partly)].join('; ');
   const subjects = [...new Set(omissions.map(({ subject }) => subject))];
   const owners = [...new Set(omissions.flatMap(({ owner }) => owner ?? []))];
   const texts = omissions.flatMap(({ text }) => text ?? []);

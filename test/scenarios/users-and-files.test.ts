@@ -24,7 +24,12 @@ const statusOf = (name: string) => cluster.get<Pod>('pods', name).status?.contai
 function createPod(container: object, spec: object = {}): string {
   const name = `pod-${++count}`;
   const containers = [{ name: 'main', image: 'busybox', ...container }];
-  cluster.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { restartPolicy: 'Never', containers, ...spec } });
+  cluster.create({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name },
+    spec: { restartPolicy: 'Never', containers, ...spec },
+  });
   return name;
 }
 
@@ -84,7 +89,8 @@ describe('a container runs', () => {
 
 describe('a script', () => {
   test('may not write or read what belongs to root', () => {
-    const script = 'echo x > /note; touch /etc/x; mkdir -p /a/b; rm /etc/passwd; ls /root; chown 0 /tmp/x; chmod 777 /etc';
+    const script =
+      'echo x > /note; touch /etc/x; mkdir -p /a/b; rm /etc/passwd; ls /root; chown 0 /tmp/x; chmod 777 /etc';
     expect(run(`touch /tmp/x; ${script}; test -w /etc || echo no`, user)).toEqual([
       "sh: can't create /note: Permission denied",
       'touch: /etc/x: Permission denied',
@@ -120,7 +126,8 @@ describe('a script', () => {
   });
 
   test('unpacks an archive into new directories, and edits a file that it may only replace', () => {
-    const script = 'mkdir -p a/b c; echo 1 > a/b/x; tar c a | tar x -C c; chmod 444 c/a/b/x; sed -i s/1/2/ c/a/b/x; cat c/a/b/x';
+    const script =
+      'mkdir -p a/b c; echo 1 > a/b/x; tar c a | tar x -C c; chmod 444 c/a/b/x; sed -i s/1/2/ c/a/b/x; cat c/a/b/x';
     expect(run(script, { ...user, workingDir: '/tmp' })).toEqual(['2']);
   });
 
@@ -210,13 +217,18 @@ test('a program has a user, and finds modes, mounts and refusals', () => {
     'owner GID of "/data/x": 9',
   ]);
   const setuid = (allowPrivilegeEscalation: boolean) =>
-    logOf({ image: 'registry.k8s.io/e2e-test-images/nonewprivs:1.4', securityContext: { runAsUser: 7, allowPrivilegeEscalation } });
+    logOf({
+      image: 'registry.k8s.io/e2e-test-images/nonewprivs:1.4',
+      securityContext: { runAsUser: 7, allowPrivilegeEscalation },
+    });
   expect([true, false].flatMap(setuid)).toEqual(['Effective uid: 0', 'Effective uid: 7']);
 });
 
 test('a described program ends if it cannot write where it has to', () => {
   const securityContext = { readOnlyRootFilesystem: true };
-  expect(logOf({ image: 'example.com/writer', securityContext })[0]).toBe('error: write /var/lib/data: read-only file system');
+  expect(logOf({ image: 'example.com/writer', securityContext })[0]).toBe(
+    'error: write /var/lib/data: read-only file system',
+  );
 });
 
 test('nginx needs its cache directory and its pid file', () => {
@@ -225,7 +237,9 @@ test('nginx needs its cache directory and its pid file', () => {
   expect(logOf(nginx)[0]).toBe(`${mkdir} (30: Read-only file system)`);
   expect(logOf({ image: 'nginx', ...user })[0]).toBe(`${mkdir} (13: Permission denied)`);
   const volumeMounts = ['/var/cache/nginx', '/var/run'].map((mountPath) => ({ name: 'data', mountPath }));
-  expect(logOf({ ...nginx, volumeMounts: volumeMounts.slice(0, 1) }, data)[0]).toContain('open() "/run/nginx.pid" failed');
+  expect(logOf({ ...nginx, volumeMounts: volumeMounts.slice(0, 1) }, data)[0]).toContain(
+    'open() "/run/nginx.pid" failed',
+  );
   const name = createPod({ ...nginx, volumeMounts }, data);
   cluster.advance(20_000);
   expect(statusOf(name)?.ready).toBe(true);

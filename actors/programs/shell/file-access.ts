@@ -104,7 +104,8 @@ export class FileRefusal extends Error {
   textOf(program: string): string {
     const { path, message } = this;
     if (program === 'sh') return `sh: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
-    if (program === 'sed') return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
+    if (program === 'sed')
+      return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
     return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;
   }
 }

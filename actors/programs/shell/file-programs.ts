@@ -105,7 +105,8 @@ const rmdir: ShellProgram = (run, args) => {
 /** Returns the sources in the operands of `cp`, `mv` or `ln`, each with its target. */
 function pairsOf(run: CommandRun, paths: readonly string[], isName: boolean): (readonly [string, string])[] {
   const to = paths.at(-1) ?? '';
-  const isNew = paths.length === 2 && isDirectory(run, paths[0] ?? '') && !run.environment.files.mayExist(resolvePath(run, to));
+  const isNew =
+    paths.length === 2 && isDirectory(run, paths[0] ?? '') && !run.environment.files.mayExist(resolvePath(run, to));
   const isInto = !isName && (paths.length > 2 || (to.endsWith('/') && !isNew) || isDirectory(run, to));
   if (paths.length < 2) failWithMessage(run, `Usage: ${programName(run)} SOURCE... DEST`);
   return paths
@@ -127,7 +128,8 @@ function copyTree(run: CommandRun, from: string, to: string, has: (letters: stri
     else return isKept || copyEntry(run, readFile(run, path) ?? '', inode, target, has('pa'));
     return false;
   };
-  if (resolvePath(run, to) === resolvePath(run, from)) failWithMessage(run, `cp: '${from}' and '${to}' are the same file`);
+  if (resolvePath(run, to) === resolvePath(run, from))
+    failWithMessage(run, `cp: '${from}' and '${to}' are the same file`);
   else if (isRecursive && resolvePath(run, to).startsWith(`${resolvePath(run, from)}/`))
     failWithMessage(run, `cp: recursion detected, omitting directory '${to}'`);
   else walkFiles(run, from, copy, { follows: has('L') || !(isRecursive || has('dP')) });

@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { accessError, awaitsVolumes, appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, appendFile, awaitsVolumes, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { CallAddress } from '../../built-in-program.ts';
-import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { containerUser } from '../../files/users.ts';
+import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
@@ -115,7 +115,8 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     nowMs: process.monotonic(),
     dateMs: process.now(),
     files: process.fileSystem(),
-    hasOldVolumes: input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
+    hasOldVolumes:
+      input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),
     awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,

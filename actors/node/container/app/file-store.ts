@@ -10,7 +10,6 @@ import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
 import type { Kernel } from './kernel.ts';
-import { writeLogLine } from './log.ts';
 import { procFilePaths, readProcFile } from './proc-files.ts';
 import type { AppContainerState } from './state.ts';
 import { readToken } from './tokens.ts';
@@ -34,15 +33,11 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
   });
 }
 
-/** Ends a described program that cannot write where it has to. */
-export function checkWrites(kernel: Kernel): void {
-  const { self } = kernel;
-  const { input, plan } = self.state;
-  if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return;
-  const error = findWriteError(fileSystemOf(kernel), plan.workload);
-  if (error === undefined) return;
-  writeLogLine(self, error, 'stderr');
-  self.raise({ type: 'process.exit', body: { exitCode: 1 } });
+/** Returns why a described program cannot write where it has to. */
+export function writeErrorOf(kernel: Kernel): string | undefined {
+  const { input, plan } = kernel.self.state;
+  if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return undefined;
+  return findWriteError(fileSystemOf(kernel), plan.workload);
 }
 
 function readKernelFile(kernel: Kernel, path: string): string | undefined {

@@ -24,12 +24,13 @@ import {
   programOf,
   scriptPlan,
 } from '../../../programs/process-plan.ts';
+import { findMissingPassword } from '../../../programs/stock-servers.ts';
 import { mentionsVolume } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
-import { checkWrites } from './file-store.ts';
+import { writeErrorOf } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -76,7 +77,11 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
-  if (argv === undefined) checkWrites(kernel);
+  const refusal =
+    findMissingPassword(config, programOf(config, workload)) ?? (argv === undefined ? writeErrorOf(kernel) : undefined);
+  if (refusal === undefined) return;
+  log.logOutput(self, 'stderr', `${refusal}\n`);
+  self.raise({ type: 'process.exit', body: { exitCode: 1 } });
 }
 
 /** Starts the programs of a process that has started up. One that names a program which is not loaded fails. */

@@ -1,6 +1,7 @@
 /** The reasons for which runc cannot start a process. */
 
 import type { ContainerInput } from '../../protocol/messages/container.ts';
+import { lacksExecuteBit } from './files/mounts.ts';
 import { lacksProgram } from './image-tools.ts';
 import { commandOf, findReply, programOf } from './process-plan.ts';
 import { findExecutable } from './shell/image-executables.ts';
@@ -20,6 +21,8 @@ export function findStartError(container: Container): string | undefined {
     reason = 'container init was OOM-killed (memory limit too low?)';
   else if (argv !== undefined && isMissingCommand(container, argv, hasFile))
     reason = `error during container init: ${notFoundError(argv[0] ?? '')}`;
+  else if (argv !== undefined && lacksExecuteBit(config, argv[0] ?? ''))
+    reason = `error during container init: exec: "${argv[0]}": permission denied`;
   return (
     reason &&
     'failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ' +

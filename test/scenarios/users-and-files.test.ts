@@ -166,6 +166,9 @@ describe('a volume', () => {
     const script = '/data/run.sh; base64 /data/bytes';
     expect(run(script, mounted(), volumes(0o644))).toEqual(['sh: /data/run.sh: Permission denied', '3sr+']);
     expect(run(script, mounted(), volumes(0o755))).toEqual(['ran', '3sr+']);
+    const name = createPod({ command: ['/data/run.sh'], ...mounted() }, volumes(0o644));
+    cluster.until('it has failed', () => statusOf(name)?.state?.terminated !== undefined);
+    expect(statusOf(name)?.state?.terminated?.message).toContain('exec: "/data/run.sh": permission denied');
   });
 
   test('keeps the owners and modes that another container has given', () => {
@@ -188,6 +191,8 @@ describe('a volume', () => {
       volumeMounts: [...mounted({ subPathExpr: '$(TEAM)/logs' }).volumeMounts, { name: 'data', mountPath: '/all' }],
     });
     expect(run('echo a > /data/x; find /all -type f', container('blue'), data)).toEqual(['/all/blue/logs/x']);
+    const initContainers = [{ name: 'init', image: 'busybox', ...sh('sleep 1'), ...mounted({ subPath: 'a/b' }) }];
+    expect(run('find /data', mounted(), { ...data, initContainers })).toEqual(['/data', '/data/a', '/data/a/b']);
     expect(['', '/etc', '..'].map((value) => outcomeOf(container(value), data))).toEqual([
       'CreateContainerConfigError: missing value for TEAM',
       'CreateContainerConfigError: error SubPath `/etc/logs` must not be an absolute path',

@@ -4,7 +4,7 @@ const systems = 'busybox alpine debian ubuntu centos';
 
 /** The images of each user. An image whose user has changed between recent versions is left out. */
 const imagesByUser: Readonly<Record<string, string>> = {
-  0: `${systems} registry.k8s.io/busybox gcr.io/google-containers/busybox registry.k8s.io/e2e-test-images/nginx bash perl hello-world redis valkey/valkey
+  0: `${systems} registry.k8s.io/busybox gcr.io/google-containers/busybox bash perl hello-world redis valkey/valkey
     postgres mysql mariadb mongo influxdb rabbitmq nats zookeeper nginx httpd caddy traefik tomcat wordpress ghost
     nextcloud registry`,
   472: 'grafana/grafana',

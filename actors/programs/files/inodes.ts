@@ -1,12 +1,11 @@
 /** What is at a path of a container: its type, mode and owner, as they were written or as its mount or image has them. */
 
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
-import { ownField } from '../../../protocol/copy-object.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import { attributesKey, folderPath } from '../../../protocol/messages/volume-files.ts';
 import type { FileStatus } from '../program.ts';
 import { sizeOfContent } from './file-content.ts';
-import { joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
+import { itemAt, joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
 
 /** The stored files of a container, without links or permissions. */
 export interface FileStore {
@@ -161,7 +160,7 @@ function kubeletInode(store: FileStore, mount: MountPoint, path: string): Inode 
     if (rest === '') return rootOwned(store, 'directory', mount.kind === 'secret' ? 0o1777 : 0o777);
     return store.hasBelow(key) ? rootOwned(store, 'directory', 0o755) : undefined;
   }
-  const { mode = mount.defaultMode ?? 0o644, uid = 0 } = ownField(mount.items, joinPath(mount.subPath, rest)) ?? {};
+  const { mode, uid = 0 } = itemAt(mount, key);
   return { ...rootOwned(store, 'file', mode, false, content.length), uid, key };
 }
 

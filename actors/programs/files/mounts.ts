@@ -70,6 +70,20 @@ export function pathsInContainer(config: ContainerConfig, volume: string, path: 
   });
 }
 
+/** Returns the mode and the owner of a file that the kubelet has written, before `fsGroup` applies. */
+export function itemAt(mount: MountPoint, path: string): { mode: number; uid?: number } {
+  return (
+    ownField(mount.items, joinPath(mount.subPath, pathBelow(mount.path, path))) ?? { mode: mount.defaultMode ?? 0o644 }
+  );
+}
+
+/** Returns whether a path is a file of a ConfigMap or Secret that nobody may run. */
+export function lacksExecuteBit(config: ContainerConfig, path: string): boolean {
+  if (ownField(config.files, path) === undefined) return false;
+  const mount = mountAt(config, path);
+  return (mount.kind === 'config' || mount.kind === 'secret') && !(itemAt(mount, path).mode & 0o111);
+}
+
 /** Returns the device of a mount, as `mount` and `df` show it. */
 export function deviceOf({ type, kind }: MountPoint): string {
   return type !== 'ext4' ? type.replace('2', '') : kind === 'disk' ? '/dev/sdb' : '/dev/sda1';

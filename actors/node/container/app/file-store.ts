@@ -2,11 +2,15 @@
 
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
+import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
+import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { FileSystem } from '../../../programs/files/file-system.ts';
-import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
+import { formatAttributes } from '../../../programs/files/inodes.ts';
+import { type MountPoint, mountAt, mountPointsOf, mountTable, pathBelow } from '../../../programs/files/mounts.ts';
 import { findWriteError } from '../../../programs/files/required-writes.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
+import { systemCall } from '../system-call.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
 import type { Kernel } from './kernel.ts';
@@ -38,6 +42,28 @@ export function writeErrorOf(kernel: Kernel): string | undefined {
   const { input, plan } = kernel.self.state;
   if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return undefined;
   return findWriteError(fileSystemOf(kernel), plan.workload);
+}
+
+/** Returns the mounts of a part of a volume whose contents are known. */
+export function subPathMounts(config: ContainerConfig): readonly MountPoint[] {
+  if (config.mounts === undefined) return [];
+  return mountPointsOf(config).filter(({ volume, subPath, kind }) => volume && subPath && kind !== 'shared');
+}
+
+/** Makes the directories of subPaths that do not exist, as the kubelet does, so that other containers see them. */
+export function makeSubPaths(kernel: Kernel): void {
+  const { self } = kernel;
+  const { input, volumes } = self.state;
+  for (const mount of subPathMounts(input.config)) {
+    const { volume = '', subPath = '' } = mount;
+    const keys = Object.keys(ownField(volumes, volume) ?? {});
+    const { inode } = fileSystemOf(kernel).find(mount.path);
+    for (let path = subPath; inode && path !== '' && !keys.some((key) => pathBelow(path, key) !== undefined); ) {
+      const body = { volume, path, attributes: formatAttributes(inode) };
+      self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
+      path = path.replace(/\/?[^/]*$/, '');
+    }
+  }
 }
 
 function readKernelFile(kernel: Kernel, path: string): string | undefined {

@@ -30,7 +30,7 @@ import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
-import { writeErrorOf } from './file-store.ts';
+import { makeSubPaths, subPathMounts, writeErrorOf } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -54,7 +54,12 @@ export function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolea
 export function needsVolumes(self: AppContainerSelf): boolean {
   const { config } = self.state.input;
   if (config.volumes === undefined) return false;
-  return hasLoadedProgram(self) || writesVolumeData(self) || mentionsVolume(config, commandOf(config) ?? []);
+  return (
+    hasLoadedProgram(self) ||
+    subPathMounts(config).length > 0 ||
+    writesVolumeData(self) ||
+    mentionsVolume(config, commandOf(config) ?? [])
+  );
 }
 
 /** Asks for the contents of the volumes before the start. A user's program never starts without them. */
@@ -72,6 +77,7 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (event.type === 'volumes.listed') state.volumes = event.body as VolumesListed['body'];
   state.startedAt = self.now();
   state.startedMs = self.monotonic();
+  if (event.type === 'volumes.listed') makeSubPaths(kernel);
   const argv = commandOf(config);
   setPlan(kernel, argv === undefined ? planProcess(config, workload) : planCommand(workload, argv));
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);

@@ -16,6 +16,7 @@ const agnhost: ContainerProgram = {
   files: {
     '/localhost.crt': '-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n',
     '/localhost.key': '',
+    '/etc/os-release': 'NAME="Alpine Linux"\nID=alpine\n',
     '/etc/passwd': `${accountFiles['/etc/passwd']}user-defined-in-image:x:1000:1000::/home/user-defined-in-image:/bin/sh\n`,
     '/etc/group': `${accountFiles['/etc/group']}user-defined-in-image:x:1000:\ngroup-defined-in-image:x:50000:user-defined-in-image\n`,
   },
@@ -26,7 +27,7 @@ function updateDemo(name: string): RegistryImage {
   return goImage(name, 'a web server of the e2e tests', {
     ...agnhost,
     cmd: ['test-webserver'],
-    files: { '/data.json': `{\n  "image": "${name}.jpg"\n}\n`, [`/${name}.jpg`]: '' },
+    files: { ...agnhost.files, '/data.json': `{\n  "image": "${name}.jpg"\n}\n`, [`/${name}.jpg`]: '' },
   });
 }
 

@@ -29,7 +29,7 @@ export default defineProgram({
     else p.exit(verb === 'env' ? 3 : 0);
   },
   onTimer(p) { p.writeFile('/tmp/late', 'written'); p.exit(0) },
-  onRequest(p, request) { p.respond(request, { body: p.args[1] }) },
+  onRequest(p, request) { p.respond(request, { body: p.args[1] }); if (request.headers.token) p.log('got ' + request.headers.token, 'stderr') },
 });`;
 
 const agnhost = 'registry.k8s.io/e2e-test-images/agnhost';
@@ -42,6 +42,14 @@ const cases: [name: string, container: object, said: string][] = [
   ['waits', script('tool late; tool say $(cat /tmp/late)'), 'tool written'],
   ['killed', script('tool late & kill $!; sleep 3; tool say $(cat /tmp/late || echo none)'), 'tool none'],
   ['port-in-use', script('tool serve a & sleep 1; tool serve b; tool say $?'), 'tool 1'],
+  [
+    'probed',
+    {
+      args: ['serve'],
+      startupProbe: { httpGet: { port: 80, httpHeaders: [{ name: 'Token', value: 'a' }] }, periodSeconds: 1 },
+    },
+    'got a',
+  ],
   ['crash', script('tool throw 2>/dev/null; tool say $?'), 'tool 1'],
   ['server', script('tool serve hello & sleep 1; tool say $(wget -qO- localhost)'), 'tool hello'],
   [

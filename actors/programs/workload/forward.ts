@@ -43,7 +43,7 @@ export function forwardRequest(process: ForwardingProcess, request: ServedReques
     timeoutMs,
     ...(isStreamed && { isStreamed }),
     // Simulated programs speak no other protocol. What they send to a database only tests the connection.
-    ...(headers === undefined && { isProbe: true }),
+    ...((headers === undefined || request.isProbe) && { isProbe: true }),
   };
   process.actor.request<ServerCall>(egressOf(process), 'server.call', body, {
     deadlineMs: timeoutMs,

@@ -153,7 +153,8 @@ function startRequest(kernel: Kernel, request: ServedRequest): void {
 export function passOn(kernel: Kernel, request: ServedRequest): boolean {
   const programs = runningWith(kernel, 'onRequest');
   const owner = kernel.self.state.listeners?.get(request.port)?.owner?.program;
-  const next = (owner && programs.find(({ name }) => name === owner)) || programs[0];
+  const isBeside = (name: string) => kernel.self.state.executables?.get(name)?.parent !== undefined;
+  const next = (owner && programs.find(({ name }) => name === owner)) || programs.find(({ name }) => !isBeside(name));
   next?.onRequest?.(kernel.processOf(next), request);
   return next !== undefined;
 }

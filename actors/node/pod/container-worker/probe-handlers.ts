@@ -35,8 +35,10 @@ export function callOf(handler: ProbeHandler, container: Container, podIP: strin
   }
   const path = httpGet?.path || '/';
   const url = `${(httpGet?.scheme ?? 'HTTP').toLowerCase()}://${ip}:${port}${path.startsWith('/') ? '' : '/'}${path}`;
-  const host = httpGet?.httpHeaders?.find(({ name }) => name.toLowerCase() === 'host')?.value ?? `${ip}:${port}`;
-  return { ip, port, url, payload: makeRequest('GET', path, host) };
+  const given = (httpGet?.httpHeaders ?? []).map(({ name, value }) => [name.toLowerCase(), value] as const);
+  const { host = `${ip}:${port}`, ...headers } = Object.fromEntries(given);
+  const payload = makeRequest('GET', path, host);
+  return { ip, port, url, payload: Object.keys(headers).length > 0 ? { ...payload, headers } : payload };
 }
 
 /** The messages of a gRPC health check are JSON here: `{"service": NAME}` and `{"status": "SERVING"}`. */
@@ -49,7 +51,7 @@ export function redirectOf(call: ProbeCall, response: Payload): ProbeCall | unde
   if (!location || !URL.canParse(location, call.url)) return undefined;
   const { href, hostname, host, port, protocol, pathname, search } = new URL(location, call.url);
   if (hostname !== call.ip) return undefined;
-  const payload = makeRequest('GET', pathname + search, host);
+  const payload = { ...call.payload, ...makeRequest('GET', pathname + search, host) };
   const redirects = (call.redirects ?? 0) + 1;
   return { ip: call.ip, port: Number(port || (protocol === 'https:' ? 443 : 80)), url: href, payload, redirects };
 }

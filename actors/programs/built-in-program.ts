@@ -11,8 +11,9 @@ import type { ContainerExec } from '../../protocol/messages/cri.ts';
 import type { DnsQuestion } from '../../protocol/messages/dns-records.ts';
 import type { InformerChanged, InformerInput } from '../../protocol/messages/informer.ts';
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
-import type { AttachRun, LogLine } from '../../protocol/messages/streaming.ts';
+import type { AttachRun } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
+import type { Invocation, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
 import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Timer } from './program.ts';
@@ -70,28 +71,6 @@ export type MessageNote =
   | { readonly reader: StreamKey }
   | { readonly lookup: Lookup }
   | { readonly forwarded: ServedRequest };
-
-/** A command that runs an executable of the image. */
-export interface Invocation {
-  readonly program: string;
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-}
-
-/** An executable that runs. Its parent takes what it has printed, and resets `isNoticed` to be woken again. */
-export interface RunningExecutable extends Invocation {
-  /** The kernel knows it as a program of this name. */
-  readonly name: string;
-  /** Undefined for the container's first process, whose output is the log. */
-  readonly parent: { readonly program: string; readonly note: unknown } | undefined;
-  readonly printed: { readonly stream: LogLine['stream']; readonly text: string }[];
-  exitCode: number | undefined;
-  isNoticed: boolean;
-  /** The numbers of the requests that it has not answered yet. */
-  held?: Set<number>;
-  /** Whether it exits when it has answered them. */
-  isClosing?: boolean;
-}
 
 /** The process as a built-in program sees it. */
 export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Process<State, Note>, 'useCertificate'> {

@@ -3,7 +3,7 @@
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
-import type { Invocation, RunningExecutable } from '../built-in-program.ts';
+import type { Invocation, RunningExecutable } from '../executable.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';

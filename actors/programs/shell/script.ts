@@ -1,7 +1,7 @@
 /** A running script as plain data: its processes, what each of them does next, and the pipes between them. */
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
-import type { RunningExecutable } from '../built-in-program.ts';
+import type { RunningExecutable } from '../executable.ts';
 import type { SocketNews } from './netcat.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';

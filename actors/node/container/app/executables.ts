@@ -2,7 +2,7 @@
 
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { LogLine } from '../../../../protocol/messages/streaming.ts';
-import type { Invocation, RunningExecutable } from '../../../programs/built-in-program.ts';
+import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
 import { type Kernel, ownerOf } from './kernel.ts';
 import { dropCall } from './outgoing-calls.ts';
 import { closeSockets } from './sockets/socket-calls.ts';

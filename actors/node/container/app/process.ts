@@ -14,7 +14,7 @@ import type {
 import type { PortClose } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
-import type { Invocation } from '../../../programs/built-in-program.ts';
+import type { Invocation } from '../../../programs/executable.ts';
 import {
   baseMemoryBytes,
   commandOf,

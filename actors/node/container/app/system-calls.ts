@@ -12,11 +12,10 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
-  Invocation,
-  RunningExecutable,
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
+import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';

@@ -2,7 +2,8 @@
 
 import type { StreamKey } from '../../../../protocol/actor.ts';
 import type { ContainerExec } from '../../../../protocol/messages/cri.ts';
-import type { BuiltInProcess, RunningExecutable } from '../../built-in-program.ts';
+import type { BuiltInProcess } from '../../built-in-program.ts';
+import type { RunningExecutable } from '../../executable.ts';
 import type { Timer } from '../../program.ts';
 import type { RunningScript } from '../script.ts';
 import type { TerminalLine } from './terminal.ts';

@@ -5,6 +5,7 @@ import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
 import { FileSystem } from '../../../programs/files/file-system.ts';
 import { mountAt, mountTable } from '../../../programs/files/mounts.ts';
+import { findWriteError } from '../../../programs/files/required-writes.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { writeFile } from './file-writes.ts';
 import { fileKeys, imageFilesOf, readContainerFile } from './files.ts';
@@ -30,6 +31,13 @@ export function fileSystemOf(kernel: Kernel): FileSystem {
     hasBelow: (path) => hasBelow(state, path) || kernelPathsAt(kernel, path).some((one) => one.startsWith(`${path}/`)),
     versionOf: (path) => versionOf(state, path),
   });
+}
+
+/** Returns why a described program cannot write where it has to. */
+export function writeErrorOf(kernel: Kernel): string | undefined {
+  const { input, plan } = kernel.self.state;
+  if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return undefined;
+  return findWriteError(fileSystemOf(kernel), plan.workload);
 }
 
 function readKernelFile(kernel: Kernel, path: string): string | undefined {

@@ -30,6 +30,7 @@ import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
+import { writeErrorOf } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -76,7 +77,8 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (argv !== undefined) tellAll(kernel, 'onLaunch', argv);
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
-  const refusal = findMissingPassword(config, programOf(config, workload));
+  const refusal =
+    findMissingPassword(config, programOf(config, workload)) ?? (argv === undefined ? writeErrorOf(kernel) : undefined);
   if (refusal === undefined) return;
   log.logOutput(self, 'stderr', `${refusal}\n`);
   self.raise({ type: 'process.exit', body: { exitCode: 1 } });

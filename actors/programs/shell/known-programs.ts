@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { accessError, appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, appendFile, awaitsVolumes, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
@@ -82,8 +82,10 @@ export function callProgram(turn: ProcessTurn, call: CallFrame): void {
   const { cwd } = proc;
   const run: CommandRun = { environment, script, proc, outcome, workBefore, call, status, cwd, isUnfinished: false };
   const index = proc.frames.length - 1;
+  if (!call.isStarted && awaitsVolumes(run, argv)) return;
   try {
-    if (call.isStarted || startProgram(run, argv)) runProgram(run, argv);
+    const isFirst = !call.isStarted;
+    if (!isFirst || startProgram(run, argv)) runProgram(run, argv, isFirst);
   } finally {
     call.status = run.status;
   }
@@ -112,7 +114,7 @@ function startProgram(run: CommandRun, argv: readonly string[]): boolean {
   return true;
 }
 
-function runProgram(run: CommandRun, argv: readonly string[]): void {
+function runProgram(run: CommandRun, argv: readonly string[], isFirst: boolean): void {
   const program = knownPrograms.get(baseName(argv[0] ?? ''));
   spend(run, argv.length / 20, 0);
   // What a shell runs is asked for by itself.
@@ -120,7 +122,7 @@ function runProgram(run: CommandRun, argv: readonly string[]): void {
   if (reply !== undefined) answer(run, reply);
   else if (tcpDevice.test(argv[0] ?? '')) connectDevice(run, argv[0] ?? '');
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
-  else if (isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
+  else if (isFirst && isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
     failWithMessage(run, `sh: ${argv[0]}: Permission denied`, 126);
@@ -146,8 +148,8 @@ function answer(run: CommandRun, { output = '', errors = '', exitCode = 0, after
 
 /** Returns whether the image is known to lack a program. After a package was installed, nothing is known. */
 function isMissing(run: CommandRun, name: string): boolean {
-  const { environment, proc, call } = run;
-  if (isBuiltIn(name) || call.memo !== undefined || call.operand > 0 || call.answer !== undefined) return false;
+  const { environment, proc } = run;
+  if (isBuiltIn(name)) return false;
   if (!name.includes('/') && !isUsualPath(proc.variables.get('PATH'))) return false;
   return (
     environment.lacksProgram?.(name.includes('/') ? resolvePath(run, name) : name) === true &&
@@ -156,7 +158,7 @@ function isMissing(run: CommandRun, name: string): boolean {
 }
 
 /** The file by which later commands know that packages were installed. */
-const packageLog = '/var/log/packages.log';
+export const packageLog = '/var/log/packages.log';
 
 function installPackages(run: CommandRun, args: readonly string[]): void {
   noteNotRun(run, programName(run), 'succeeds');

@@ -110,6 +110,7 @@ export const kubelet = defineActor({
       handleMirrorFailure: mirrors.handleMirrorFailure,
       syncMirrors: mirrors.syncMirrors,
       findContainer: server.findContainer,
+      replyPods: server.replyPods,
       listCgroups,
       requestStats: server.requestStats,
       replyStats: server.replyStats,

@@ -4,6 +4,7 @@ import { parseReference } from '../../protocol/image-reference.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
+import { mountAt } from './files/mounts.ts';
 import { originalRepository } from './mirrors.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
@@ -106,6 +107,8 @@ export function isWhollyKnown(container: Container): boolean {
 
 /** Returns whether a container is known to lack a program. `hasFile` looks at the files that were mounted or written. */
 export function lacksProgram(container: Container, name: string, hasFile: (path: string) => boolean): boolean {
+  // A mounted ConfigMap has only its keys, in any image.
+  if (name.startsWith('/') && mountAt(container.config, name).kind === 'config') return !hasFile(name);
   const contents = contentsIn(container);
   if (contents === undefined || (contents.isWhole && !isWhollyKnown(container))) return false;
   const at = name.lastIndexOf('/');

@@ -94,12 +94,12 @@ export function containsWords(argv: readonly string[], words: string): boolean {
 }
 
 /** Returns the command that a container runs instead of its image's program, or undefined if it runs the program. */
-export function commandOf({ command, args, workload, image, stdin }: ContainerConfig): readonly string[] | undefined {
+export function commandOf({ command, args, workload, image, stdin, tty }: ContainerConfig): readonly string[] | undefined {
   if (workload !== undefined) return undefined;
   if (command !== undefined && command.length > 0) return [...command, ...(args ?? [])];
   if (args?.[0] === 'istio-iptables') return ['pilot-agent', ...args];
   // The shell of such an image ends at once without input. With input it is an interactive shell.
-  if (stdin === true && args === undefined && shellImage.test(image))
+  if ((stdin || tty) && args === undefined && shellImage.test(image))
     return [/busybox|alpine/.test(image) ? 'sh' : 'bash'];
   // Arguments alone go to the image's entry point. Many entry points run them if they are a command.
   const [name = ''] = args ?? [];

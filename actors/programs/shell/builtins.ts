@@ -2,7 +2,7 @@
 
 import { missing } from '../files/file-system.ts';
 import { evaluateArithmetic } from './arithmetic.ts';
-import { type CommandRun, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
+import { type CommandRun, isDash, noteNotRun, operands, type ShellProgram, setVariable, spend } from './command-run.ts';
 import { compileScript, failShell, separatorOf } from './expansion.ts';
 import { accessError, isDirectory, noteMissingFile, resolvePath, statFile } from './file-access.ts';
 import { type ShellProcess, unwind } from './script.ts';
@@ -130,7 +130,7 @@ export const builtins: Readonly<Record<string, ShellProgram>> = {
   declare,
   read,
   trap,
-  source,
+  source: (run, args) => (isDash(run) ? failWithMessage(run, 'sh: source: not found', 127) : source(run, args)),
   '.': source,
   printenv: printVariables,
   set: ({ proc }, args) => {

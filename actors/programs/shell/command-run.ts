@@ -169,6 +169,11 @@ export function setVariable({ proc }: ProcessTurn, name: string, value: string):
   storeVariable(proc, name, value);
 }
 
+/** Returns whether a shell is the `sh` of Debian or Ubuntu, which has none of bash's additions. */
+export function isDash({ proc, environment: { lacksProgram } }: ProcessTurn): boolean {
+  return !proc.options?.includes('B') && lacksProgram?.('apk') === true && !lacksProgram('dash');
+}
+
 /** Starts a child process. */
 export function fork(turn: ProcessTurn, frame: Frame): ShellProcess {
   spend(turn, 5 + turn.proc.variables.size / 10, forkCpuMs);

@@ -1,6 +1,6 @@
 /** The shell's control flow. Each move takes the innermost frame of a process a little further, and none takes long. */
 
-import { fork, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
+import { fork, isDash, noteNotRun, type ProcessTurn, setVariable, spend } from './command-run.ts';
 import { evaluateCondition } from './conditions.ts';
 import { expandWords, failShell } from './expansion.ts';
 import { appendFile, isDevice, openFile, readError, readFile, resolvePath, writeFile } from './file-access.ts';
@@ -114,7 +114,10 @@ function moveScript(turn: ProcessTurn, frame: ScriptFrame): void {
       finish(proc, 0);
       break;
     case 'condition':
-      proc.status = evaluateCondition(turn, expandWords(turn, frame, script.words, 'patterns').words);
+      if (isDash(turn)) {
+        writeOutput(turn, 'sh: [[: not found\n', 'stderr');
+        proc.status = 127;
+      } else proc.status = evaluateCondition(turn, expandWords(turn, frame, script.words, 'patterns').words);
       finishCommand(turn, frame);
       break;
     case 'invalid':

@@ -60,7 +60,12 @@ export function variablesOf({ input }: ShellHost, hasTty = false): Record<string
 /** Gives SIGTERM to the container's own script. As the first process, it ignores that unless it has a trap. */
 export function terminateCommand(process: ShellHost): void {
   const session = process.state.sessions.get(mainSessionNumber);
-  if (session === undefined || !sendSignal(session.script.shell, 'TERM', process.monotonic()) || session.isHeld) return;
+  if (session && sendSignal(session.script.shell, 'TERM', process.monotonic())) wakeSession(process, session);
+}
+
+/** Lets a session take its next step soon. */
+export function wakeSession(process: ShellHost, session: CommandSession): void {
+  if (session.isHeld) return;
   cancelWake(process, session);
   session.wake = process.setTimer(0, { session: session.number });
 }

@@ -17,6 +17,7 @@ import {
   stepSession,
   terminateCommand,
   variablesOf,
+  wakeSession,
 } from './command-sessions.ts';
 import { findExecError, hasOwnProgram, imageProgram } from './executables.ts';
 import { sendOutput, sendPrompt } from './session-output.ts';
@@ -86,23 +87,25 @@ function addLive(
   const isShell = isInputOpen && isBareShell(argv);
   const parameters = isShell ? parameterVariables(parseShellArguments(argv.slice(1)).parameters) : {};
   const running = addSession(process, 'exec', { ...variablesOf(process, tty), ...parameters }, number);
-  const terminal = tty ? { line: '' } : undefined;
-  const live: InteractiveSession = {
-    number: running.number,
-    viewers: [],
-    input: 0,
-    argv,
-    terminal,
-    isInputOpen,
-    hasInput: isInputOpen,
-    isShell,
-  };
-  process.state.lives ??= new Map();
-  process.state.lives.set(live.number, live);
-  stdinOf(running.script).isOpen = isInputOpen;
+  const live = watchSession(process, running, argv, { isInputOpen, tty, isShell });
   if (isShell && argv[0]?.endsWith('bash')) running.script.shell.options = 'B';
   if (!isShell) startCommand(running.script, argv);
   return { live, running };
+}
+
+/** Lets clients see the output of a session, and type its input. */
+export function watchSession(
+  process: ShellHost,
+  { number, script }: CommandSession,
+  argv: readonly string[],
+  { isInputOpen, tty, isShell }: { isInputOpen: boolean; tty: boolean; isShell: boolean },
+): InteractiveSession {
+  const terminal = tty ? { line: '' } : undefined;
+  const live = { number, viewers: [], input: 0, argv, terminal, isInputOpen, hasInput: isInputOpen, isShell };
+  process.state.lives ??= new Map();
+  process.state.lives.set(number, live);
+  stdinOf(script).isOpen = isInputOpen;
+  return live;
 }
 
 function openInput(process: ShellHost, live: InteractiveSession, requester: string, session: number): void {
@@ -164,6 +167,10 @@ function interrupt(process: ShellHost, live: InteractiveSession, running: Comman
 export function continueSession(process: ShellHost, running: CommandSession): void {
   const { script, number } = running;
   const live = process.state.lives?.get(number);
+  if (running.place === 'command') {
+    wakeSession(process, running);
+    return;
+  }
   if (live === undefined) {
     // Its jobs in the background go on without anybody to watch them.
     if (process.state.sessions.has(number)) stepSession(process, running, { hasProgram: () => false });
@@ -237,7 +244,7 @@ function endSession(process: ShellHost, live: InteractiveSession, running: Comma
   if (live.number === mainSessionNumber) process.exit(exitCode);
 }
 
-function closeStreams(process: ShellHost, live: InteractiveSession, exitCode: number): void {
+export function closeStreams(process: ShellHost, live: InteractiveSession, exitCode: number): void {
   process.state.lives?.delete(live.number);
   if (live.input !== 0) process.actor.closeStream(live.input);
   for (const key of live.viewers) {

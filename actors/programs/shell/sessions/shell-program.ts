@@ -10,6 +10,7 @@ import * as execs from './exec.ts';
 import { wakeParent } from './executables.ts';
 import * as lives from './interactive-sessions.ts';
 import { scriptBytes } from './script-memory.ts';
+import { sendOutput } from './session-output.ts';
 import { passNews } from './session-sockets.ts';
 import {
   type CommandSession,
@@ -67,9 +68,12 @@ export const shell = defineBuiltIn<ShellState, ShellNote>({
 
 /** Starts a shell for those who attach, or runs the first step of the command. */
 function launch(process: ShellHost, argv: readonly string[]): void {
-  if (process.input.config.stdin === true && lives.isBareShell(argv)) lives.startMainShell(process, argv);
+  const { stdin, tty = false } = process.input.config;
+  if (stdin === true && lives.isBareShell(argv)) lives.startMainShell(process, argv);
   else if (!process.plan.isWhole) {
     const session = addSession(process, 'command', variablesOf(process), mainSessionNumber);
+    // The input of a terminal stays open too, even if nobody can type.
+    if (stdin || tty) lives.watchSession(process, session, argv, { isInputOpen: true, tty, isShell: false });
     startCommand(session.script, argv);
     continueCommand(process, session);
   }
@@ -78,7 +82,12 @@ function launch(process: ShellHost, argv: readonly string[]): void {
 /** Runs the next step of the container's own command. The process ends with it, or becomes the image's program. */
 function continueCommand(process: ShellHost, session: CommandSession): void {
   const { end, exitCode = 0, printed = [], invocation } = stepSession(process, session) ?? {};
-  for (const { stream, text } of printed) process.print(text, stream);
+  const live = process.state.lives?.get(session.number);
+  for (const { stream, text } of printed) {
+    if (live === undefined) process.print(text, stream);
+    else sendOutput(process, live, stream, live.terminal ? text.replaceAll('\n', '\r\n') : text);
+  }
+  if (end === 'serves' && live !== undefined) lives.closeStreams(process, live, 0);
   removeIfDone(process, session);
   if (end === 'exits') process.endCommand(exitCode);
   else if (end === 'serves') process.becomeProgram(invocation);

@@ -1,8 +1,10 @@
 /** `agnhost` runs its subcommands: as a container's first process, and as a command beside it. */
 
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { startTestCluster } from '../../../../test/test-cluster.ts';
 import { agnhostImage, exitCodeOf, startPod, statusOf } from '../testing/image-cluster.ts';
+import { subcommands } from './subcommands.ts';
 
 const cluster = startTestCluster({ nodes: 1 });
 startPod(cluster, 'client', { ports: [{ containerPort: 8080 }] });
@@ -16,6 +18,12 @@ function run(container: object): unknown[] {
   const exitCode = exitCodeOf(cluster, name);
   return [...cluster.logs(name), exitCode];
 }
+
+test('docs/reference/images.md names the simulated subcommands', () => {
+  const page = readFileSync(new URL('../../../../docs/reference/images.md', import.meta.url), 'utf8');
+  const [, row = ''] = /^\| `agnhost` +\|(.*)/m.exec(page) ?? [];
+  expect(row.match(/[a-z-]+/g)).toEqual([...subcommands.keys()].sort());
+});
 
 describe('the command line', () => {
   test('is `pause` by default, which listens nowhere', () => {

@@ -4,7 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
-import { accessError, appendFile, readFile, resolvePath } from './file-access.ts';
+import { accessError, appendFile, awaitsVolumes, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
 import { pilotAgentScript } from './pilot-agent.ts';
@@ -82,6 +82,7 @@ export function callProgram(turn: ProcessTurn, call: CallFrame): void {
   const { cwd } = proc;
   const run: CommandRun = { environment, script, proc, outcome, workBefore, call, status, cwd, isUnfinished: false };
   const index = proc.frames.length - 1;
+  if (!call.isStarted && awaitsVolumes(run, argv)) return;
   try {
     const isFirst = !call.isStarted;
     if (!isFirst || startProgram(run, argv)) runProgram(run, argv, isFirst);

@@ -12,11 +12,10 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
-  Invocation,
-  RunningExecutable,
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
+import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
@@ -273,7 +272,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     return containerUser(this.input.config, this.input.workload);
   }
   readFile(path: string) {
-    return this.fileSystem().read(path);
+    const text = this.fileSystem().read(path);
+    if (text === undefined && /^\/(proc|sys)\//.test(path)) this.notSimulated(`the file ${path}`);
+    return text;
   }
   awaitsFile(path: string) {
     return awaitsToken(this.self, path);

@@ -45,7 +45,7 @@ test.each([0, 700])('so does one whose liveness probe asks the wrong port after 
 });
 
 test('a restart while a database comes up is named, and is no failure', () => {
-  const database = deployment('db', { image: 'mysql', readinessProbe: { tcpSocket: { port: 80 } } });
+  const database = deployment('db', { image: 'bitnami/mysql', readinessProbe: { tcpSocket: { port: 80 } } });
   expect(judge(deployment('web', script('nc -z db 80 || exit 1; sleep 86400')), database, service('db'))).toMatch(
     /^PASSED none has restarted in the last 10m; before that, app in pod\/web-\S+ restarted .* code 1\)$/,
   );

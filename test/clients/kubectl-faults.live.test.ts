@@ -114,7 +114,7 @@ test('a liveness probe kills a program that hangs, and failing readiness probes 
   const probe = (path: string) => ({ httpGet: { port: 80, path }, periodSeconds: 1, failureThreshold: 2 });
   const web = {
     name: 'web',
-    image: 'nginx',
+    image: 'example.com/web',
     ports: [{ containerPort: 80 }],
     livenessProbe: probe('/live'),
     readinessProbe: probe('/ready'),

@@ -38,8 +38,6 @@ const ends: Record<string, [container: object, exitCode: number, text: string]> 
   installed: [sh('apk add curl && curl --max-time 1 localhost', 'alpine'), 7, 'Failed to connect'],
   postgres: [{ image: 'postgres:17' }, 1, 'You must specify POSTGRES_PASSWORD'],
   mysql: [{ image: 'mysql:8', env: [{ name: 'MYSQL_PASSWORD', value: 'x' }] }, 1, 'MYSQL_ROOT_PASSWORD'],
-  'nginx-as-user': [{ image: 'nginx', securityContext: { runAsUser: 1000 } }, 1, 'Permission denied'],
-  'nginx-read-only': [{ image: 'nginx', securityContext: { readOnlyRootFilesystem: true } }, 1, 'Read-only'],
 };
 
 /** Containers that run: whether they get ready, and a part of an event. */

@@ -108,7 +108,7 @@ describe('ingress-nginx', () => {
 
 /** Starts a cluster with the Gateway API and one pod behind `web`. Returns it, and a function that creates objects of that API. */
 function startWithGatewayApi(workload: ContainerProgram = {}) {
-  const cluster = startTestCluster({ nodes: 1, images: [{ image: 'httpd:2.4', workload }] });
+  const cluster = startTestCluster({ nodes: 1, images: [{ image: 'httpd', workload }] });
   const kinds = { GatewayClass: 'Cluster', Gateway: 'Namespaced', HTTPRoute: 'Namespaced' };
   for (const [kind, scope] of Object.entries(kinds)) cluster.create(definitionOf(group, kind, scope));
   cluster.create(webPods(1));

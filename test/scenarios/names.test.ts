@@ -13,7 +13,9 @@ import { idlePod, webService } from '../web.ts';
 function startPods(cluster: TestCluster, pods: Readonly<Record<string, Partial<Pod['spec']>>>): void {
   cluster.create(webService());
   cluster.create(webService({ clusterIP: 'None', selector: { app: 'nobody' } }, { name: 'nobody' }));
-  for (const [name, spec] of Object.entries(pods)) cluster.create(idlePod({ name }, spec));
+  // BusyBox has neither getent nor dig.
+  const containers = [{ name: 'shell', image: 'example.com/tools', command: ['sleep', 'infinity'] }];
+  for (const [name, spec] of Object.entries(pods)) cluster.create(idlePod({ name }, { containers, ...spec }));
   cluster.until('the pods run', () =>
     Object.keys(pods).every((name) => cluster.get<Pod>('pods', name).status?.phase === 'Running'),
   );

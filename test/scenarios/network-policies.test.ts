@@ -28,7 +28,7 @@ function podNamed(key: PodName): Pod {
       containers: [
         {
           name: 'server',
-          image: 'httpd:2.4',
+          image: 'example.com/server',
           ports: [{ name: 'web', containerPort: 80 }, { containerPort: 81 }],
           readinessProbe: { httpGet: { path: '/', port: 80 }, periodSeconds: 1, failureThreshold: 1 },
         },

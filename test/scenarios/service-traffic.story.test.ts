@@ -133,7 +133,7 @@ describe('traffic to a Service', () => {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { name, labels: { app: 'web' } },
-      spec: { containers: [{ name: 'server', image: 'httpd:2.4', ports: [{ name: 'http', containerPort }] }] },
+      spec: { containers: [{ name: 'server', image: 'example.com/server', ports: [{ name: 'http', containerPort }] }] },
     });
     cluster.create(pod('old', 8080));
     cluster.create(pod('new', 9090));

@@ -13,28 +13,15 @@ type ServerProcess = BuiltInProcess;
 
 const accessLog = '/var/log/nginx/access.log';
 
-/** Starts a stock server. nginx ends if it cannot write its temporary files, as any user but root cannot. */
+/** Starts a stock server. */
 export function startStockServer(process: ServerProcess): void {
   const { workload, input } = process;
   const { config } = input;
   const { stock = 'nginx' } = workload;
   const { root, ready } = stockServers[stock];
   if (ready !== undefined) process.log(ready, 'stderr');
-  if (stockServerOf(config, workload) === undefined) {
-    if (root !== undefined) assume(process, 'its configuration is not read');
-  } else if (stock === 'nginx' && config.security !== undefined) {
-    for (const path of ['/var/cache/nginx/client_temp', '/run/nginx.pid']) {
-      // `/var/run` is a link to `/run`.
-      if (volumePathOf(config, path) ?? volumePathOf(config, `/var${path}`)) continue;
-      const error = process.mountOf(path).isReadOnly
-        ? '30: Read-only file system'
-        : process.user.uid > 0 && '13: Permission denied';
-      if (!error) continue;
-      process.log(`nginx: [emerg] ${path.endsWith('pid') ? 'open' : 'mkdir'}() "${path}" failed (${error})`, 'stderr');
-      process.exit(1);
-      return;
-    }
-  }
+  if (root !== undefined && stockServerOf(config, workload) === undefined)
+    assume(process, 'its configuration is not read');
   if (logsToFiles(process)) process.fetchVolumes(undefined);
 }
 

@@ -35,8 +35,6 @@ export function makeEnvironment(facts: EnvironmentFacts): Environment {
   return { variables: { ...services, ...variables } };
 }
 
-const variableName = /^[-._a-zA-Z][-._a-zA-Z0-9]*$/;
-
 function addEnvFrom(variables: Record<string, string>, { container, sources }: EnvironmentFacts): string | undefined {
   for (const { configMapRef, secretRef, prefix = '' } of container.envFrom ?? []) {
     const named = configMapRef ?? secretRef;
@@ -45,10 +43,7 @@ function addEnvFrom(variables: Record<string, string>, { container, sources }: E
     const object = findSource(sources, ref, named.optional);
     if (object === undefined) continue;
     if (typeof object === 'string') return object;
-    // Keys that are not valid variable names are left out.
-    for (const [key, value] of Object.entries(entriesOf(ref, object))) {
-      if (variableName.test(prefix + key)) setField(variables, prefix + key, value);
-    }
+    for (const [key, value] of Object.entries(entriesOf(ref, object))) setField(variables, prefix + key, value);
   }
   return undefined;
 }

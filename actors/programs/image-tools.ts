@@ -78,8 +78,9 @@ const contentsOf = memoizeByObject(
         lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)),
         isWhole: true,
       };
-    if (bareImage.test(repository) && !tag.includes('debug'))
-      return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
+    // `troupe check` puts `true` in the place of a probe's command.
+  if (bareImage.test(repository) && !tag.includes('debug'))
+      return { lacks: (name) => (applets.has(name) && name !== 'true') || notInSlimImages.has(name) || name === 'bash' };
     if (repository === 'docker.io/curlimages/curl')
       return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
     if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;

@@ -110,8 +110,12 @@ function podDependenciesOf(spec: PodSpec, namespace: string): KubernetesObject[]
     needs.push(makeObject('ServiceAccount', serviceAccountName, namespace));
   for (const [name, keys] of referencedKeysOf(spec, 'ConfigMap'))
     needs.push(makeObjectWithKeys('ConfigMap', name, namespace, keys));
-  for (const [name, keys] of referencedKeysOf(spec, 'Secret'))
-    needs.push(makeObjectWithKeys('Secret', name, namespace, keys));
+  // These databases do not start with an empty password.
+  const isDatabase = spec.containers?.some(({ image = '' }) => /(^|\/)(postgres|mysql|mariadb)([:@]|$)/.test(image));
+  for (const [name, keys] of referencedKeysOf(spec, 'Secret')) {
+    if (isDatabase && keys.size === 0) keys.add('POSTGRES_PASSWORD').add('MYSQL_ROOT_PASSWORD');
+    needs.push(makeObjectWithKeys('Secret', name, namespace, keys, isDatabase ? btoa('placeholder') : ''));
+  }
   for (const { persistentVolumeClaim } of spec.volumes ?? []) {
     if (!persistentVolumeClaim?.claimName) continue;
     const claim = makeObject('PersistentVolumeClaim', persistentVolumeClaim.claimName, namespace);
@@ -129,8 +133,9 @@ function makeObjectWithKeys(
   name: string,
   namespace: string,
   keys: ReadonlySet<string>,
+  value = '',
 ): KubernetesObject {
-  const data = Object.fromEntries([...keys].map((key) => [key, '']));
+  const data = Object.fromEntries([...keys].map((key) => [key, value]));
   return { ...makeObject(kind, name, namespace), ...(keys.size > 0 && { data }) } as KubernetesObject;
 }
 

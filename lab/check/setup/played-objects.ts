@@ -3,6 +3,7 @@
  * could serve: labels of nodes, storage drivers, commands of probes, and the values of Secrets.
  */
 
+import { isPlainServer } from '../../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts } from '../../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { type Manifest, readLocated } from '../../../deploy/manifests/manifests.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
@@ -186,6 +187,9 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
   // A port that only a flag names is open, too.
   if (container !== workload.main && (command ?? args) !== undefined)
     played.ports = [...listeningPorts(workload.pod, container)];
+  // Without its arguments and variables, a stock server would lack its settings and its password.
+  const isConfigured = (command ?? args ?? env ?? container.envFrom) !== undefined;
+  if (container !== workload.main && isConfigured && isPlainServer(container.image ?? '')) played.args = ['configured'];
   for (const name of probeNames) {
     const probe = container[name];
     if (probe?.exec !== undefined) played[name] = withoutCommand(probe, port);

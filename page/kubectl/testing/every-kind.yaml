@@ -83,7 +83,7 @@ spec:
           image: nginx:1.27
           ports: [{ containerPort: 80, name: http }, { containerPort: 443 }]
           resources: { requests: { cpu: 100m, memory: 64Mi }, limits: { memory: 128Mi } }
-          livenessProbe: { httpGet: { path: /healthz, port: 80 }, periodSeconds: 20 }
+          livenessProbe: { httpGet: { path: /, port: 80 }, periodSeconds: 20 }
           readinessProbe: { tcpSocket: { port: 80 } }
           startupProbe: { exec: { command: ["true"] }, failureThreshold: 30 }
           envFrom: [{ configMapRef: { name: settings, optional: true }, prefix: S_ }, { secretRef: { name: keys } }]
@@ -140,6 +140,7 @@ spec:
         - {
             name: db,
             image: "postgres:17",
+            env: [{ name: POSTGRES_PASSWORD, value: secret }],
             resources: { requests: { cpu: 200m } },
             volumeMounts: [{ name: data, mountPath: /data }],
           }

@@ -63,7 +63,9 @@ describe('the cgroup of a container', () => {
 
   test('keeps a pod-level limit that the resize would put below its usage', () => {
     const resources = (memory: string) => ({ resources: { requests: { memory }, limits: { memory } } });
-    start('tight', ['sleep infinity'], {}, resources('64Mi'));
+    const env = [{ name: 'LIMIT', valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor: '1Mi' } } }];
+    start('tight', ['sleep infinity'], { env }, resources('64Mi'));
+    expect(run('tight', 'echo $LIMIT')).toBe('64\n');
     resize('tight', resources('10Ki'));
     expect(statusOf('tight')?.resources?.limits).toEqual({ memory: '64Mi' });
     expect(statusOf('tight')?.conditions?.[0]).toMatchObject({ type: 'PodResizeInProgress', reason: 'Error' });

@@ -5,6 +5,7 @@
  */
 
 import { expect, test } from 'vitest';
+import type { ResourceQuota } from '../../protocol/kubernetes/quota/scopes.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
 
@@ -68,6 +69,26 @@ test('a resize beyond a LimitRange is refused', () => {
   cluster.create({ apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'small' }, spec });
   cluster.advance(1000);
   expect(() => resize(cluster, { requests: { cpu: '500m' }, limits: { cpu: '2' } })).toThrow(/maximum cpu usage/);
+});
+
+test('a resize is charged to the quota, and gives back what it frees', () => {
+  const cluster = startWith({ requests: { cpu: '500m' } });
+  cluster.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q' }, spec: { hard: { cpu: '1' } } });
+  const used = () => cluster.get<ResourceQuota>('resourcequotas', 'q').status?.used?.cpu;
+  cluster.until('it is counted', () => used() === '500m');
+  expect(() => resize(cluster, { requests: { cpu: '2' } })).toThrow('exceeded quota: q, requested: cpu=1500m');
+  resize(cluster, { requests: { cpu: '800m' } });
+  expect(used()).toBe('800m');
+  resize(cluster, { requests: { cpu: '100m' } });
+  cluster.until('it is given back', () => used() === '100m', { withinMs: 5000 });
+});
+
+test('the status never shows the generation of a resize as observed, unless it is in progress or done', () => {
+  const cluster = startWith({ requests: { cpu: '500m' } });
+  resize(cluster, { requests: { cpu: '1' } });
+  cluster.until('it is observed', () => statusOf(cluster)?.observedGeneration === 2, { everyMs: 0.5 });
+  const isDone = statusOf(cluster)?.containerStatuses?.[0]?.resources?.requests?.cpu === '1';
+  expect(isDone || conditionOf(cluster, 'PodResizeInProgress') !== undefined).toBe(true);
 });
 
 test('without the admission plugin, the kubelet finds a resize beyond the node infeasible', () => {

@@ -2,6 +2,7 @@
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { RequestSucceeded } from '../../../protocol/messages/api.ts';
+import { withMeta } from '../../../protocol/kubernetes/meta.ts';
 import type { MirrorSync, PodSync } from '../../../protocol/messages/pod-worker.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { withResourcesOf } from './allocated-resources.ts';
@@ -49,6 +50,9 @@ function updatePod(self: PodWorkerSelf, pod: Pod): void {
   const before = state.pod;
   // A resize takes effect when the kubelet has allocated its resources.
   state.pod = withResourcesOf(pod, before.spec);
+  // Clients take an observed generation without a resize condition for a finished resize.
+  if (state.pod !== pod && (state.decidedGeneration ?? 0) < (pod.metadata.generation ?? 0))
+    state.pod = withMeta(state.pod, { generation: before.metadata.generation ?? 0 });
   const { labels, annotations, deletionGracePeriodSeconds } = before.metadata;
   const isOther =
     !deepEqual(state.pod.spec, before.spec) ||

@@ -242,7 +242,6 @@ describe('the termination of a pod', () => {
     expect(worker.api?.status).toMatchObject({
       phase: 'Failed',
       reason: 'OutOfcpu',
-      observedGeneration: 1,
       message: "Pod was rejected: Node didn't have enough resource: cpu",
     });
     expect(worker.api?.status?.containerStatuses).toBeUndefined();

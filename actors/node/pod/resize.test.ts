@@ -28,12 +28,13 @@ function resize(more: Partial<Container> = {}, set: (play: PodWorkerTest<ActorTe
 describe('a resize', () => {
   test('waits for the kubelet, changes the running container, and ends', () => {
     const { worker, allocate } = resize();
-    expect(worker.api?.status?.observedGeneration).toBe(2);
+    expect(worker.api?.status?.observedGeneration).toBe(1);
     expect(worker.updates).toEqual([]);
     expect(worker.container('web')).toMatchObject({ allocatedResources: { cpu: '500m' }, resources: withCpu('500m') });
 
     worker.silent.add('container.update');
     allocate();
+    expect(worker.api?.status?.observedGeneration).toBe(2);
     expect(worker.condition('PodResizeInProgress')).toMatchObject({ status: 'True', observedGeneration: 2 });
     expect(worker.container('web')).toMatchObject({ allocatedResources: { cpu: '1' }, resources: withCpu('500m') });
 

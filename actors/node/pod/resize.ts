@@ -1,6 +1,7 @@
 /** The resize of a running pod: its conditions, and its end when all containers have their new resources. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { withMeta } from '../../../protocol/kubernetes/meta.ts';
 import type { ContainerReported, PodResize, PodResized, PodSync } from '../../../protocol/messages/pod-worker.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
@@ -23,6 +24,8 @@ export function resizeConditionsOf({ status }: Pod): ResizeConditions {
 export function handleResize(self: PodWorkerSelf, event: PodResize): void {
   const { state } = self;
   const { spec, pending, generation } = event.body;
+  state.decidedGeneration = generation;
+  if (generation > (state.pod.metadata.generation ?? generation)) state.pod = withMeta(state.pod, { generation });
   const since = toRfc3339(self.now());
   const base = { status: 'True', lastTransitionTime: since, observedGeneration: generation };
   const { inProgress } = state.resize;

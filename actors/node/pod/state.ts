@@ -80,6 +80,8 @@ export interface PodWorkerState {
   /** When SIGKILL is due for everything that still runs, in ms on the monotonic clock. */
   killAt: number;
   resize: ResizeConditions;
+  /** The generation of the last resize that the kubelet has decided on. */
+  decidedGeneration?: number;
   /** The pod-level resources that it still has during a resize. */
   actuated?: Pod['spec']['resources'];
   isVanished: boolean;

@@ -164,6 +164,7 @@ export function decideTrackedUpdate(
 
 /** Returns whether an update can increase an object's use of its namespace's quotas. */
 function canUseMoreQuota({ resource, subresource }: InFlightRequest): boolean {
+  if (subresource === 'resize') return true;
   return subresource === '' && (resource === 'services' || resource === 'persistentvolumeclaims');
 }
 

@@ -1,6 +1,7 @@
 /** The resource quota controller: it counts the actual usage of every quota, while admission only ever adds to it. */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
+import { sumPodResources } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { duration, number } from '../../../../protocol/flags.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import {
@@ -105,7 +106,7 @@ export const resourceQuotaReconciler: Reconciler<QuotaCache, typeof flags> = {
 
 /** The changes that can reduce the usage. For other resources, only deletions matter. */
 const changeFilters: Readonly<Record<string, ChangeFilter>> = {
-  pods: { fields: ['status.phase'] },
+  pods: { fields: ['status.phase', 'spec.containers', 'spec.initContainers', 'spec.resources'] },
   services: { fields: ['spec.type', 'spec.ports'] },
   persistentvolumeclaims: { fields: ['spec.resources'] },
 };
@@ -134,7 +135,12 @@ function queueAffectedQuotas({ state }: ControllerSelf<QuotaCache>, resource: st
 function releasesQuota(resource: string, { type, object, old }: ObjectDelta): boolean {
   if (type !== 'MODIFIED') return type === 'DELETED';
   if (resource !== 'pods') return resource in changeFilters;
-  return old !== undefined && isEnded(object as Pod) && !isEnded(old as Pod);
+  if (old === undefined) return false;
+  const [now, before] = [object as Pod, old as Pod];
+  const isResized = (['requests', 'limits'] as const).some(
+    (which) => !deepEqual(sumPodResources(now.spec, which), sumPodResources(before.spec, which)),
+  );
+  return isResized || (isEnded(now) && !isEnded(before));
 }
 
 function subscribe(self: ControllerSelf<QuotaCache>, resource: string): void {

@@ -45,10 +45,11 @@ function formatMap(map: Readonly<Record<string, string>>): string {
 }
 
 /**
- * Returns a resource of a container, divided and rounded up. A limit that is not set equals the node's allocatable
- * amount. Returns undefined for a resource that the downward API does not support.
+ * Returns a resource of a container, divided and rounded up. A limit that is not set equals that of the pod, or else
+ * the node's allocatable amount. Returns undefined for a resource that the downward API does not support.
  */
 export function resourceField(
+  { spec }: Pod,
   container: Container,
   resource: string,
   divisor: string | undefined,
@@ -62,7 +63,7 @@ export function resourceField(
     memory: allocatable.memoryBytes,
     'ephemeral-storage': allocatable.ephemeralStorageBytes,
   };
-  const quantity = container.resources?.[which]?.[name];
+  const quantity = container.resources?.[which]?.[name] ?? (which === 'limits' ? spec.resources?.limits?.[name] : undefined);
   const fallback = which === 'limits' ? allocatableAmounts[name] : 0;
   if (quantity === undefined && fallback === undefined) return undefined;
   const measure = name === 'cpu' ? cpuMilli : byteCount;

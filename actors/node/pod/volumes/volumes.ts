@@ -137,7 +137,7 @@ type ResourceRef = { containerName?: string; resource: string; divisor?: string 
 function resourceValue(pod: Pod, ref: ResourceRef, allocatable: WorkerContext['allocatable']): string | undefined {
   const container = pod.spec.containers.find(({ name }) => name === ref?.containerName);
   if (ref === undefined || container === undefined) return undefined;
-  return resourceField(container, ref.resource, ref.divisor, allocatable);
+  return resourceField(pod, container, ref.resource, ref.divisor, allocatable);
 }
 
 function addEntries(

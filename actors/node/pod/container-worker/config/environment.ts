@@ -84,7 +84,7 @@ function readValue(from: NonNullable<EnvVar['valueFrom']>, facts: EnvironmentFac
     const all = [...facts.pod.spec.containers, ...(facts.pod.spec.initContainers ?? [])];
     const container = containerName ? all.find(({ name }) => name === containerName) : facts.container;
     if (container === undefined) return { error: `container ${containerName} not found` };
-    const value = resourceField(container, resource, divisor, facts.place.allocatable);
+    const value = resourceField(facts.pod, container, resource, divisor, facts.place.allocatable);
     return value === undefined ? { error: `unsupported container resource : ${resource}` } : { value };
   }
   return from.fileKeyRef === undefined ? readKey(from, facts) : readFileKey(from.fileKeyRef, facts);

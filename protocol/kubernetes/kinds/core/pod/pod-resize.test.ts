@@ -36,6 +36,19 @@ describe('a resize', () => {
     expect(prepared.metadata.generation).toBe(2);
   });
 
+  it('may change an init container, but not remove a limit of the pod', () => {
+    const withInit = (cpu: string, limits: Record<string, string>): Pod => {
+      const pod = podWith('1');
+      const initContainers = podWith(cpu, { name: 'setup' }).spec.containers;
+      return { ...pod, spec: { ...pod.spec, initContainers, resources: { requests: { cpu: '2' }, limits } } };
+    };
+    const old = withInit('1', { cpu: '4' });
+    expect(resize(withInit('2', { cpu: '4' }), old).errors).toEqual([]);
+    expect(resize(withInit('1', {}), old).errors).toEqual([
+      'spec.resources.limits: Forbidden: pod-level resource limits cannot be removed',
+    ]);
+  });
+
   it('may not remove a limit, change the QoS class or add a container', () => {
     const bare = podWith('1', { resources: { requests: { cpu: '1', memory: '64Mi' } } });
     expect(resize(bare, podWith('1')).errors).toEqual([
@@ -45,6 +58,6 @@ describe('a resize', () => {
     expect(resize(guaranteed, podWith('1')).errors[0]).toContain('Pod QOS Class may not change');
     const more = podWith('1');
     more.spec.containers.push({ ...podWith('1').spec.containers[0], name: 'second' } as never);
-    expect(resize(more, podWith('1')).errors).toContain('spec: Forbidden: only cpu and memory resources are mutable');
+    expect(resize(more, podWith('1')).errors).toContain('spec.containers: Forbidden: containers may not be added or removed on resize');
   });
 });

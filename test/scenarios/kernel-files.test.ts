@@ -82,6 +82,13 @@ describe('/proc', () => {
     expect(run('small', 'free -m')).toMatch(/\nMem: +2048 +[1-9]/);
   });
 
+  test('lets a hook or any other command write to the log of the container', () => {
+    const command = ['sh', '-c', 'echo started >/proc/1/fd/1; echo lost'];
+    start('hooked', ['sleep infinity'], { lifecycle: { postStart: { exec: { command } } } });
+    expect(run('hooked', 'echo visited >>/proc/1/fd/2')).toBe('');
+    expect(cluster.logs('hooked')).toEqual(['started', 'visited']);
+  });
+
   test('has the sysctls of the pod, which only a privileged container can change', () => {
     const sysctls = [{ name: 'net/core/somaxconn', value: '1024' }];
     start('tuned', ['sleep infinity'], {}, { securityContext: { sysctls } });

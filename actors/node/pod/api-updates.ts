@@ -1,8 +1,8 @@
 /** The updates that a pod's worker gets from the API: the pod itself, and the mirror of a static pod. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import type { RequestSucceeded } from '../../../protocol/messages/api.ts';
 import { withMeta } from '../../../protocol/kubernetes/meta.ts';
+import type { RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { MirrorSync, PodSync } from '../../../protocol/messages/pod-worker.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { withResourcesOf } from './allocated-resources.ts';

@@ -58,6 +58,8 @@ export interface ShellEnvironment {
   /** Returns whether a file cannot be read yet. */
   readonly awaitsFile?: (path: string) => boolean;
   readonly hasTty?: boolean;
+  /** Writes to the container's log, for a script whose own output goes elsewhere. */
+  readonly printToLog?: ((stream: 'stdout' | 'stderr', text: string) => void) | undefined;
   /** The pod's address, and the command lines of the running processes. */
   readonly ip?: string;
   readonly processes?: readonly string[];

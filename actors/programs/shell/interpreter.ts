@@ -287,8 +287,8 @@ function openTarget(turn: ProcessTurn, operator: string, word: string): OutputTa
   const path = resolvePath(turn, word);
   if (path === '/dev/stdout' || path === '/proc/self/fd/1') return output;
   if (path === '/dev/stderr' || path === '/proc/self/fd/2') return errors;
-  if (path === '/dev/tty' || path === '/proc/1/fd/1') return 'stdout';
-  if (path === '/proc/1/fd/2') return 'stderr';
+  if (path === '/dev/tty') return 'stdout';
+  if (path === '/proc/1/fd/1' || path === '/proc/1/fd/2') return { log: path.endsWith('1') ? 'stdout' : 'stderr' };
   if (/^\/dev\/(tcp|udp)\//.test(path)) noteNotRun(turn, `the connection to ${path}`, 'succeeds');
   if (isDevice(path)) return 'null';
   if (operator.endsWith('>>')) appendFile(turn, word, '');

@@ -83,8 +83,14 @@ export interface SkippedLoop {
   readonly roundMs: number;
 }
 
-/** Where output goes: to the script's own streams, nowhere, into a pipe, or to the end of a file. */
-export type OutputTarget = 'stdout' | 'stderr' | 'null' | number | { readonly path: string };
+/** Where output goes: to the script's own streams, nowhere, into a pipe, to the end of a file, or to the container's log. */
+export type OutputTarget =
+  | 'stdout'
+  | 'stderr'
+  | 'null'
+  | number
+  | { readonly path: string }
+  | { readonly log: 'stdout' | 'stderr' };
 
 /** The pipe that a process reads, 0 for none, and where it writes. */
 export interface Stdio {

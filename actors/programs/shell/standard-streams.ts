@@ -1,7 +1,15 @@
 /** The input and output of simulated programs. Input comes in pieces, so that no call takes long, whatever its size. */
 
 import { countLines } from '../../../protocol/texts.ts';
-import { blocked, brokenPipe, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
+import {
+  blocked,
+  brokenPipe,
+  type CommandRun,
+  noteNotRun,
+  type ProcessTurn,
+  type ShellEnvironment,
+  spend,
+} from './command-run.ts';
 import { appendFile, noSuchFile, openFile, pieceBytes, zeroPiece } from './file-access.ts';
 import type { InputBuffer, Pipe } from './script.ts';
 import { byteCpuMs, checkSize, keptBytesMax, textBytesMax } from './script-limits.ts';
@@ -14,7 +22,8 @@ export function writeOutput(turn: ProcessTurn, text: string, stream: 'stdout' | 
   checkSize(text.length, keptBytesMax);
   spend(turn, text.length / 16_384, text.length * byteCpuMs);
   proc.changes++;
-  if (typeof target === 'object') appendFile(turn, target.path, text);
+  if (typeof target === 'object' && 'log' in target) print(turn, target.log, text, turn.environment.printToLog);
+  else if (typeof target === 'object') appendFile(turn, target.path, text);
   else if (typeof target === 'string') print(turn, target, text);
   else {
     const pipe = script.pipes.get(target);
@@ -24,11 +33,17 @@ export function writeOutput(turn: ProcessTurn, text: string, stream: 'stdout' | 
   }
 }
 
-function print({ outcome }: ProcessTurn, stream: 'stdout' | 'stderr', text: string): void {
+function print(
+  { outcome }: ProcessTurn,
+  stream: 'stdout' | 'stderr',
+  text: string,
+  toLog?: ShellEnvironment['printToLog'],
+): void {
   // Each line becomes an entry of a log, and each byte is sent to somebody.
   outcome.work += text.length / 200 + countLines(text) / 2;
   const last = outcome.printed.at(-1);
-  if (last?.stream === stream) last.text += text;
+  if (toLog !== undefined) toLog(stream, text);
+  else if (last?.stream === stream) last.text += text;
   else outcome.printed.push({ stream, text });
 }
 

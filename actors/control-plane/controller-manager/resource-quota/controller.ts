@@ -1,8 +1,8 @@
 /** The resource quota controller: it counts the actual usage of every quota, while admission only ever adds to it. */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
-import { sumPodResources } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { duration, number } from '../../../../protocol/flags.ts';
+import { sumPodResources } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import {
   canonicalQuantity,

@@ -63,7 +63,8 @@ export function resourceField(
     memory: allocatable.memoryBytes,
     'ephemeral-storage': allocatable.ephemeralStorageBytes,
   };
-  const quantity = container.resources?.[which]?.[name] ?? (which === 'limits' ? spec.resources?.limits?.[name] : undefined);
+  const quantity =
+    container.resources?.[which]?.[name] ?? (which === 'limits' ? spec.resources?.limits?.[name] : undefined);
   const fallback = which === 'limits' ? allocatableAmounts[name] : 0;
   if (quantity === undefined && fallback === undefined) return undefined;
   const measure = name === 'cpu' ? cpuMilli : byteCount;

@@ -120,6 +120,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     memoryBytes: scriptRoomBytes(process, session),
     awaitsFile: (path) => process.awaitsFile(path),
     ip: input.ip,
+    printToLog: session.place === 'command' ? undefined : (stream, text) => process.print(text, stream),
     sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),

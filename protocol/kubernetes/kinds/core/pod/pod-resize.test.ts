@@ -58,6 +58,8 @@ describe('a resize', () => {
     expect(resize(guaranteed, podWith('1')).errors[0]).toContain('Pod QOS Class may not change');
     const more = podWith('1');
     more.spec.containers.push({ ...podWith('1').spec.containers[0], name: 'second' } as never);
-    expect(resize(more, podWith('1')).errors).toContain('spec.containers: Forbidden: containers may not be added or removed on resize');
+    expect(resize(more, podWith('1')).errors).toContain(
+      'spec.containers: Forbidden: containers may not be added or removed on resize',
+    );
   });
 });

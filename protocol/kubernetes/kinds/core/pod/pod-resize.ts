@@ -51,9 +51,12 @@ export function validateResize(pod: Pod, old: Pod): FieldError[] {
   for (const list of lists) {
     const [now, then] = [pod.spec[list] ?? [], old.spec[list] ?? []];
     const path = `spec.${list}`;
-    if (now.length !== then.length) return [...errors, forbidden(path, `${list} may not be added or removed on resize`)];
+    if (now.length !== then.length)
+      return [...errors, forbidden(path, `${list} may not be added or removed on resize`)];
     const renamed = now.flatMap(({ name }, i) =>
-      name === then[i]?.name ? [] : forbidden(`${path}[${i}].name`, `${list} may not be renamed or reordered on resize`),
+      name === then[i]?.name
+        ? []
+        : forbidden(`${path}[${i}].name`, `${list} may not be renamed or reordered on resize`),
     );
     if (renamed.length > 0) return [...errors, ...renamed];
     errors.push(...now.flatMap((one, i) => validateAmounts(one, then[i] ?? one, `${path}[${i}].resources`, '')));

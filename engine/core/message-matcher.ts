@@ -188,9 +188,10 @@ function podsOf(ends: readonly PathEnd[]): ReadonlySet<string> {
 /** Returns the sending and the receiving pod of the packet in a message, where it counts. */
 function podsOfPacket(message: Message, receiver: string): [from: string, to: string] | undefined {
   if (message.type !== 'packet.forward') return undefined;
-  const { origin, payload } = (message as PacketForward).body;
+  const { origin, payload, connection } = (message as PacketForward).body;
   const client = podOf(origin);
-  const isRequest = payload.kind === 'request' || payload.kind === 'open';
+  const isRequest =
+    payload.kind === 'request' || payload.kind === 'open' || payload.kind === 'datagram' || connection !== undefined;
   const [pause, network] = isRequest ? [receiver, message.from] : [message.from, receiver];
   const server = pause.endsWith('.pause') && network.endsWith('.network') ? podOf(pause) : undefined;
   if (client === undefined || server === undefined) return undefined;

@@ -32,6 +32,7 @@ beforeAll(async () => {
   const containers = [
     { name: 'web', image: 'web:1', ports: [{ containerPort: 80 }], env: [{ name: 'COLOR', value: 'blue' }] },
     { name: 'job', image: 'busybox', command: ['sh', '-c', 'echo one; echo two; sleep 5; echo three; sleep 1000'] },
+    { name: 'sorter', image: 'busybox', command: ['nc', '-lk', '-p', '7', '-e', 'sort'] },
   ];
   const labels = { app: 'web' };
   const created = await gateway.request('POST', pods, {
@@ -70,7 +71,7 @@ describe('the log of a container', () => {
     const refused = async (query: string) => (await gateway.request('GET', `${pods}/web/log?${query}`)).json;
     expect(await refused('')).toMatchObject({
       code: 400,
-      message: 'a container name must be specified for pod web, choose one of: [web job]',
+      message: 'a container name must be specified for pod web, choose one of: [web job sorter]',
     });
     expect(await refused('container=web&previous=true')).toMatchObject({
       reason: 'BadRequest',
@@ -271,6 +272,14 @@ describe('port-forward over SPDY', () => {
     await client.until(() => client.text(3).includes('GET /two'));
     expect(client.text(3).match(/HTTP\/1\.1 200 OK/g)).toHaveLength(2);
     expect(client.text(1)).toBe('');
+  });
+
+  test('carries bytes to a listener, and the end of them', async () => {
+    const client = await forward('7');
+    client.send({ kind: 'data', stream: 3, isLast: false, bytes: Buffer.from('b\n') });
+    client.send({ kind: 'data', stream: 3, isLast: true, bytes: Buffer.from('a\n') });
+    await client.until(() => client.text(3) !== '');
+    expect(client.text(3)).toBe('a\nb\n');
   });
 
   test('reports on the error stream that nobody listens', async () => {

@@ -62,7 +62,7 @@ function guessProbes({ owner, container, program, describedBy }: InventoryContai
   const usual = program.defaultPorts ?? [];
   const declared = ports.map(({ containerPort }) => containerPort).join(', ');
   for (const port of ports.length > 0 && program.ports === undefined ? probedPorts(container) : []) {
-    if (!usual.includes(port))
+    if (!usual.includes(port) && !netcatPorts(container).includes(port))
       texts.push(
         `a probe of ${owner} targets port ${port}, which is assumed to be open; the container declares ${declared}`,
       );
@@ -110,6 +110,12 @@ export function findDeadline(client: ClientChoice | undefined, subject: string):
   return [{ name: 'grpc', subject, text }];
 }
 
+/** Returns the ports that a container's command opens itself, with `nc -l`. */
+function netcatPorts({ command = [], args = [] }: InventoryContainer['container']): number[] {
+  const calls = [...command, ...args].join(' ').match(/\bnc( -\w+)* -\w*l[^;|&\n]*/g) ?? [];
+  return calls.flatMap((call) => call.match(/\d+/g) ?? []).map(Number);
+}
+
 /** Finds the ports of Services that no simulated program opens, though the real one may. */
 function findClosedPorts(services: ServiceIndex): Omission[] {
   return services.all.flatMap((service) => {
@@ -119,6 +125,7 @@ function findClosedPorts(services: ServiceIndex): Omission[] {
     const open = new Set(
       behind.flatMap(({ pod, container, program, describedBy }) => [
         ...(program.ports ?? listeningPorts(pod, container).map(({ containerPort }) => containerPort)),
+        ...netcatPorts(container),
         ...(describedBy === 'user' && container.ports === undefined ? (program.defaultPorts ?? []) : []),
       ]),
     );

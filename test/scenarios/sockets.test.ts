@@ -162,6 +162,12 @@ describe('UDP', () => {
     expect(sh(`/agnhost connect ${ip}:8080`, 'openbsd').exitCode).toBe(0);
   });
 
+  test('a host refuses only six datagrams at once', () => {
+    const ip = cluster.get<Pod>('pods', 'client').status?.podIP;
+    const tries = `for i in $(seq 8); do /agnhost connect ${ip}:1 --protocol udp --timeout 10ms; done 2>&1 | cut -c1`;
+    expect(sh(tries, 'openbsd').output.replaceAll('\n', '')).toBe('RRRRRRTT');
+  });
+
   test('nc listens for datagrams', () => {
     expect(sh('echo a | nc -lu -p 53 & sleep 0.1; echo b | nc -u -w 1 localhost 53; kill $!').output).toBe('b\na\n');
   });

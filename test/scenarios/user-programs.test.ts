@@ -59,6 +59,24 @@ const linesOf = (world: World, pod: string) =>
 const endOf = (world: World, pod: string) =>
   world.find<Pod>(`pod/${pod}`)?.status?.containerStatuses?.[0]?.state?.terminated;
 
+test('the bytes of a socket arrive in order, though packets are lost', () => {
+  const world = clusterWith('sockets.ts', {
+    upper: `onStart(p) { p.listen(80, 'tcp') }, onData(p, socket, text) { p.send(socket, text.toUpperCase()) }`,
+    talker: `onStart(p) { const socket = p.connect({ host: 'upper', port: 80 }, 'note'); p.state.n = '';
+        for (const letter of 'abcdefghijklmnop') p.send(socket, letter);
+        p.end(socket); p.connect({ host: 'localhost', port: 1 }, 'closed') },
+      onData(p, socket, text) { p.state.n += text },
+      onClose(p, socket, error, note) { say(p, note, error, p.state.n); p.close(socket) }`,
+  });
+  world.apply([podOf('upper'), service('upper')]);
+  world.until({ endpoints: { upper: 1 } });
+  world.runFor('3s');
+  world.do({ lose: { pod: 'upper', share: '20%' } });
+  world.apply([podOf('talker')]);
+  world.runFor('2m');
+  expect(linesOf(world, 'talker')).toEqual(['closed refused ', 'note  ABCDEFGHIJKLMNOP']);
+});
+
 describe('a program', () => {
   let world: World;
   beforeAll(() => {

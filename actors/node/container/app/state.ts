@@ -211,6 +211,8 @@ export interface AppContainerState {
   listeners?: Map<number, Listener>;
   /** The sockets of its programs, by ID. */
   sockets?: Map<string, OpenSocket>;
+  /** By address: up to which time a host has used its allowance of ICMP errors for them. */
+  icmpUsedMs?: Map<string, number>;
   /** The executables of the image that run, by name, and how many have been started. */
   executables?: Map<string, RunningExecutable>;
   executableCount?: number;

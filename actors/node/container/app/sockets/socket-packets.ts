@@ -4,7 +4,7 @@ import type { ConnectionsEnded, Packet, PacketForward } from '../../../../../pro
 import type { SendFailed } from '../../../../../protocol/messages/system.ts';
 import { answerBytes } from '../../../../programs/workload/raw-replies.ts';
 import { portKey } from '../../../network/host-ports.ts';
-import { isToServer, replyTo, resetOf } from '../../../network/packet.ts';
+import { isLoopback, isToServer, replyTo, resetOf } from '../../../network/packet.ts';
 import type { Kernel } from '../kernel.ts';
 import { sendPacket } from '../outgoing-calls.ts';
 import { answer } from '../serve-requests.ts';
@@ -92,12 +92,25 @@ function receive(self: AppContainerSelf, socket: OpenSocket, packet: Packet): vo
   else if (payload.kind === 'reset') {
     // Of the ICMP errors, a socket of UDP only hears of a closed port.
     if (socket.packet !== undefined && !isUdp) failSocket(self, socket, 'reset');
-    else if (!isUdp || payload.reason === 'refused') failSocket(self, socket, payload.reason);
+    else if (!isUdp || (payload.reason === 'refused' && passesRateLimit(self, socket.peer.ip)))
+      failSocket(self, socket, payload.reason);
   } else if (payload.kind === 'accepted' && socket.packet === undefined) {
     const { connection } = payload;
     if (!connection.isRaw) socket.http = { text: '' };
-    establish(self, socket, { ...replyTo(packet, payload), connection });
+    establish(self, socket, { ...replyTo(packet, payload), connection, exchange: 1 });
   }
+}
+
+/** Returns whether a host has sent its ICMP error. It sends a client six at once, and then one a second (net.ipv4.icmp_ratelimit). */
+function passesRateLimit(self: AppContainerSelf, ip: string): boolean {
+  const { state } = self;
+  if (isLoopback(ip) || ip === state.input.ip) return true;
+  const now = self.monotonic();
+  const usedUntilMs = Math.max(state.icmpUsedMs?.get(ip) ?? Number.NEGATIVE_INFINITY, now - 6000) + 1000;
+  if (usedUntilMs > now) return false;
+  state.icmpUsedMs ??= new Map();
+  state.icmpUsedMs.set(ip, usedUntilMs);
+  return true;
 }
 
 /** Runs the task of a socket. */

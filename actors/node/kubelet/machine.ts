@@ -49,7 +49,7 @@ import type {
   ServiceVariables,
   VolumesAwait,
 } from '../../../protocol/messages/pod-worker.ts';
-import type { ContainerFind, NodeStats } from '../../../protocol/messages/streaming.ts';
+import type { ContainerFind, NodePods, NodeStats } from '../../../protocol/messages/streaming.ts';
 import type { ActorEnded, RequestExpired, StreamBroken } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import type { ImageListed, ImagesRemoved } from '../runtime/image-list.ts';
@@ -106,6 +106,7 @@ type Event =
   | ContainerFind
   | CgroupsList
   | NodeStats
+  | NodePods
   | NodeShutdown
   | PluginRegister
   | DevicesReported
@@ -186,6 +187,7 @@ export const machine = setup({
     'handleMirrorFailure',
     'syncMirrors',
     'findContainer',
+    'replyPods',
     'listCgroups',
     'requestStats',
     'replyStats',
@@ -263,6 +265,7 @@ export const machine = setup({
     ],
     'runtime.usage': { guard: isAbout('stats'), actions: 'replyStats' },
     'container.find': { actions: 'findContainer' },
+    'node.pods': { actions: 'replyPods' },
     'cgroups.list': { actions: 'listCgroups' },
     'node.stats': { actions: 'requestStats' },
     'manifest.place': { actions: 'addManifest' },

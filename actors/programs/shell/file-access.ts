@@ -3,6 +3,7 @@
 import { isSizeOnly, sizeOfContent } from '../files/file-content.ts';
 import { type FileSystem, missing } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
+import { mountAt } from '../files/mounts.ts';
 import type { FileError } from '../program.ts';
 import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
@@ -54,6 +55,17 @@ export function readFile(run: PathContext, path: string): string | undefined {
   });
 }
 
+/** Lets a command that names a path in a volume wait until the container has fetched that again. Returns whether it waits. */
+export function awaitsVolumes({ environment, proc }: ProcessTurn, [name = '', ...args]: readonly string[]): boolean {
+  const { files, hasOldVolumes, nowMs } = environment;
+  if (!hasOldVolumes || /^(echo|printf|sleep|date|(ba)?sh|true|:)$/.test(name)) return false;
+  const isInVolume = (path: string) => mountAt(files.store.config, path.startsWith('/') ? path : proc.cwd).volume;
+  if (!args.some(isInVolume)) return false;
+  files.hasReadVolumes = true;
+  proc.wait = { for: 'time', untilMs: nowMs + 0.01 };
+  return true;
+}
+
 /** Returns what is at a path. With `isLink`, a link is not followed. */
 export function statFile(run: PathContext, path: string, isLink = false): Inode | undefined {
   return callFiles(run, path, (files, whole) => files.find(whole, isLink).inode);
@@ -92,6 +104,8 @@ export class FileRefusal extends Error {
   textOf(program: string): string {
     const { path, message } = this;
     if (program === 'sh') return `sh: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
+    if (program === 'sed')
+      return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
     return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;
   }
 }
@@ -105,6 +119,19 @@ export function newMode({ proc }: ProcessTurn, mode: number): number {
 export function writeFile(run: PathContext, path: string, content: string | undefined): void {
   changeFile(run, path, (files, whole) =>
     content === undefined ? files.put(whole, undefined) : files.write(whole, content, newMode(run, 0o666)),
+  );
+}
+
+/** Writes a file with the directories that it needs. @throws FileRefusal */
+export function putFile(run: PathContext, path: string, content: string): void {
+  changeFile(run, path, (files, whole) => files.put(whole, content));
+}
+
+/** Puts a new file in the place of another, as `sed -i` does. It needs the right to write the directory. @throws FileRefusal */
+export function replaceFile(run: PathContext, path: string, content: string): void {
+  const { mode = 0o644, isAssumed } = statFile(run, path) ?? {};
+  changeFile(run, path, (files, whole) =>
+    isAssumed ? files.write(whole, content, mode) : (files.remove(whole) ?? files.write(whole, content, mode)),
   );
 }
 

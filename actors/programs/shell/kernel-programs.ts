@@ -65,14 +65,16 @@ const uptime: ShellProgram = (run) => {
 
 const sysctl: ShellProgram = (run, args) => {
   const letters = lettersOf(args);
-  for (const operand of operands(args)) {
+  const paths = letters.includes('a') ? run.environment.files.store.keys('/proc/sys') : [];
+  const all = paths.flatMap((path) => (path.startsWith('/proc/sys/') ? path.slice('/proc/sys/'.length) : []));
+  for (const operand of [...all.sort(), ...operands(args)]) {
     const [key = '', given] = operand.split('=', 2);
     const [name, path] = [dottedSysctl(key), sysctlPath(key)];
     const value = given ?? readFile(run, path)?.slice(0, -1);
     if (value === undefined) {
       noteMissingFile(run, path);
       if (!letters.includes('e')) failWithMessage(run, `sysctl: error: '${name}' is an unknown key`);
-    } else if (given !== undefined && !isPrivileged(run))
+    } else if (given !== undefined && !run.environment.files.store.config.security?.isPrivileged)
       failWithMessage(run, `sysctl: error setting key '${name}': Read-only file system`);
     else {
       if (given !== undefined) noteNotRun(run, `sysctl -w ${name}`, 'succeeds');
@@ -105,7 +107,8 @@ const ip: ShellProgram = (run, args) => {
   const own = run.environment.ip ?? '';
   const is = (word: string, full: string) => word !== '' && full.startsWith(word);
   if (/^(a|add|d|del|delete|set|change|replace|flush)$/.test(verb)) {
-    if (hasCapability(run, 'NET_ADMIN')) noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
+    if (run.environment.files.user.capabilities.includes('NET_ADMIN'))
+      noteNotRun(run, `ip ${object} ${verb}`, 'succeeds');
     else failWithMessage(run, 'ip: RTNETLINK answers: Operation not permitted', 2);
     return;
   }
@@ -144,10 +147,3 @@ export const kernelPrograms: Readonly<Record<string, ShellProgram>> = {
   ip,
   nproc: (run) => writeOutput(run, `${readValue(run, '/proc/cpuinfo').split('\n\n').length}\n`),
 };
-
-function isPrivileged(_run: CommandRun): boolean {
-  return false;
-}
-function hasCapability(_run: CommandRun, _name: string): boolean {
-  return false;
-}

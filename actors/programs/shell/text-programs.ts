@@ -1,6 +1,7 @@
 /** The simulated programs that work with text from files or from the standard input. Most take it piece by piece. */
 
-import { decodeBase64Text, encodeBase64 } from '../../../protocol/kubernetes/base64.ts';
+import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
+import { decodeBase64, decodeBase64Text, encodeBase64Bytes } from '../../../protocol/kubernetes/base64.ts';
 import { countLines } from '../../../protocol/texts.ts';
 import { awk } from './awk.ts';
 import { type CommandRun, memoOf, noteNotRun, operands, type ShellProgram, sleepFor, spend } from './command-run.ts';
@@ -240,7 +241,9 @@ const base64: ShellProgram = (run, args) => {
   const text = readAll(run, operands(args));
   spend(run, text.length / 12);
   const isDecoding = args.includes('-d') || args.includes('--decode');
-  writeOutput(run, isDecoding ? decodeBase64Text(text) : `${encodeBase64(text)}\n`);
+  const bytes = isDecoding ? decodeBase64(text) : encodeBytes(text);
+  if (bytes === undefined) writeOutput(run, decodeBase64Text(text));
+  else writeOutput(run, isDecoding ? decodeBytes(bytes) : `${encodeBase64Bytes(bytes)}\n`);
 };
 
 /** The simulated programs that work with text, by name. */

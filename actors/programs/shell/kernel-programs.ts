@@ -97,7 +97,7 @@ function interfacesOf(ip: string) {
       name: 'eth0',
       head: 'eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1450 qdisc noqueue',
       link: `link/ether ${mac} brd ff:ff:ff:ff:ff:ff`,
-      inet: `inet ${ip}/24 brd ${ip.replace(/\d+$/, '255')} scope global eth0`,
+      inet: `inet ${ip}/24 brd ${ip.replace(/\d{1,3}$/, '255')} scope global eth0`,
     },
   ];
 }
@@ -115,10 +115,10 @@ const ip: ShellProgram = (run, args) => {
   if (readValue(run, '/etc/hosts').includes('(host network)'))
     noteNotRun(run, "the node's interfaces and routes", 'succeeds');
   const isShown = is(verb, 'show') || is(verb, 'list');
-  const gateway = `via ${own.replace(/\d+$/, '1')} dev eth0`;
+  const gateway = `via ${own.replace(/\d{1,3}$/, '1')} dev eth0`;
   if (is(object, 'route') && isShown && rest.every((word) => word === 'default')) {
     writeOutput(run, `default ${gateway} \n`);
-    if (rest.length === 0) writeOutput(run, `${own.replace(/\d+$/, '0')}/24 dev eth0 scope link  src ${own} \n`);
+    if (rest.length === 0) writeOutput(run, `${own.replace(/\d{1,3}$/, '0')}/24 dev eth0 scope link  src ${own} \n`);
   } else if (is(object, 'route') && is(verb, 'get')) writeOutput(run, `${rest[0]} ${gateway}  src ${own} \n`);
   else if ((is(object, 'address') || is(object, 'link')) && isShown && rest.length <= (rest[0] === 'dev' ? 2 : 1)) {
     const [device, isOneLine] = [rest.at(-1), args.includes('-o')];

@@ -200,7 +200,7 @@ function sendReply(self: NetworkSelf, packet: Packet): void {
   untrack(self, packet.flow);
   if (via !== undefined && via !== self.address) sendToNetwork(self, via, packet);
   else if (via === undefined) routeReply(self, packet);
-  else routeReply(self, packetWith(packet, { dst: packet.originalSrc }));
+  else routeReply(self, untranslate(packetWith(packet, { dst: packet.originalSrc })));
 }
 
 function routeReply(self: NetworkSelf, packet: Packet): void {

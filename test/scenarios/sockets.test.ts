@@ -135,7 +135,7 @@ describe('bytes and HTTP', () => {
 });
 
 describe('UDP', () => {
-  test('a Service keeps the endpoint of a source port, and hides the client behind a node port', () => {
+  test('a Service keeps the endpoint of a source port, and hides the client behind the port of another node', () => {
     for (const name of ['udp-a', 'udp-b']) start(name, agnhost('netexec'), {}, 'udp');
     const { spec } = expose('udp', { port: 90, targetPort: 8081, protocol: 'UDP' }, { type: 'NodePort' });
     const ask = (options: string) =>
@@ -144,7 +144,7 @@ describe('UDP', () => {
       );
     expect(ask('')).toEqual(new Set(['udp-a', 'udp-b', '']));
     expect(ask('-p 4000').size).toBe(2);
-    const nodeIp = cluster.get<Node>('nodes', 'node-1').status?.addresses?.[0]?.address;
+    const nodeIp = cluster.get<Node>('nodes', 'node-2').status?.addresses?.[0]?.address;
     expect(sh(`echo clientip | nc -u -w 1 -p 4001 ${nodeIp} ${spec?.ports?.[0]?.nodePort}`).output).toBe(
       `${nodeIp}:4001`,
     );
@@ -160,6 +160,12 @@ describe('UDP', () => {
     cluster.advance(2000);
     expect(connect(8081).output).toMatch(/^TIMEOUT/);
     expect(sh(`/agnhost connect ${ip}:8080`, 'openbsd').exitCode).toBe(0);
+  });
+
+  test('a host refuses only six datagrams at once', () => {
+    const ip = cluster.get<Pod>('pods', 'client').status?.podIP;
+    const tries = `for i in $(seq 8); do /agnhost connect ${ip}:1 --protocol udp --timeout 10ms; done 2>&1 | cut -c1`;
+    expect(sh(tries, 'openbsd').output.replaceAll('\n', '')).toBe('RRRRRRTT');
   });
 
   test('nc listens for datagrams', () => {

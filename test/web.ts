@@ -45,6 +45,12 @@ export function idlePod(metadata: Pod['metadata'], spec: Partial<Pod['spec']> = 
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, terminationGracePeriodSeconds: 0, ...spec } };
 }
 
+/** Returns the same with an image that has the tools which BusyBox lacks, such as `curl` and `dig`. */
+export function toolsPod(metadata: Pod['metadata'], spec: Partial<Pod['spec']> = {}): Pod {
+  const containers = [{ name: 'shell', image: 'example.com/tools', command: ['sleep', 'infinity'] }];
+  return idlePod(metadata, { containers, ...spec });
+}
+
 /** Returns a namespace. */
 export function namespace(name: string): Namespace {
   return { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };

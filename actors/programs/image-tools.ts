@@ -79,8 +79,10 @@ const contentsOf = memoizeByObject(
         isWhole: true,
       };
     // `troupe check` puts `true` in the place of a probe's command.
-  if (bareImage.test(repository) && !tag.includes('debug'))
-      return { lacks: (name) => (applets.has(name) && name !== 'true') || notInSlimImages.has(name) || name === 'bash' };
+    if (bareImage.test(repository) && !tag.includes('debug'))
+      return {
+        lacks: (name) => (applets.has(name) && name !== 'true') || notInSlimImages.has(name) || name === 'bash',
+      };
     if (repository === 'docker.io/curlimages/curl')
       return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
     if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;

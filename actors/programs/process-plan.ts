@@ -94,7 +94,14 @@ export function containsWords(argv: readonly string[], words: string): boolean {
 }
 
 /** Returns the command that a container runs instead of its image's program, or undefined if it runs the program. */
-export function commandOf({ command, args, workload, image, stdin, tty }: ContainerConfig): readonly string[] | undefined {
+export function commandOf({
+  command,
+  args,
+  workload,
+  image,
+  stdin,
+  tty,
+}: ContainerConfig): readonly string[] | undefined {
   if (workload !== undefined) return undefined;
   if (command !== undefined && command.length > 0) return [...command, ...(args ?? [])];
   if (args?.[0] === 'istio-iptables') return ['pilot-agent', ...args];

@@ -26,7 +26,11 @@ const ends: Record<string, [container: object, exitCode: number, text: string]> 
   'curl-in-busybox': [sh('curl -s web'), 127, 'sh: curl: not found'],
   'wget-in-ubuntu': [sh('wget web', 'ubuntu:24.04'), 127, 'sh: wget: not found'],
   'unmounted-script': [sh('/scripts/run.sh'), 127, 'not found'],
-  'wrong-key': [{ ...sh('sh /scripts/start.sh', 'example.com/app'), ...mounts('scripts', '/scripts') }, 2, "can't open"],
+  'wrong-key': [
+    { ...sh('sh /scripts/start.sh', 'example.com/app'), ...mounts('scripts', '/scripts') },
+    2,
+    "can't open",
+  ],
   'bashism-in-dash': [sh('[[ -n a ]]', 'debian:12'), 127, '[[: not found'],
   'without-c': [{ image: 'busybox', command: ['sh', 'echo hello'] }, 2, "can't open 'echo hello'"],
   'not-executable': [{ ...sh('/scripts/run.sh'), ...mounts('files', '/scripts') }, 126, 'Permission denied'],

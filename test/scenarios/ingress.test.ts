@@ -9,7 +9,7 @@ import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { startProxy } from '../ingress.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
-import { idlePod, probedPods, untilServed, webPods, webService } from '../web.ts';
+import { probedPods, toolsPod, untilServed, webPods, webService } from '../web.ts';
 
 const group = 'gateway.networking.k8s.io';
 const rules = [
@@ -34,7 +34,7 @@ function startController(cluster: TestCluster, image: string, hasRights = true):
   if (hasRights) for (const object of objects) cluster.create(object as KubernetesObject);
   const containers = [{ name: 'controller', image, ports: [{ containerPort: 80 }] }];
   cluster.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'ingress' }, spec: { containers } } as Pod);
-  cluster.create(idlePod({ name: 'visitor' }));
+  cluster.create(toolsPod({ name: 'visitor' }));
   cluster.until('both run', () =>
     ['ingress', 'visitor'].every((name) => cluster.get<Pod>('pods', name).status?.phase === 'Running'),
   );
@@ -142,7 +142,7 @@ test('the retries of an HTTPRoute hide errors, until its timeout ends them', () 
     rule('/hurried', { retry: { ...retry, backoff: '1h' }, timeouts: { request: '500ms' } }),
   ];
   create('HTTPRoute', 'shop', { parentRefs: [{ name: 'web' }], rules });
-  cluster.create(idlePod({ name: 'visitor' }));
+  cluster.create(toolsPod({ name: 'visitor' }));
   startProxy(cluster, 'istio');
   const statuses = (path: string) =>
     new Set(Array.from({ length: 12 }, () => statusOf(cluster, 'shop', path, 'proxy')));

@@ -7,15 +7,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
-import { idlePod, webService } from '../web.ts';
+import { toolsPod, webService } from '../web.ts';
 
 /** Starts pods in a cluster with the Service `web`, and waits until they run. */
 function startPods(cluster: TestCluster, pods: Readonly<Record<string, Partial<Pod['spec']>>>): void {
   cluster.create(webService());
   cluster.create(webService({ clusterIP: 'None', selector: { app: 'nobody' } }, { name: 'nobody' }));
-  // BusyBox has neither getent nor dig.
-  const containers = [{ name: 'shell', image: 'example.com/tools', command: ['sleep', 'infinity'] }];
-  for (const [name, spec] of Object.entries(pods)) cluster.create(idlePod({ name }, { containers, ...spec }));
+  for (const [name, spec] of Object.entries(pods)) cluster.create(toolsPod({ name }, spec));
   cluster.until('the pods run', () =>
     Object.keys(pods).every((name) => cluster.get<Pod>('pods', name).status?.phase === 'Running'),
   );

@@ -58,7 +58,7 @@ describe('a NetworkPolicy', () => {
   });
 
   const connects = (from: PodName, to: string, port = 80) =>
-    cluster.exec(from, ['nc', '-z', to, String(port)]).exitCode === 0;
+    cluster.exec(from, ['nc', '-z', '-w', '5', to, String(port)]).exitCode === 0;
 
   /** Returns the pairs of pods that can connect, as `x/a > y/b`. */
   const allowed = (port = 80) =>

@@ -9,7 +9,7 @@ import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
-import { addressOf, idlePod, probedPods, untilServed, webService } from '../web.ts';
+import { addressOf, probedPods, toolsPod, untilServed, webService } from '../web.ts';
 
 const apiserver = controlPlaneAddress('c', 'apiserver', 0);
 const rbac = 'rbac.authorization.k8s.io';
@@ -45,7 +45,7 @@ function startPod(cluster: TestCluster, name: string, workload: ContainerProgram
 /** Returns the status of a request for a host. The API is needed for it. */
 function statusOf(cluster: TestCluster, ip: string, host = 'web'): number {
   if (cluster.find('pods', 'visitor') === undefined) {
-    cluster.create(idlePod({ name: 'visitor' }));
+    cluster.create(toolsPod({ name: 'visitor' }));
     cluster.until('the visitor runs', () => cluster.get<Pod>('pods', 'visitor').status?.phase === 'Running');
   }
   const command = ['curl', '-s', '-o', '/dev/null', '-w', '%{http_code}', '-H', `Host: ${host}`, `http://${ip}/`];

@@ -94,7 +94,7 @@ function guessProbes(
   const settings = JSON.stringify([container.command, container.args, container.env]);
   for (const port of program.ports === undefined && !isKnown ? probedPorts(container) : []) {
     const isNamed = ports.length === 0 && (targets.includes(port) || new RegExp(`\\b${port}\\b`).test(settings));
-    if (!usual.includes(port) && !isNamed)
+    if (!usual.includes(port) && !isNamed && !netcatPorts(container).includes(port))
       texts.push(
         `a probe of ${owner} targets port ${port}, which is assumed to be open; the container declares ${declared}`,
       );
@@ -140,6 +140,12 @@ export function findDeadline(client: ClientChoice | undefined, subject: string):
   return [{ name: 'grpc', subject, text }];
 }
 
+/** Returns the ports that a container's command opens itself, with `nc -l`. */
+function netcatPorts({ command = [], args = [] }: InventoryContainer['container']): number[] {
+  const calls = [...command, ...args].join(' ').match(/\bnc( -\w+)* -\w*l[^;|&\n]*/g) ?? [];
+  return calls.flatMap((call) => call.match(/\d+/g) ?? []).map(Number);
+}
+
 /** Finds the ports of Services that no simulated program opens, though the real one may. */
 function findClosedPorts(services: ServiceIndex): Omission[] {
   return services.all.flatMap((service) => {
@@ -152,6 +158,7 @@ function findClosedPorts(services: ServiceIndex): Omission[] {
     const open = new Set(
       behind.flatMap(({ pod, container, program, describedBy }) => [
         ...(program.ports ?? listeningPorts(pod, container).map(({ containerPort }) => containerPort)),
+        ...netcatPorts(container),
         ...(describedBy === 'user' && container.ports === undefined ? (program.defaultPorts ?? []) : []),
       ]),
     );

@@ -63,7 +63,9 @@ describe('the cgroup of a container', () => {
 
   test('keeps a pod-level limit that the resize would put below its usage', () => {
     const resources = (memory: string) => ({ resources: { requests: { memory }, limits: { memory } } });
-    start('tight', ['sleep infinity'], {}, resources('64Mi'));
+    const env = [{ name: 'LIMIT', valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor: '1Mi' } } }];
+    start('tight', ['sleep infinity'], { env }, resources('64Mi'));
+    expect(run('tight', 'echo $LIMIT')).toBe('64\n');
     resize('tight', resources('10Ki'));
     expect(statusOf('tight')?.resources?.limits).toEqual({ memory: '64Mi' });
     expect(statusOf('tight')?.conditions?.[0]).toMatchObject({ type: 'PodResizeInProgress', reason: 'Error' });
@@ -78,6 +80,13 @@ describe('/proc', () => {
     );
     expect(run('small', 'grep -E "CapEff|Seccomp:" /proc/1/status')).toBe('CapEff:\t00000000a80425fb\nSeccomp:\t0\n');
     expect(run('small', 'free -m')).toMatch(/\nMem: +2048 +[1-9]/);
+  });
+
+  test('lets a hook or any other command write to the log of the container', () => {
+    const command = ['sh', '-c', 'echo started >/proc/1/fd/1; echo lost'];
+    start('hooked', ['sleep infinity'], { lifecycle: { postStart: { exec: { command } } } });
+    expect(run('hooked', 'echo visited >>/proc/1/fd/2')).toBe('');
+    expect(cluster.logs('hooked')).toEqual(['started', 'visited']);
   });
 
   test('has the sysctls of the pod, which only a privileged container can change', () => {

@@ -58,6 +58,8 @@ export interface ShellEnvironment {
   /** Returns whether a file cannot be read yet. */
   readonly awaitsFile?: (path: string) => boolean;
   readonly hasTty?: boolean;
+  /** Writes to the container's log, for a script whose own output goes elsewhere. */
+  readonly printToLog?: ((stream: 'stdout' | 'stderr', text: string) => void) | undefined;
   /** The pod's address, and the command lines of the running processes. */
   readonly ip?: string;
   readonly processes?: readonly string[];
@@ -169,6 +171,11 @@ export function memoOf<Memo>({ call }: CommandRun, makeFirst: () => Memo): Memo 
 export function setVariable({ proc }: ProcessTurn, name: string, value: string): void {
   if (!proc.variables.has(name) && !proc.options?.includes('a')) setExported(proc, name, false);
   storeVariable(proc, name, value);
+}
+
+/** Returns whether a shell is the `sh` of Debian or Ubuntu, which has none of bash's additions. */
+export function isDash({ proc, environment: { lacksProgram } }: ProcessTurn): boolean {
+  return !proc.options?.includes('B') && lacksProgram?.('apk') === true && !lacksProgram('dash');
 }
 
 /** Starts a child process. */

@@ -1,3 +1,5 @@
+/** A watcher that updates the served kinds when CustomResourceDefinitions change. */
+
 import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import type { ObjectChanged, ObjectWatch } from '../../protocol/messages/api.ts';
 import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';

@@ -1,8 +1,8 @@
 /** `kubectl create configmap` and `secret`. */
 
 import { encodeBase64 } from '../../../protocol/kubernetes/base64.ts';
-import { dataFlags, encodeAll, readData, readOne } from '../../../protocol/kubernetes/kubectl/config-data.ts';
 import { textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
+import { dataFlags, encodeAll, readData, readOne } from '../../../protocol/kubernetes/kubectl/key-sources.ts';
 import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { Verb } from '../verb.ts';
 import { creationVerb } from './creation.ts';

@@ -5,7 +5,6 @@
  * has done before is read from a log instead of being done again.
  */
 
-import { dataFlags } from '../../../../protocol/kubernetes/kubectl/config-data.ts';
 import {
   booleanFlag,
   durationFlag,
@@ -16,6 +15,7 @@ import {
   repeatedFlag,
   textFlag,
 } from '../../../../protocol/kubernetes/kubectl/flags.ts';
+import { dataFlags } from '../../../../protocol/kubernetes/kubectl/key-sources.ts';
 import {
   CommandError,
   ConnectionError,

@@ -1,7 +1,7 @@
 /** The verbs of kubectl in a pod that change objects. */
 
 import { planApply, withLastApplied } from '../../../../protocol/kubernetes/kubectl/apply.ts';
-import { encodeAll, readData } from '../../../../protocol/kubernetes/kubectl/config-data.ts';
+import { encodeAll, readData } from '../../../../protocol/kubernetes/kubectl/key-sources.ts';
 import {
   CommandError,
   failedTo,

@@ -204,13 +204,14 @@ function expandPart(word: WordExpansion, part: string, isQuoted: boolean): Piece
   return typeof found === 'string' ? result(found) : found;
 }
 
-const parameterForm = /^([#!](?=[\w@*]))?(\w+(?:\[\d+\])?|[?#@*!$-])(:?[-=?+])?(.*)$/s;
+const parameterForm = /^([#!](?=[\w@*]))?(\w+(?:\[\d+\])?|[?#@*!$-])(:?[-=?+])?/;
 
 /** Expands what stands between `${` and `}`. */
 function expandParameter(word: WordExpansion, text: string, isQuoted: boolean): string | Piece[] {
   const { turn } = word;
   const { proc, environment } = turn;
-  const [, prefix, written = '', operator, rest = ''] = parameterForm.exec(text) ?? [];
+  const [head = '', prefix, written = '', operator] = parameterForm.exec(text) ?? [];
+  const rest = head === '' ? '' : text.slice(head.length);
   const name = prefix === '!' ? (proc.variables.get(written) ?? '') : written;
   const value = lookUp(turn, name);
   if (operator !== undefined) {

@@ -59,10 +59,13 @@ function certificateError(run: CommandRun, line: CommandLine, { host }: ClusterQ
 
 /** Returns the query for a command line. */
 function queryOf(line: CommandLine, agent: string, method: string | undefined, body: string | undefined): ClusterQuery {
-  const [, origin = '', rest = ''] = /^((?:\w+:\/\/)?[^/?]*)\/?(.*)$/s.exec(line.url) ?? [];
+  const [origin = ''] = /^(?:\w+:\/\/)?[^/?]*/.exec(line.url) ?? [];
+  const rest = line.url.slice(origin.length).replace(/^\//, '');
   const query: ClusterQuery = { method: 'GET', ...targetOf({ target: origin }, {}), path: `/${rest}` };
-  const pairs = line.valuesOf('H', 'header').map((text) => /^([^:]*):?\s*(.*)$/s.exec(text) ?? []);
-  const { host, ...given } = Object.fromEntries(pairs.map(([, name = '', value = '']) => [name.toLowerCase(), value]));
+  const pairs = line.valuesOf('H', 'header').map((text) => /^([^:]*):(.*)/s.exec(text) ?? []);
+  const { host, ...given } = Object.fromEntries(
+    pairs.map(([, name = '', value = '']) => [name.toLowerCase(), value.trim()]),
+  );
   const seconds = Number(line.valuesOf('m', 'max-time', 'T', 'timeout')[0]);
   if (seconds > 0 && seconds < 1e6) query.timeoutMs = seconds * 1000;
   if (host !== undefined) query.headerHost = host;

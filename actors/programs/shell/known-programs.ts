@@ -18,8 +18,10 @@ import { runUnknown } from './unknown-programs.ts';
 
 const shell: ShellProgram = (run, args) => runScript(run, [run.call.argv[0] ?? '', ...args]);
 
+const commandNames = { isBuiltIn, isKnownCommand };
+
 function runScript(run: CommandRun, argv: readonly string[]): void {
-  runShell(run, argv, (path) => runUnknown(run, [path], true));
+  runShell(run, argv, (path) => runUnknown(run, commandNames, [path], true));
 }
 
 const knownPrograms: ReadonlyMap<string, ShellProgram> = new Map(
@@ -129,7 +131,7 @@ function runProgram(run: CommandRun, argv: readonly string[], isFirst: boolean):
   else {
     const script = pilotAgentScript(argv);
     const interpreter = script === undefined ? interpreterOf(run, argv[0] ?? '') : ['sh', '-c', script];
-    if (interpreter === undefined) runUnknown(run, argv);
+    if (interpreter === undefined) runUnknown(run, commandNames, argv);
     else runScript(run, script === undefined ? [...interpreter, ...argv] : interpreter);
   }
 }

@@ -5,7 +5,7 @@ import type { RunningExecutable } from '../executable.ts';
 import type { SocketNews } from './netcat.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
-import { restoreVariables } from './variables.ts';
+import { restoreVariables, type SavedVariable } from './variables.ts';
 
 /** A script, or a single command. */
 export interface RunningScript {
@@ -131,9 +131,6 @@ export interface Expansion {
   /** The variables as they were before the assignments in front of a command. */
   saved?: SavedVariable[];
 }
-
-/** A variable's name, its value, and whether it was exported. */
-export type SavedVariable = readonly [string, string | undefined, boolean];
 
 /** A part of a script in progress. `at` counts its steps. */
 export interface ScriptFrame {

@@ -3,25 +3,34 @@
 import { isUtility } from '../image-tools.ts';
 import { type CommandRun, noteNotRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
-import { isBuiltIn, isKnownCommand } from './known-programs.ts';
 import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import type { ListItem, ShellScript } from './shell.ts';
 import { baseName, failWithMessage } from './standard-streams.ts';
 
+/** Tells the commands that the shell has from all others. */
+export interface CommandNames {
+  isBuiltIn(name: string): boolean;
+  isKnownCommand(argv: readonly string[]): boolean;
+}
+
 /** Guesses what a program or a script file of the image does. */
-export function runUnknown(run: CommandRun, argv: readonly string[], isScript = false): void {
+export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly string[], isScript = false): void {
   const [name = ''] = argv;
   const noScript = `sh: can't open '${name}': No such file or directory`;
   const { hasProgram, lacksProgram } = run.environment;
   const option = codeOptionOf(argv);
   const what = option === undefined ? name : `${baseName(name)} ${option}`;
-  const isTool = !isScript && (isBuiltIn(name) || isUtility(baseName(name)));
+  const isTool = !isScript && (names.isBuiltIn(name) || isUtility(baseName(name)));
   if (isScript && lacksProgram?.(resolvePath(run, name))) failWithMessage(run, noScript, 2);
   else if (hasProgram === undefined && /^(top|watch|crond|syslogd|inotifyd)$/.test(name) && restOf(run).length === 0) {
     noteNotRun(run, what, 'succeeds');
     run.proc.wait = { for: 'ever' };
-  } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, name)) serve(run, what);
-  else if (hasProgram === undefined || isBuiltIn(name) || (!isScript && option === undefined && hasProgram(name))) {
+  } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, names, name)) serve(run, what);
+  else if (
+    hasProgram === undefined ||
+    names.isBuiltIn(name) ||
+    (!isScript && option === undefined && hasProgram(name))
+  ) {
     noteNotRun(run, what, 'succeeds');
     run.script.skips = (run.script.skips ?? 0) + 1;
     run.status = 0;
@@ -34,14 +43,14 @@ export function runUnknown(run: CommandRun, argv: readonly string[], isScript = 
 }
 
 /** Returns whether a program is what the container is there for: its last command, or the last one that may be. */
-function isProgramOfImage(run: CommandRun, name: string): boolean {
+function isProgramOfImage(run: CommandRun, names: CommandNames, name: string): boolean {
   const { proc, script, environment } = run;
   if (proc.isSubstitution || script.isServing) return false;
   const rest = restOf(run);
   if (rest.length === 0) return true;
   const isPiped = proc.writes !== 0;
   if (environment.mayServe?.(name, isPiped) === false) return false;
-  return !rest.some((item) => item.link !== '||' && startsProgram(run, item.script));
+  return !rest.some((item) => item.link !== '||' && startsProgram(run, names, item.script));
 }
 
 /** Returns the commands that come after the current one, in its process and in those that have started that. */
@@ -58,22 +67,22 @@ function restOf({ script, proc }: CommandRun): ListItem[] {
 }
 
 /** Returns whether a part of a script is sure to start another program that is not simulated. */
-function startsProgram(run: CommandRun, script: ShellScript | undefined): boolean {
+function startsProgram(run: CommandRun, names: CommandNames, script: ShellScript | undefined): boolean {
   switch (script?.kind) {
     case 'run': {
       const name = script.words.find((word) => !/^(exec$|\w+=)/.test(word));
       if (name === undefined || run.proc.functions?.has(name)) return false;
-      return !isKnownCommand([name]) && !isBuiltIn(name) && !isUtility(baseName(name));
+      return !names.isKnownCommand([name]) && !names.isBuiltIn(name) && !isUtility(baseName(name));
     }
     case 'list':
-      return script.items.some((item) => item.link !== '||' && startsProgram(run, item.script));
+      return script.items.some((item) => item.link !== '||' && startsProgram(run, names, item.script));
     case 'pipeline':
-      return startsProgram(run, script.stages[0]);
+      return startsProgram(run, names, script.stages[0]);
     case 'if':
-      return startsProgram(run, script.then) && startsProgram(run, script.otherwise);
+      return startsProgram(run, names, script.then) && startsProgram(run, names, script.otherwise);
     case 'redirected':
     case 'background':
-      return startsProgram(run, script.body);
+      return startsProgram(run, names, script.body);
     default:
       return false;
   }

@@ -67,7 +67,7 @@ export function matchesWildcards(turn: ProcessTurn, pattern: string, text: strin
 /** Returns the paths that match a pattern, sorted. */
 export function findPaths(turn: ProcessTurn, pattern: string): string[] {
   const names = pattern.split('/');
-  const first = names.findIndex((name) => /[*?]|\[.*\]/.test(name.replace(/\\./g, '')));
+  const first = names.findIndex((name) => /[*?\]]/.test(name.replace(/\\./g, '')));
   if (first < 0 || pattern.length > 1000) return [];
   const fixed = unescapePattern(names.slice(0, first).join('/')) + (first > 0 ? '/' : '');
   let found = [fixed];

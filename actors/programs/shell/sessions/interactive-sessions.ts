@@ -140,7 +140,11 @@ export function closeInput(process: ShellHost, event: { note: unknown }): void {
   if (live === undefined || running === undefined) return;
   live.input = 0;
   // The next client that attaches may continue to type, unless the container accepts input only once.
-  if (live.number === mainSessionNumber && process.input.config.stdinOnce !== true) return;
+  if (live.number === mainSessionNumber && process.input.config.stdinOnce !== true) {
+    // As in containerd, the attachment ends with its input.
+    if (running.place === 'command') endViewers(process, live, 0);
+    return;
+  }
   live.isInputOpen = false;
   stdinOf(running.script).isOpen = false;
   continueSession(process, running);
@@ -247,7 +251,11 @@ function endSession(process: ShellHost, live: InteractiveSession, running: Comma
 export function closeStreams(process: ShellHost, live: InteractiveSession, exitCode: number): void {
   process.state.lives?.delete(live.number);
   if (live.input !== 0) process.actor.closeStream(live.input);
-  for (const key of live.viewers) {
+  endViewers(process, live, exitCode);
+}
+
+function endViewers(process: ShellHost, live: InteractiveSession, exitCode: number): void {
+  for (const key of live.viewers.splice(0)) {
     process.actor.sendToStream<CommandEnded>(key, 'command.ended', { exitCode });
     process.actor.endStream(key, 'ended');
   }

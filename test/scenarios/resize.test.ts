@@ -91,6 +91,19 @@ test('the status never shows the generation of a resize as observed, unless it i
   expect(isDone || conditionOf(cluster, 'PodResizeInProgress') !== undefined).toBe(true);
 });
 
+test('a pod that is deleted by force makes room at once, although it still runs', () => {
+  const cluster = startWith({ requests: { cpu: '1' } });
+  const hog = { name: 'main', image: 'busybox', command: ['sleep', '1000'], resources: { requests: { cpu: '3' } } };
+  const create = (name: string) =>
+    cluster.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { containers: [hog] } });
+  create('old');
+  cluster.until('it runs', () => cluster.readyPods().length === 2);
+  cluster.delete('pods', 'old', { gracePeriodSeconds: 0 });
+  create('new');
+  cluster.advance(10_000);
+  expect(cluster.get<Pod>('pods', 'new').status?.phase).toBe('Running');
+});
+
 test('without the admission plugin, the kubelet finds a resize beyond the node infeasible', () => {
   const settings = { 'kube-apiserver': { 'disable-admission-plugins': 'PodResizeValidator' } };
   const cluster = startWith({ requests: { cpu: '1' } }, settings);

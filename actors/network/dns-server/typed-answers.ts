@@ -2,6 +2,7 @@
 
 import type { DnsRecord, DnsResponse } from '../../../protocol/messages/dns-records.ts';
 import type { EndpointSlice, Service } from '../../../protocol/objects.ts';
+import { fromRfc3339 } from '../../../protocol/time.ts';
 import { clusterDnsIp } from '../resolver/pod-dns.ts';
 import {
   aliasesMax,
@@ -60,7 +61,7 @@ function findRecords(zone: SearchableZone, name: string, type: string, depth: nu
     }
     if (own === '' && type === 'SOA') {
       const changedMs = allServices.reduce(
-        (ms, one) => Math.max(ms, Date.parse(one.metadata.creationTimestamp ?? '') || 0),
+        (ms, one) => Math.max(ms, fromRfc3339(one.metadata.creationTimestamp ?? '1970-01-01T00:00:00Z')),
         0,
       );
       return [make(`${server} hostmaster.${domain}. ${changedMs / 1000} 7200 1800 86400 ${zone.ttl}`)];

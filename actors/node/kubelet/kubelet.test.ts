@@ -72,17 +72,19 @@ describe('the kubelet', () => {
     expect(kubeletTest.events.at(-1)).toBe('Normal Started: so');
   });
 
-  test('reserves what a pod requests until nothing of it runs any more', () => {
+  test('reserves what a pod requests until it is gone from the API, even if it still runs then', () => {
     const kubeletTest = running();
     const first = sizedPod('first', { cpu: '3' });
     kubeletTest.add(first);
-    kubeletTest.deletePod(first);
-    expect(kubeletTest.messageTypesTo(first)).toEqual(['pod.vanish']);
     kubeletTest.add(sizedPod('second', { cpu: '2' }));
     expect(kubeletTest.workers.get('second')?.rejection?.reason).toBe('OutOfcpu');
-    kubeletTest.stopPod(first);
+    kubeletTest.deletePod(first);
+    expect(kubeletTest.messageTypesTo(first)).toEqual(['pod.vanish']);
     kubeletTest.add(sizedPod('third', { cpu: '2' }));
     expect(kubeletTest.workers.get('third')?.rejection).toBeUndefined();
+    kubeletTest.stopPod(first);
+    kubeletTest.add(sizedPod('fourth', { cpu: '3' }));
+    expect(kubeletTest.workers.get('fourth')?.rejection?.reason).toBe('OutOfcpu');
   });
 
   test('reserves a pod slot until the pod is gone', () => {

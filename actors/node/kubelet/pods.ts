@@ -64,6 +64,7 @@ export function handlePodRemoval(self: KubeletSelf, pod: Pod): void {
   if (entry === undefined) return;
   entry.isVanished = true;
   self.send<PodVanish>(entry.worker, 'pod.vanish', {});
+  if (entry.holds !== undefined) retryPendingResizes(self);
 }
 
 /** Admits or refuses a pod. Other pods may be preempted for a critical one. */
@@ -100,7 +101,16 @@ function admitWithDevices(self: KubeletSelf, pod: Pod, needs: PodResourceUse): A
 
 function admissionFacts(self: KubeletSelf): AdmissionFacts {
   const { state } = self;
-  const { allocatable, used, podCount, ports, eviction } = state;
+  const { allocatable, eviction } = state;
+  let { used, podCount, ports } = state;
+  // A pod that was deleted by force no longer counts, although it still runs (`GetActivePods`).
+  for (const { holds, isVanished } of state.pods.values()) {
+    if (!isVanished || holds === undefined) continue;
+    used = { ...used };
+    addAmounts(used, holds.requests, -1);
+    ports = new Map([...ports].filter(([port, count]) => count > 1 || !holds.ports.includes(port)));
+    podCount -= 1;
+  }
   const { pressures } = eviction.pressure;
   const allowedSysctls = state.input.config['allowed-unsafe-sysctls'];
   return { node: currentNode(self), allocatable, used, podCount, usedPorts: ports, pressures, allowedSysctls };

@@ -4,6 +4,7 @@ import { parseReference } from '../../protocol/image-reference.ts';
 import { memoizeByObject } from '../../protocol/memoize.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
+import { mountAt } from './files/mounts.ts';
 import { originalRepository } from './mirrors.ts';
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
@@ -77,8 +78,11 @@ const contentsOf = memoizeByObject(
         lacks: (name) => notInDebian.has(name) || !(applets.has(name) || debianTools.test(name)),
         isWhole: true,
       };
+    // `troupe check` puts `true` in the place of a probe's command.
     if (bareImage.test(repository) && !tag.includes('debug'))
-      return { lacks: (name) => applets.has(name) || notInSlimImages.has(name) || name === 'bash' };
+      return {
+        lacks: (name) => (applets.has(name) && name !== 'true') || notInSlimImages.has(name) || name === 'bash',
+      };
     if (repository === 'docker.io/curlimages/curl')
       return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
     if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
@@ -106,6 +110,8 @@ export function isWhollyKnown(container: Container): boolean {
 
 /** Returns whether a container is known to lack a program. `hasFile` looks at the files that were mounted or written. */
 export function lacksProgram(container: Container, name: string, hasFile: (path: string) => boolean): boolean {
+  // A mounted ConfigMap has only its keys, in any image.
+  if (name.startsWith('/') && mountAt(container.config, name).kind === 'config') return !hasFile(name);
   const contents = contentsIn(container);
   if (contents === undefined || (contents.isWhole && !isWhollyKnown(container))) return false;
   const at = name.lastIndexOf('/');

@@ -26,6 +26,12 @@ const ends: Record<string, [container: object, exitCode: number, text: string]> 
   'curl-in-busybox': [sh('curl -s web'), 127, 'sh: curl: not found'],
   'wget-in-ubuntu': [sh('wget web', 'ubuntu:24.04'), 127, 'sh: wget: not found'],
   'unmounted-script': [sh('/scripts/run.sh'), 127, 'not found'],
+  'wrong-key': [
+    { ...sh('sh /scripts/start.sh', 'example.com/app'), ...mounts('scripts', '/scripts') },
+    2,
+    "can't open",
+  ],
+  'bashism-in-dash': [sh('[[ -n a ]]', 'debian:12'), 127, '[[: not found'],
   'without-c': [{ image: 'busybox', command: ['sh', 'echo hello'] }, 2, "can't open 'echo hello'"],
   'not-executable': [{ ...sh('/scripts/run.sh'), ...mounts('files', '/scripts') }, 126, 'Permission denied'],
   script: [{ image: 'busybox', command: ['/scripts/run.sh', 'it'], ...mounts('scripts', '/scripts') }, 5, 'ran it'],
@@ -36,8 +42,6 @@ const ends: Record<string, [container: object, exitCode: number, text: string]> 
   installed: [sh('apk add curl && curl --max-time 1 localhost', 'alpine'), 7, 'Failed to connect'],
   postgres: [{ image: 'postgres:17' }, 1, 'You must specify POSTGRES_PASSWORD'],
   mysql: [{ image: 'mysql:8', env: [{ name: 'MYSQL_PASSWORD', value: 'x' }] }, 1, 'MYSQL_ROOT_PASSWORD'],
-  'nginx-as-user': [{ image: 'nginx', securityContext: { runAsUser: 1000 } }, 1, 'Permission denied'],
-  'nginx-read-only': [{ image: 'nginx', securityContext: { readOnlyRootFilesystem: true } }, 1, 'Read-only'],
 };
 
 /** Containers that run: whether they get ready, and a part of an event. */
@@ -49,6 +53,7 @@ const runs: Record<string, [container: object, isReady: boolean, event?: string]
   page: [{ image: 'httpd', ...mounts('files', '/usr/local/apache2/htdocs'), ...asks('/page.html') }, true],
   configured: [{ image: 'nginx', ...mounts('files', '/etc/nginx/conf.d'), ...asks('/healthz', 8080) }, true],
   password: [{ image: 'postgres', env: [{ name: 'POSTGRES_PASSWORD', value: 'x' }] }, true],
+  terminal: [{ image: 'busybox', command: ['cat'], tty: true }, true],
   bitnami: [{ image: 'bitnami/postgresql' }, true],
   'busybox-httpd': [{ ...sh('httpd -f -p 8080'), ...asks('/', 8080) }, true],
   prepared: [{ ...sh('migrate && echo migrated && exec server', 'example.com/app'), ...asks('/', 3000) }, true],

@@ -124,7 +124,7 @@ describe.skipIf(!hasChromium)('the page of a check', () => {
     expect(await saved).toBe(readFileSync(join(folder, 'shop', file), 'utf8'));
     // The policy allows only this server, which was asked for the code of the check. Browsers look for a new release.
     const requested = site.requested.filter((url) => url !== '/service-worker.js');
-    expect(requested.sort()).toEqual(['/check.zst', '/report.css', '/site-check.js']);
+    expect(requested.sort()).toEqual(['/check.pack', '/report.css', '/site-check.js']);
   });
 
   test('the site says what is wrong with files, and a check can be cancelled', async () => {

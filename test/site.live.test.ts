@@ -117,7 +117,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
   });
 
   test('five experiments have the fingerprints of Node', async () => {
-    writeFileSync(join(folder, 'worker.js'), unpackProgram(readFileSync(join(folder, 'cluster.zst'))));
+    writeFileSync(join(folder, 'worker.js'), unpackProgram(readFileSync(join(folder, 'cluster.pack'))));
     await browser.goTo(server.url, isOpen);
     for (const name of ['no-room', 'static-pod', 'node-replaced', 'clock-jump', 'jobs'])
       expect(await browser.evaluate(fingerprintIn(name)), name).toBe(fingerprintInNode(name));

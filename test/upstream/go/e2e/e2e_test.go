@@ -45,5 +45,6 @@ func TestMain(m *testing.M) {
 }
 
 func TestE2E(t *testing.T) {
+	shareSpecs()
 	e2e.RunE2ETests(t)
 }

@@ -20,10 +20,15 @@ var reports = json.NewEncoder(os.NewFile(3, "reports"))
 // Whether this process has claimed the present spec.
 var isOwn bool
 
-var _ = ginkgo.BeforeEach(func() {
-	if *claims == "" {
-		return
+// Call this after the framework has read its flags: it previews the specs then, and Ginkgo forgets nodes outside them.
+func shareSpecs() {
+	if *claims != "" {
+		ginkgo.BeforeEach(claimSpec)
+		ginkgo.ReportAfterEach(reportSpec)
 	}
+}
+
+func claimSpec() {
 	name := ginkgo.CurrentSpecReport().FullText()
 	file, err := os.OpenFile(filepath.Join(*claims, fmt.Sprintf("%x", sha256.Sum256([]byte(name)))), os.O_CREATE|os.O_EXCL, 0o600)
 	if os.IsExist(err) {
@@ -35,9 +40,9 @@ var _ = ginkgo.BeforeEach(func() {
 	file.Close()
 	isOwn = true
 	reports.Encode(map[string]string{"name": name, "state": "began"})
-})
+}
 
-var _ = ginkgo.ReportAfterEach(func(report types.SpecReport) {
+func reportSpec(report types.SpecReport) {
 	if isOwn {
 		reports.Encode(map[string]string{
 			"name":    report.FullText(),
@@ -47,4 +52,4 @@ var _ = ginkgo.ReportAfterEach(func(report types.SpecReport) {
 		})
 	}
 	isOwn = false
-})
+}

@@ -28,7 +28,7 @@ export async function measureTab(): Promise<Figures> {
       if (message.is === 'outcome') resolve(message.outcome.virtualMs / 1000);
     };
   });
-  const program = unpackProgram(readFileSync(join(builtFolder, '..', 'site', 'cluster.zst')));
+  const program = unpackProgram(readFileSync(join(builtFolder, '..', 'site', 'cluster.pack')));
   await import(`data:text/javascript;base64,${Buffer.from(program).toString('base64')}`);
   scope.onmessage({ data: { do: 'play', story: { name: `${name}.yaml`, text, files }, speed: 'max' } });
   const speed = (await ended) / ((cpuUs() - startUs) / 1e6);

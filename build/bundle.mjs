@@ -154,7 +154,7 @@ async function layOutCharts(folder) {
   const elk = new Elk();
   const charts = await layOutCharts((graph) => elk.layout(graph));
   writeFileSync(join(folder, 'page/browser/charts.json'), JSON.stringify(charts));
-  writeFileSync(join(folder, 'page/site/charts.zst'), pack(JSON.stringify(charts)));
+  writeFileSync(join(folder, 'page/site/charts.pack'), pack(JSON.stringify(charts)));
   rmSync(place, { recursive: true });
 }
 

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import * as zstd from '@bokuweb/zstd-wasm';
+import { createJiti } from 'jiti';
 import { rolldown } from 'rolldown';
 import { licencesOf } from './licences.mjs';
 
@@ -55,8 +55,8 @@ export async function bundleSite(folder, pageModules) {
   mkdirSync(target, { recursive: true });
   for (const name of ['index.html', 'icon.svg']) copyFileSync(join(root, 'page/site', name), join(target, name));
   const { cluster, check, moduleIds } = await bundleCluster();
-  writeFileSync(join(target, 'cluster.zst'), pack(cluster));
-  writeFileSync(join(target, 'check.zst'), pack(check));
+  writeFileSync(join(target, 'cluster.pack'), pack(cluster));
+  writeFileSync(join(target, 'check.pack'), pack(check));
   const [offline] = await bundleWorkers('./page/browser/start/service-worker.ts');
   writeFileSync(join(target, 'service-worker.js'), offline.code);
   const modules = [...moduleIds, ...offline.moduleIds];
@@ -89,11 +89,8 @@ async function bundleCluster() {
   };
 }
 
-// Once only: a second call replaces the memory that the packer works in.
-await zstd.init();
+const { compress } = await createJiti(import.meta.url).import('../page/site/block-sorting.ts');
 
-/** The best level that browsers unpack without a large window. */
-const packingLevel = 19;
 /** How often a rare name occurs at most, by its length. These were tried. */
 const rareCounts = { 2: 20, 3: 5 };
 
@@ -125,7 +122,7 @@ export function pack(program) {
     distances.join(''),
     ...[0, 1, 2].map((letter) => names.map((name) => name[letter]).join('')),
   ];
-  return zstd.compress(Buffer.from(streams.join('\uE000')), packingLevel);
+  return compress(Buffer.from(streams.join('\uE000')));
 }
 
 async function bundleWorkers(input) {

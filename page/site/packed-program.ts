@@ -1,6 +1,6 @@
 /** Unpacks the program of the site's worker, as `pack` in `build/site.mjs` has packed it. */
 
-import { decompress } from 'fzstd';
+import { decompress } from './block-sorting.ts';
 
 /** Returns the text of the program. */
 export function unpackProgram(packed: Uint8Array): string {

@@ -11,7 +11,7 @@ export interface SiteRelease {
 export const releaseFile = 'service-worker.js';
 
 /** The files that a browser loads only when they are needed. No cluster needs them. */
-export const laterFiles: readonly string[] = ['check.zst', 'site-check.js', 'report.css', 'LICENCES.txt'];
+export const laterFiles: readonly string[] = ['check.pack', 'site-check.js', 'report.css', 'LICENCES.txt'];
 
 /** The response header by which a server says that it does not serve that file. */
 export const onlineOnlyHeader = 'troupe-online-only';

@@ -55,7 +55,7 @@ export async function checkDropped(dropped: readonly File[]): Promise<void> {
 export async function startCheck(files: CheckedFiles): Promise<void> {
   const own = beginTurn();
   checkedFiles.value = files;
-  program ??= loadProgram(document.documentElement.dataset.worker!, 'check.zst');
+  program ??= loadProgram(document.documentElement.dataset.worker!, 'check.pack');
   const url = await program.catch(() => undefined);
   if (url === undefined) program = undefined;
   if (own !== turn) return;

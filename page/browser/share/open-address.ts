@@ -36,7 +36,7 @@ export async function openAddress(workerFile: string): Promise<void> {
   experiments.value = stories;
   manifests = files;
   runName.read = nameOfRun;
-  chartsFile.load = () => loadPackedText('charts.zst');
+  chartsFile.load = () => loadPackedText('charts.pack');
   await open(worker);
   addEventListener('hashchange', () => void open(worker));
   effect(() => void noteInputs(inputs.value));

@@ -1,4 +1,4 @@
-/** Starts the workers of the site, whose programs are packed: they have three quarters of the size that servers would send. */
+/** Starts the workers of the site, whose programs are packed: they have two thirds of the size that servers would send. */
 
 import { unpackProgram } from '../../site/packed-program.ts';
 

@@ -82,8 +82,9 @@ function endsAt(context: FaultContext, { target, title }: NamedTarget, missingEn
   if (found.length === 0) missingEnds.push(title);
   // The process at an address may run on another host.
   const ends = (found.length === 0 ? addresses : found).map((process) => ({ process }));
-  if (!('address' in target) || context.inventory.hosts.length < 2) return ends;
-  const actors = actorPatterns(target.address);
+  if (addresses.length === 0 || context.inventory.hosts.length < 2) return ends;
+  // Only its own host knows which actors are in a process.
+  const actors = addresses.flatMap(actorPatterns);
   const unnamed = found.find((root) => !actors.some((pattern) => matchesSubject(pattern, root)));
   if (unnamed === undefined) return ends.map((end, i) => (i === 0 ? { ...end, actors } : end));
   const what = `${title} is only part of a process, and other hosts cannot tell which one`;

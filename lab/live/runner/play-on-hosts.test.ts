@@ -48,6 +48,18 @@ expect:
     expect(next.passed).toBe(true);
   });
 
+  test('cuts off a component with all its actors, also from a server on another host', () => {
+    const story = storyOf(`${web}
+story:
+  - when: { ready: all }
+  - { cut: { component: kubelet, node: node-2, from: { component: kube-apiserver } } }
+  - { after: 1s, delete: { pod: { matching: app=web, pick: all } } }
+  - after: 10s
+expect: [{ pods: { status: Terminating, count: 1 } }]
+`);
+    expect(siteFor().play(story, { isWatched: false }).verdicts).toMatchObject([{ holds: true }]);
+  });
+
   test('keeps a crashed component down until it ends, and loses the very message of a trigger', () => {
     const site = siteFor();
     const story = storyOf(`

@@ -201,3 +201,12 @@ describe('any two manifests that are applied one after the other', () => {
     );
   });
 });
+
+test('ports that differ only in their protocol are unchanged when they are applied again', () => {
+  const ports = [
+    { name: 'dns', port: 53, protocol: 'UDP' },
+    { name: 'dns-tcp', port: 53, protocol: 'TCP' },
+  ];
+  const manifest = object('Service', { ports });
+  expect(patchOf(manifest, stored(manifest, manifest))).toBe('nothing');
+});

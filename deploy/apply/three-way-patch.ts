@@ -100,16 +100,20 @@ function diffItems(
   key: string,
 ): void {
   const idOf = (item: unknown) => (item as JsonObject)[key];
-  const find = (list: List, id: unknown) => list.find((item) => idOf(item) === id) as JsonObject | undefined;
-  const changed = (wanted as readonly JsonObject[]).flatMap((item) => {
-    const liveItem = find(live, idOf(item));
+  // Items can have the same key, as port 53 of UDP and TCP. They are paired in their order.
+  const counterpart = (from: List, index: number, other: List) => {
+    const isSame = (item: unknown) => idOf(item) === idOf(from[index]);
+    return other.filter(isSame)[from.slice(0, index).filter(isSame).length] as JsonObject | undefined;
+  };
+  const changed = (wanted as readonly JsonObject[]).flatMap((item, i) => {
+    const liveItem = counterpart(wanted, i, live);
     if (liveItem === undefined) return [item];
-    const sides = { last: find(last, idOf(item)), wanted: item, live: liveItem };
+    const sides = { last: counterpart(wanted, i, last), wanted: item, live: liveItem };
     const inner = diffMaps(sides, node.items, isRetaining(node));
     return Object.keys(inner).length === 0 ? [] : [{ ...inner, [key]: idOf(item) }];
   });
   const removed = last
-    .filter((item) => find(wanted, idOf(item)) === undefined)
+    .filter((_, i) => counterpart(last, i, wanted) === undefined)
     .map((item) => ({ $patch: 'delete', [key]: idOf(item) }));
   const items = [...changed, ...removed];
   const hasSameOrder = wanted.length === live.length && wanted.every((item, i) => idOf(item) === idOf(live[i]));

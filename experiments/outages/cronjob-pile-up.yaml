@@ -103,7 +103,6 @@ story:
       - { refuse: { message: object.list, error: 503 }, for: 30s }
       - restart: { component: kube-apiserver }
       - { after: 5s, delete: cronjob/export }
-      - delete: [job/export-29453761, job/export-29453762, job/export-29453763, job/export-29453764] # The oldest.
       - delete: { pod: { matching: job-name, pick: all } }
 
 end: 9m30s

@@ -91,9 +91,10 @@ function endsAt(context: FaultContext, { target, title }: NamedTarget, missingEn
   throw new FaultError('fault.between', what, `name the process: ${unnamed}`);
 }
 
-/** Returns patterns for all actors in the processes at an address: those below it, and the pod workers of a kubelet. */
+/** Returns patterns for all actors in the processes at an address: those below it, and a kubelet's workers. */
 function actorPatterns(address: string): string[] {
   if (address.endsWith('>')) return [address];
-  const workers = address.endsWith('.kubelet') ? [`${address.slice(0, -'kubelet'.length)}pod.*`] : [];
+  const pods = `${address.slice(0, -'kubelet'.length)}pod.*`;
+  const workers = address.endsWith('.kubelet') ? [pods, `${pods}.worker.*`] : [];
   return [address, `${address}.>`, ...workers];
 }

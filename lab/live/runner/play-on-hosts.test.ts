@@ -60,6 +60,27 @@ expect: [{ pods: { status: Terminating, count: 1 } }]
     expect(siteFor().play(story, { isWatched: false }).verdicts).toMatchObject([{ holds: true }]);
   });
 
+  test('a kubelet that is cut off cannot read the ConfigMap that a container waits for', () => {
+    const story = storyOf(`
+manifests:
+  apiVersion: v1
+  kind: Pod
+  metadata: { name: web }
+  spec: { nodeName: node-2, containers: [{ name: web, image: web:1, envFrom: [{ configMapRef: { name: late } }] }] }
+story:
+  - { after: 10s, cut: { component: kubelet, node: node-2, from: { component: kube-apiserver } } }
+  - apply: { apiVersion: v1, kind: ConfigMap, metadata: { name: late } }
+  - { after: 20s, say: checking }
+`);
+    const site = siteFor();
+    const containers = () => site.joined.hosts.flatMap(({ engine }) => engine.actors('c.node.*.pod.*.container.web'));
+    const seen: number[] = [];
+    site.onLine = (line) => void (line.includes('checking') && seen.push(containers().length));
+    site.play(story, { isWatched: false, keepsObjects: true });
+    site.joined.runFor(60_000);
+    expect([...seen, containers().length]).toEqual([0, 1]);
+  });
+
   test('keeps a crashed component down until it ends, and loses the very message of a trigger', () => {
     const site = siteFor();
     const story = storyOf(`

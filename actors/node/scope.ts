@@ -2,19 +2,28 @@
 
 import type { Omission } from '../../protocol/assumptions.ts';
 import { programAnnotation } from '../../protocol/container-program.ts';
+import { istioRoleOf } from '../../protocol/istio.ts';
 import { isSidecar } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { allOf, type DeclareScope, type InventoryContainer, only, wholeKinds } from '../../protocol/model-scope.ts';
 import { usesMusl } from '../network/resolver/resolv-conf.ts';
 import { shellImage } from '../programs/process-plan.ts';
 
+const securityContext = {
+  ...allOf('runAsGroup runAsNonRoot runAsUser'),
+  seccompProfile: { type: only('RuntimeDefault', 'Unconfined') },
+};
+
 const container = {
   ...allOf('args command env envFrom image imagePullPolicy name resizePolicy resources restartPolicy'),
   ...allOf('livenessProbe readinessProbe startupProbe restartPolicyRules stdin stdinOnce tty'),
   lifecycle: allOf('postStart preStop'),
-  ports: allOf('containerPort hostPort name protocol'),
-  ...allOf('terminationMessagePath terminationMessagePolicy'),
-  // `findSecurityGuess` has the exceptions.
-  ...allOf('securityContext workingDir'),
+  ports: allOf('containerPort hostIP hostPort name protocol'),
+  ...allOf('terminationMessagePath terminationMessagePolicy workingDir'),
+  securityContext: {
+    ...securityContext,
+    ...allOf('allowPrivilegeEscalation capabilities privileged readOnlyRootFilesystem'),
+    procMount: only('Default'),
+  },
   volumeMounts: {
     ...allOf('mountPath name readOnly recursiveReadOnly subPath subPathExpr'),
     mountPropagation: only('None'),
@@ -28,7 +37,7 @@ const podSpec = {
   initContainers: container,
   ephemeralContainers: container,
   hostUsers: only(true),
-  securityContext: true,
+  securityContext: { ...securityContext, ...allOf('fsGroup supplementalGroups supplementalGroupsPolicy sysctls') },
   volumes: {
     ...allOf('configMap downwardAPI emptyDir ephemeral image name persistentVolumeClaim secret'),
     // Nobody knows which paths a node has.
@@ -59,21 +68,17 @@ export const nodeScope: DeclareScope = ({ containers }) => ({
 /** Finds what is assumed about a container's security context. */
 function findSecurityGuess({ owner, pod, container, program, describedBy }: InventoryContainer): Omission[] {
   const context = { ...pod.spec.securityContext, ...container.securityContext };
-  const { runAsNonRoot, runAsUser, readOnlyRootFilesystem, capabilities, seccompProfile } = context;
-  const ignored = Object.keys(context).find(
-    (key) =>
-      /^(seLinuxOptions|appArmor|procMount|windows)/.test(key) ||
-      (key === 'seccompProfile' && seccompProfile?.type === 'Localhost'),
-  );
+  const { runAsNonRoot, runAsUser, readOnlyRootFilesystem, capabilities } = context;
   // Scripts and programs in TypeScript make their system calls, which are checked.
   const isPlayed =
     (program.program ?? program.executables) !== undefined || (describedBy === 'catalogue' && program.startupMs === 0);
+  // Istio chooses the context of its own containers.
+  if (istioRoleOf(container) !== undefined) return [];
   const isRestricted = runAsUser || runAsNonRoot || readOnlyRootFilesystem || capabilities?.drop?.length;
   const name = `the container ${container.name} of ${owner}`;
   let text: string | undefined;
   if (runAsNonRoot && (runAsUser ?? program.user) === undefined)
     text = `${name} has runAsNonRoot, and its image is assumed to have a numeric user other than root`;
-  else if (ignored !== undefined) text = `${ignored} is not enforced in ${name}`;
   else if (isRestricted && !isPlayed) text = `${name} is assumed to need no access that its securityContext denies`;
   return text === undefined ? [] : [{ name: 'fields', subject: 'securityContext', owner, text }];
 }

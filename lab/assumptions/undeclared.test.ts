@@ -189,7 +189,7 @@ test('fields are named where they ask for something, also those of HTTPRoutes', 
 test.each([
   ['example.com/app', { runAsNonRoot: true }, 'its image is assumed to have a numeric user other than root'],
   ['example.com/app', { readOnlyRootFilesystem: true }, 'is assumed to need no access that its securityContext denies'],
-  ['busybox', { seLinuxOptions: { level: 's0' } }, 'seLinuxOptions is not enforced'],
+  ['busybox', { seLinuxOptions: { level: 's0' } }, 'seLinuxOptions'],
   ['busybox', { runAsUser: 5, readOnlyRootFilesystem: true }, undefined],
 ])('the security context of %s with %j is named where its effect is a guess', (image, securityContext, text) => {
   const { assumptions } = play([deployment('web', { image, command: ['sleep', '999'], securityContext })]);

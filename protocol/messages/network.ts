@@ -200,8 +200,9 @@ export type PortListen = Message<
 /** A port of a node: a number for TCP on all its addresses, and else `ADDRESS:PORT/PROTOCOL`. */
 export type HostPort = number | string;
 export type PortListening = Message<'port.listening', { port: number }>;
-/** Asks a pause container for the pod's open ports. Reply: `ports.listed`, with entries such as `tcp 0.0.0.0:80`. */
+/** Asks a pause container for the pod's open ports. Reply: `ports.listed`. */
 export type PortsList = Message<'ports.list', undefined>;
+/** Each entry has the form `tcp 0.0.0.0:80`. */
 export type PortsListed = Message<'ports.listed', { ports: readonly string[] }>;
 /** Another container of the pod already listens on the port, which is negative for UDP: EADDRINUSE. */
 export type PortRefused = Message<'port.refused', { port: number; message: string }>;

@@ -3,6 +3,7 @@
  *
  * Method: the trace is from such a version, built to save each container after 19 messages. It has CoreDNS, an ingress
  * controller, servers with dependencies and a queue, exec probes, and a script that calls a server and reads a volume.
+ * The script's requests now have headers and its files have modes, so it only has to go on calling and writing.
  */
 
 import { join } from 'node:path';
@@ -16,13 +17,19 @@ test('an older container goes on from each of its saved states', () => {
   const reader = new TraceReader(join(import.meta.dirname, 'older-container.troupe'));
   const records = [...reader.records({})];
   const differences: string[] = [];
+  const sent = new Set<string>();
   const fields = new Set<string>();
   for (const [at, saved] of records.entries()) {
     if (saved.what !== 'actor.saved' || (saved.state as SavedActor).kind !== 'container') continue;
     for (const [field, value] of Object.entries((saved.state as SavedActor).memory as object))
       if (value) fields.add(field);
+    const isScript = saved.address.endsWith('.container.a');
     const replay = new TraceReplay(reader.header as TraceHeader, (address) => address === saved.address, {
-      onDifference: ({ address, during }) => void differences.push(`${address} at ${during.atMs}`),
+      onDifference({ address, during, replayed, why = '' }) {
+        const isLost = /cannot start|has no state/.test(why) || replayed?.what === 'actor.ended';
+        if (!isScript || isLost) differences.push(`${address} at ${during.atMs}`);
+        else if (replayed?.what === 'message.sent') sent.add(replayed.type);
+      },
     });
     replay.resume(saved);
     for (const record of records.slice(at + 1, at + 2500))
@@ -30,4 +37,5 @@ test('an older container goes on from each of its saved states', () => {
   }
   expect([...fields]).toEqual(expect.arrayContaining(['ingress', 'dns', 'sessions', 'outgoing']));
   expect(differences).toEqual([]);
+  expect([...sent]).toEqual(expect.arrayContaining(['volume.write', 'packet.forward']));
 });

@@ -1,7 +1,8 @@
 /** Adapts the saved state of an app container from the releases in which its programs were fields of that state. */
 
+import type { Purpose } from '../../actors/node/container/app/purpose.ts';
 import { readRequest } from '../../actors/node/container/app/serve-requests.ts';
-import type { AppContainerState, Purpose } from '../../actors/node/container/app/state.ts';
+import type { AppContainerState } from '../../actors/node/container/app/state.ts';
 import type { ServedRequest } from '../../actors/programs/built-in-program.ts';
 import { type IngressState, makeIngressState } from '../../actors/programs/ingress/ingress-state.ts';
 import { knownControllers } from '../../actors/programs/ingress/known-controllers.ts';

@@ -40,7 +40,9 @@ export async function runSpecs(suite: Suite, number: number, report: (result: Sp
   const cluster = await startCluster(suite.troupe, folder);
   const flags = [
     ...['--provider=skeleton', `--kubeconfig=${cluster.kubeconfig}`, `--claims=${join(suite.folder, 'claims')}`],
-    ...['--disable-log-dump', '--node-schedulable-timeout=1m', '--system-pods-startup-timeout=1m'],
+    ...['--node-schedulable-timeout=1m', '--system-pods-startup-timeout=1m'],
+    // After a failure, the dump would wait two minutes for the kubelets' metrics.
+    ...['--disable-log-dump', '--dump-logs-on-failure=false'],
     ...['--ginkgo.no-color', '--ginkgo.silence-skips', '--ginkgo.grace-period=20s', '--ginkgo.timeout=24h'],
     `--ginkgo.seed=${number}`,
   ];

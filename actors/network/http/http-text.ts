@@ -2,6 +2,7 @@
 
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import type { Payload } from '../../../protocol/messages/network.ts';
+import { toRfc1123 } from '../../../protocol/time.ts';
 
 /** A request or a response, and the bytes after it. */
 export interface HttpText {
@@ -100,7 +101,12 @@ export function writeResponse(
 ): string {
   const { status, headers, content = `${response.body ?? ''}\n`, isBase64 } = response;
   const [body, length] = bodyOf(content, isBase64);
-  const all = { date: new Date(nowMs).toUTCString(), ...headers, ...length, ...(isLast && { connection: 'close' }) };
+  const all = {
+    date: toRfc1123(nowMs).replace('+0000', 'GMT'),
+    ...headers,
+    ...length,
+    ...(isLast && { connection: 'close' }),
+  };
   return writeHead(statusLine(status), all) + (method === 'HEAD' ? '' : body);
 }
 

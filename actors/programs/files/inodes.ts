@@ -3,6 +3,7 @@
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../../protocol/messages/cri.ts';
 import { attributesKey, folderPath } from '../../../protocol/messages/volume-files.ts';
+import { toRfc3339 } from '../../../protocol/time.ts';
 import type { FileStatus } from '../program.ts';
 import { sizeOfContent } from './file-content.ts';
 import { itemAt, joinPath, type MountPoint, mountAt, mountPointsOf, pathBelow, pathsInContainer } from './mounts.ts';
@@ -135,7 +136,7 @@ function isAboveMount({ config }: FileStore, path: string): boolean {
 
 /** Returns the name of the directory that has the current files of a ConfigMap or Secret. `..data` leads there. */
 function dataDirectory(store: FileStore, { path }: MountPoint): string {
-  const time = new Date(store.startedAt).toISOString().slice(0, 19).replace(/\D/g, '_');
+  const time = toRfc3339(store.startedAt).slice(0, 19).replace(/\D/g, '_');
   return `..${time}.${1_000_000_000 + store.versionOf(path)}`;
 }
 

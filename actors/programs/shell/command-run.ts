@@ -5,9 +5,9 @@ import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, RunningExecutable } from '../executable.ts';
 import type { FileSystem } from '../files/file-system.ts';
+import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
-import type { SessionSockets } from './sessions/session-sockets.ts';
 import { setExported, storeVariable } from './variables.ts';
 
 /**
@@ -29,6 +29,28 @@ export interface ClusterQuery {
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
   question?: DnsQuestion;
+}
+
+/** The note of a socket: the session and the process that have opened it. */
+interface SocketNote {
+  session?: number;
+  readonly pid?: number;
+}
+
+/** What a program needs for sockets. */
+export interface SessionSockets {
+  readonly process: Pick<
+    Process<unknown, SocketNote>,
+    'ip' | 'stopListening' | 'connect' | 'send' | 'end' | 'close'
+  > & {
+    readonly plan: { readonly ports: readonly number[] };
+    listen(port: number, protocol: PortProtocol, ip: string, note: SocketNote): void;
+    closeSockets(isMeant: (note: SocketNote | undefined) => boolean): void;
+  };
+  readonly session: number;
+  readonly isBusyBox: boolean;
+  /** Asks for the pod's open ports, which a process gets as the addresses of an answer. */
+  listPorts(pid: number): void;
 }
 
 /** The result of a query, and how long it took. */

@@ -70,7 +70,7 @@ const mktemp: ShellProgram = (run, args) => {
   let path = '';
   for (let count = 1; path === '' || (count < 1000 && statFile(run, path, true)); count++) {
     const letters = ((Math.floor(run.environment.dateMs) + ++run.script.lastId) * 48_271).toString(36);
-    path = pattern.replace(/X{3,}$/, letters.padStart(6, '0').slice(-6));
+    path = pattern.replace(/(?<!X)X{3,}$/, letters.padStart(6, '0').slice(-6));
   }
   const make = (files: FileSystem, whole: string) =>
     has('d') ? files.make(whole, 0o700) : files.write(whole, '', 0o600);

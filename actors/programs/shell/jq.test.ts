@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { simulateCommand } from './testing/simulate-command.ts';
 
 const pod = '{"name":"web","ports":[{"port":80},{"port":443}],"labels":{"app/name":"x"},"node":null}';
-const surroundings = { env: {}, readFile: () => pod, answers: [] };
+const surroundings = { env: {}, readFile: (path: string) => (path === '/pod.json' ? pod : undefined), answers: [] };
 const jq = (...args: string[]) => simulateCommand(['jq', ...args, 'pod.json'], surroundings);
 
 test.each([
@@ -24,6 +24,11 @@ test.each([
 test('fails as the real one does', () => {
   expect(jq('.name.first')).toMatchObject({ exitCode: 5, output: 'jq: error: Cannot index string with "first"\n' });
   expect(jq('-e', '.missing').exitCode).toBe(1);
-  expect(simulateCommand(['jq', '.', 'f'], { ...surroundings, readFile: () => 'Hostname: x' }).exitCode).toBe(5);
+  expect(
+    simulateCommand(['jq', '.', 'f'], {
+      ...surroundings,
+      readFile: (path) => (path === '/f' ? 'Hostname: x' : undefined),
+    }).exitCode,
+  ).toBe(5);
   expect(jq('map(.x)').output).toContain('say what it answers with "commands"');
 });

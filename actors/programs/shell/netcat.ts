@@ -4,9 +4,16 @@
  */
 
 import type { Socket, SocketError } from '../program.ts';
-import { type CommandRun, fork, memoOf, noteNotRun, queryCluster, type ShellProgram } from './command-run.ts';
-import { addPipe, callFrame } from './script.ts';
-import type { SessionSockets } from './sessions/session-sockets.ts';
+import {
+  type CommandRun,
+  fork,
+  memoOf,
+  noteNotRun,
+  queryCluster,
+  type SessionSockets,
+  type ShellProgram,
+} from './command-run.ts';
+import { addPipe, callFrame, type SocketNews } from './script.ts';
 import { failWithMessage, isAtEnd, takePiece, writeOutput } from './standard-streams.ts';
 
 /** The command line of `nc`. */
@@ -47,7 +54,8 @@ function parseOptions(args: readonly string[], isBusyBox: boolean): Options {
   let command: readonly string[] | undefined;
   for (let i = 0; i < args.length; i++) {
     const arg = args[i] as string;
-    const [, letters, name, value] = /^-([^wpsqiecoxXWT]*)(.?)(.*)$/s.exec(arg) ?? [];
+    const [start = '', letters, name] = /^-([^wpsqiecoxXWT]*)(.?)/.exec(arg) ?? [];
+    const value = arg.slice(start.length);
     if (letters === undefined) words.push(arg);
     else flags += letters;
     if (name === 'e') {
@@ -123,13 +131,6 @@ function start(run: CommandRun, { process, session }: SessionSockets, options: O
   }
   return memo;
 }
-
-/** What has happened to a socket or a port of a program. */
-export type SocketNews =
-  | { readonly is: 'in-use' }
-  | { readonly is: 'open'; readonly socket: Socket }
-  | { readonly is: 'data'; readonly socket: Socket; readonly text: string }
-  | { readonly is: 'close'; readonly socket: Socket; readonly error: SocketError | undefined };
 
 function handleEvent(run: CommandRun, sockets: SessionSockets, options: Options, memo: Memo, event: SocketNews): void {
   if (event.is === 'in-use') {

@@ -2,7 +2,7 @@
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { RunningExecutable } from '../executable.ts';
-import type { SocketNews } from './netcat.ts';
+import type { Socket, SocketError } from '../program.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { restoreVariables, type SavedVariable } from './variables.ts';
@@ -164,6 +164,13 @@ export interface CallFrame {
   /** The executable of the image that it waits for. */
   executable?: RunningExecutable;
 }
+
+/** What has happened to a socket or a port of a program. */
+export type SocketNews =
+  | { readonly is: 'in-use' }
+  | { readonly is: 'open'; readonly socket: Socket }
+  | { readonly is: 'data'; readonly socket: Socket; readonly text: string }
+  | { readonly is: 'close'; readonly socket: Socket; readonly error: SocketError | undefined };
 
 /**
  * Something that a process does. `join` waits for children, and `restore` ends redirections. `scope` restores variables

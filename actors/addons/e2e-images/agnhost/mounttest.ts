@@ -89,7 +89,7 @@ function writeNewFile(process: MountTest, path: string, mode: number): void {
   if (path === '') return;
   const file = absolute(path);
   const isNew = process.stat(file) === undefined;
-  const hasDirectory = process.stat(file.replace(/[^/]*$/, '')) !== undefined;
+  const hasDirectory = process.stat(file.slice(0, file.lastIndexOf('/') + 1)) !== undefined;
   const error = hasDirectory ? process.writeFile(file, newContent) : 'no such file or directory';
   if (error !== undefined) fail(process, `error writing new file "${path}": open ${path}: ${error.toLowerCase()}`);
   else {

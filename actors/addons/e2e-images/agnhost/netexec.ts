@@ -1,5 +1,6 @@
 /** `agnhost netexec`: a server for HTTP and UDP that tells who it is and who asks, and calls others on request. */
 
+import { toRfc3339Micro } from '../../../../protocol/time.ts';
 import { defineProgram, type HttpRequest, type HttpResponse, type Process } from '../../../programs/program.ts';
 import { parseDuration, readFlags } from '../go-flags.ts';
 import { httpError, urlOf } from '../go-http.ts';
@@ -115,7 +116,7 @@ function logged(path: string, names: readonly string[], endpoint: Endpoint): End
 }
 
 const root = logged('/', [], (process) => {
-  return `NOW: ${new Date(process.now()).toISOString().replace('T', ' ').replace('Z', '')} +0000 UTC`;
+  return `NOW: ${toRfc3339Micro(process.now()).replace('T', ' ').replace('Z', '')} +0000 UTC`;
 });
 
 /** Returns a response with the status of a parameter. */

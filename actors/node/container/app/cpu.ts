@@ -4,7 +4,8 @@ import type { UsageDescribe } from '../../../../protocol/messages/container.ts';
 import type { ProcessorMeasured, WorkDone } from '../../../../protocol/messages/system.ts';
 import type { ServedRequest } from '../../../programs/built-in-program.ts';
 import { type Kernel, tellRunning } from './kernel.ts';
-import type { AppContainerSelf, Purpose, WorkPurpose } from './state.ts';
+import type { Purpose } from './purpose.ts';
+import type { AppContainerSelf, WorkPurpose } from './state.ts';
 
 /** The part of the time until a program listens that it needs the processor, if nothing else is known. */
 const startupPart = 0.2;

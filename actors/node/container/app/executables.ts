@@ -5,8 +5,9 @@ import type { LogLine } from '../../../../protocol/messages/streaming.ts';
 import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
 import { type Kernel, ownerOf } from './kernel.ts';
 import { dropCall } from './outgoing-calls.ts';
+import type { Purpose } from './purpose.ts';
 import { closeSockets } from './sockets/socket-calls.ts';
-import { type AppContainerSelf, addTask, type Purpose } from './state.ts';
+import { type AppContainerSelf, addTask } from './state.ts';
 
 /** Gives a container its image's entry point, and the default arguments if it has none, as the runtime does. */
 export function withEntrypoint(input: ContainerInput): ContainerInput {

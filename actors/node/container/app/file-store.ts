@@ -61,7 +61,7 @@ export function makeSubPaths(kernel: Kernel): void {
     for (let path = subPath; inode && path !== '' && !keys.some((key) => pathBelow(path, key) !== undefined); ) {
       const body = { volume, path, attributes: formatAttributes(inode) };
       self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
-      path = path.replace(/\/?[^/]*$/, '');
+      path = path.slice(0, Math.max(path.lastIndexOf('/'), 0));
     }
   }
 }

@@ -14,11 +14,11 @@ import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/scri
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { systemCall } from '../system-call.ts';
 import { firstPathOf, readContainerFile } from './files.ts';
+import type { Purpose } from './purpose.ts';
 import {
   type AppContainerSelf,
   addTask,
   dropTask,
-  type Purpose,
   type ScriptFiles,
   timerToleranceMs,
   type VolumesNote,

@@ -6,7 +6,8 @@ import type { CgroupsList, CgroupsListed, NodeMeasure, NodeMeasured } from '../.
 import { clusterOf, nodeAddress, nodeOf } from '../../../../protocol/subjects.ts';
 import { cgroupMountsOf } from '../../../programs/shell/sessions/counter-reads.ts';
 import { continueProgram, type Kernel } from './kernel.ts';
-import type { AppContainerSelf, CountersNote, KernelCounters, Purpose } from './state.ts';
+import type { Purpose } from './purpose.ts';
+import type { AppContainerSelf, CountersNote, KernelCounters } from './state.ts';
 
 /** How long counters are used, and the age from which they are named among the assumptions. */
 const freshMs = 50;

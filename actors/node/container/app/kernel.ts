@@ -1,7 +1,8 @@
 /** The container as the kernel of its process: how it hands events to the programs there. */
 
 import type { BuiltInProcess, BuiltInProgram } from '../../../programs/built-in-program.ts';
-import type { AppContainerSelf, Purpose } from './state.ts';
+import type { Purpose } from './purpose.ts';
+import type { AppContainerSelf } from './state.ts';
 
 /** The programs that the containers of a run can have. */
 export interface ProgramTable {

@@ -12,8 +12,9 @@ import type { ApiReply, HttpCall } from '../../../programs/program.ts';
 import { targetOf } from '../../../programs/workload/dependency.ts';
 import { type Kernel, ownerOf } from './kernel.ts';
 import { startCall } from './outgoing-calls.ts';
+import type { Purpose } from './purpose.ts';
 import { dialSocket, socketLookup } from './sockets/socket-calls.ts';
-import { type ApiNote, type AppContainerSelf, addTask, type CallEnd, type Purpose } from './state.ts';
+import { type ApiNote, type AppContainerSelf, addTask, type CallEnd } from './state.ts';
 
 const goClient = clientOf(undefined, 'go');
 const noHeaders = {};

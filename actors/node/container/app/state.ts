@@ -24,14 +24,9 @@ import type { Resolver } from '../../../network/resolver/resolv-conf.ts';
 import type { CallAddress, MessageNote, ServedRequest } from '../../../programs/built-in-program.ts';
 import type { RunningExecutable } from '../../../programs/executable.ts';
 import type { ProcessPlan } from '../../../programs/process-plan.ts';
+import type { Purpose } from './purpose.ts';
 import type { RequestLine } from './request-line.ts';
-import type { Listener, OpenSocket, SocketEvent } from './sockets/socket-state.ts';
-
-/** Which program waits for something, and the note that it gets back. */
-export interface Purpose {
-  readonly program: string;
-  readonly note: unknown;
-}
+import type { Listener, OpenSocket, SocketTask } from './sockets/socket-state.ts';
 
 /** The purpose of a call. One that is made for a request is cancelled with that request. */
 export interface CallPurpose extends Purpose {
@@ -118,7 +113,7 @@ export type ScheduledWork = { at: number } & (
   | { kind: 'retry'; call: number }
   | { kind: 'call-ended'; end: CallEnd }
   | ({ kind: 'timer' } & Purpose)
-  | { kind: 'socket'; socket: OpenSocket; event: SocketEvent }
+  | SocketTask
   | { kind: 'port-refused'; owner: Purpose; message: string }
   | { kind: 'pool' }
   | { kind: 'accepted'; flow: string }

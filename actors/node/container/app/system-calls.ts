@@ -42,10 +42,11 @@ import { dropCall, startCall } from './outgoing-calls.ts';
 import { failsProbe } from './probes.ts';
 import { becomeProgram, endCommand } from './process.ts';
 import { callApi, callUrl, resultOf } from './program-calls.ts';
+import type { Purpose } from './purpose.ts';
 import { passOn, sendResponse } from './serve-requests.ts';
 import { listen, stopListening } from './sockets/listeners.ts';
 import * as sockets from './sockets/socket-calls.ts';
-import { type AppContainerSelf, addTask, dropTask, type Purpose, type ScheduledWork } from './state.ts';
+import { type AppContainerSelf, addTask, dropTask, type ScheduledWork } from './state.ts';
 import { awaitsToken } from './tokens.ts';
 
 /** One program's view of its container. It lasts for one step, and has no state of its own. */

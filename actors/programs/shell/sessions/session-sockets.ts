@@ -1,21 +1,9 @@
 /** The sockets of a script's programs: how their events reach them, and their end with the program. */
 
 import type { PortsList } from '../../../../protocol/messages/network.ts';
-import type { SocketNews } from '../netcat.ts';
-import { findProcess, type RunningScript } from '../script.ts';
+import type { SessionSockets } from '../command-run.ts';
+import { findProcess, type RunningScript, type SocketNews } from '../script.ts';
 import type { CommandSession, ShellHost, ShellNote } from './shell-state.ts';
-
-/** What a program needs for sockets. Their notes have its session and its pid. */
-export interface SessionSockets {
-  readonly process: Pick<
-    ShellHost,
-    'ip' | 'plan' | 'listen' | 'stopListening' | 'connect' | 'send' | 'end' | 'close' | 'closeSockets'
-  >;
-  readonly session: number;
-  readonly isBusyBox: boolean;
-  /** Asks for the pod's open ports, which a process gets as the addresses of an answer. */
-  listPorts(pid: number): void;
-}
 
 /** Returns the access of a session's programs to sockets. */
 export function socketsOf(process: ShellHost, session: CommandSession): SessionSockets {

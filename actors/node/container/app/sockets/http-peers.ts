@@ -8,7 +8,8 @@ import { readHttp, writeRequest, writeResponse } from '../../../../network/http/
 import { answerTo, replyTo } from '../../../network/packet.ts';
 import { sendPacket } from '../outgoing-calls.ts';
 import type { AppContainerSelf } from '../state.ts';
-import { notify, notifyEnd, type OpenSocket, stopTimer } from './socket-state.ts';
+import { notify, notifyEnd, stopTimer } from './socket-events.ts';
+import type { OpenSocket } from './socket-state.ts';
 
 /** Sends something on the connection of a socket, in order. Returns the packet. */
 export function sendOnSocket(self: AppContainerSelf, socket: OpenSocket, payload: Payload, to = socket.packet): Packet {

@@ -6,8 +6,10 @@ import { hostPortKey, portKey } from '../../../network/host-ports.ts';
 import { systemCall } from '../../system-call.ts';
 import { trackConnections } from '../accepted-connections.ts';
 import { type Kernel, ownerOf } from '../kernel.ts';
-import { type AppContainerSelf, addTask, type Purpose } from '../state.ts';
-import { eventDelayMs, type Listener } from './socket-state.ts';
+import type { Purpose } from '../purpose.ts';
+import { type AppContainerSelf, addTask } from '../state.ts';
+import { eventDelayMs } from './socket-events.ts';
+import type { Listener } from './socket-state.ts';
 
 /** Asks the pod for a port: one of a program, or else one of the plan, which stands for all protocols. */
 export function openPort(self: AppContainerSelf, port: number, listener?: Listener): void {

@@ -8,10 +8,12 @@ import type { Socket, SocketCall, SocketError } from '../../../../programs/progr
 import { replyTo } from '../../../network/packet.ts';
 import { randomPort } from '../../../network/udp-flows.ts';
 import { routeTo, sendPacket, startCall } from '../outgoing-calls.ts';
-import type { AppContainerSelf, Purpose } from '../state.ts';
+import type { Purpose } from '../purpose.ts';
+import type { AppContainerSelf } from '../state.ts';
 import { passRequests, passResponse, sendOnSocket } from './http-peers.ts';
 import { stopListening } from './listeners.ts';
-import { notify, type OpenSocket, stopTimer, viewOf } from './socket-state.ts';
+import { notify, stopTimer, viewOf } from './socket-events.ts';
+import type { OpenSocket } from './socket-state.ts';
 
 /** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
 const connectTimeoutMs = 131_000;

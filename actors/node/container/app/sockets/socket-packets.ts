@@ -7,11 +7,13 @@ import { portKey } from '../../../network/host-ports.ts';
 import { isLoopback, isToServer, replyTo, resetOf } from '../../../network/packet.ts';
 import type { Kernel } from '../kernel.ts';
 import { sendPacket } from '../outgoing-calls.ts';
+import type { Purpose } from '../purpose.ts';
 import { answer } from '../serve-requests.ts';
-import type { AppContainerSelf, Purpose } from '../state.ts';
+import type { AppContainerSelf } from '../state.ts';
 import { losePeer, takeRequest, takeResponse } from './http-peers.ts';
 import { establish, failSocket } from './socket-calls.ts';
-import { deliver, notify, notifyEnd, type OpenSocket, type SocketEvent, serverId } from './socket-state.ts';
+import { deliver, notify, notifyEnd, serverId } from './socket-events.ts';
+import type { OpenSocket, SocketEvent } from './socket-state.ts';
 
 /** The most clients of UDP that a process can still answer. */
 const udpClientsMax = 1024;

@@ -1,0 +1,51 @@
+/** The events that the programs of a process get from their sockets. */
+
+import type { Socket } from '../../../../programs/program.ts';
+import { type Kernel, ownerOf } from '../kernel.ts';
+import { type AppContainerSelf, addTask, dropTask } from '../state.ts';
+import type { OpenSocket, SocketEvent, SocketTask } from './socket-state.ts';
+
+/** The time that a program needs to notice an event. So no exchange within one process stops the clock. */
+export const eventDelayMs = 0.01;
+
+/** Returns the ID of the server's socket of a flow. */
+export function serverId(flow: string): string {
+  return `<${flow}`;
+}
+
+/** Returns a socket as its program sees it. */
+export function viewOf({ id, protocol, port, peer }: OpenSocket): Socket {
+  return { id, protocol, port, peerIp: peer.ip, peerPort: peer.port };
+}
+
+/** Schedules an event. A handler is never called from within a system call. */
+export function notify(self: AppContainerSelf, socket: OpenSocket, event: SocketEvent, ms = eventDelayMs): SocketTask {
+  const task = { at: self.monotonic() + ms, kind: 'socket', socket, event } as const;
+  addTask(self, task);
+  return task;
+}
+
+/** Tells a program once that no more data will come. */
+export function notifyEnd(self: AppContainerSelf, socket: OpenSocket): void {
+  if (!socket.hasPeerEnded) notify(self, socket, { is: 'close' });
+  socket.hasPeerEnded = true;
+}
+
+/** Cancels the timeout of a socket. */
+export function stopTimer(self: AppContainerSelf, { timer }: OpenSocket): void {
+  if (timer !== undefined) dropTask(self, timer);
+}
+
+/** Hands an event to the program of a socket, unless that has closed it since. */
+export function deliver(kernel: Kernel, socket: OpenSocket, event: SocketEvent): void {
+  const { owner } = socket;
+  if (owner === undefined) return;
+  const program = ownerOf(kernel, owner);
+  const [process, view] = [kernel.processOf(program), viewOf(socket)];
+  if (event.is === 'open') program.onConnection?.(process, view, owner.note);
+  else if (event.is === 'data') program.onData?.(process, view, event.text, owner.note);
+  else if (event.is === 'close') {
+    if (event.error !== undefined) socket.owner = undefined;
+    program.onClose?.(process, view, event.error, owner.note);
+  }
+}

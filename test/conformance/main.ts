@@ -107,6 +107,7 @@ async function runSuite(e2e: string, troupe: string): Promise<number> {
     console.log(`${result.padEnd(7)} ${String(seconds).padStart(4)} s  ${name}`);
     if (file !== '') console.log(`${' '.repeat(16)}${reasonOf(known, name) ?? file}`);
   };
+  process.setMaxListeners(0);
   let started = 0;
   const work = async () => {
     let hasBegun = true;

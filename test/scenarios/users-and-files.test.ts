@@ -125,6 +125,14 @@ describe('a script', () => {
     ]);
   });
 
+  test("gets the shell's errors with the name under which that was started", () => {
+    const container = { securityContext: { readOnlyRootFilesystem: true } };
+    expect(run('/bin/sh -c "echo x > /x; mkdri x"', container)).toEqual([
+      "/bin/sh: can't create /x: Read-only file system",
+      '/bin/sh: mkdri: not found',
+    ]);
+  });
+
   test('unpacks an archive into new directories, and edits a file that it may only replace', () => {
     const script =
       'mkdir -p a/b c; echo 1 > a/b/x; tar c a | tar x -C c; chmod 444 c/a/b/x; sed -i s/1/2/ c/a/b/x; cat c/a/b/x';

@@ -15,6 +15,7 @@ import {
   saveVariable,
   setExported,
   setParameters,
+  shellName,
   storeVariable,
 } from './variables.ts';
 
@@ -130,7 +131,8 @@ export const builtins: Readonly<Record<string, ShellProgram>> = {
   declare,
   read,
   trap,
-  source: (run, args) => (isDash(run) ? failWithMessage(run, 'sh: source: not found', 127) : source(run, args)),
+  source: (run, args) =>
+    isDash(run) ? failWithMessage(run, `${shellName(run.proc)}: source: not found`, 127) : source(run, args),
   '.': source,
   printenv: printVariables,
   set: ({ proc }, args) => {
@@ -165,6 +167,6 @@ export const builtins: Readonly<Record<string, ShellProgram>> = {
     const error = statFile(run, path) && !isDirectory(run, path) ? 'Not a directory' : accessError(run, path, 'x');
     if (error === undefined || (error === missing && mayBeInImage(run, `${path}/*`)))
       run.proc.cwd = resolvePath(run, path);
-    else failWithMessage(run, `sh: cd: can't cd to ${path}: ${error}`, 2);
+    else failWithMessage(run, `${shellName(run.proc)}: cd: can't cd to ${path}: ${error}`, 2);
   },
 };

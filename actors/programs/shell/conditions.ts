@@ -5,6 +5,7 @@ import { testFile } from './file-access.ts';
 import { compilePattern, replaceMatches } from './regular-expressions.ts';
 import { checkNesting } from './script-limits.ts';
 import { failWithMessage, writeOutput } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 import { matchesWildcards, unescapePattern } from './wildcards.ts';
 
 interface Reader {
@@ -20,7 +21,7 @@ interface Reader {
 /** The program `test` or `[`. */
 export const test: ShellProgram = (run, args) => {
   const isBracket = run.call.argv[0]?.endsWith('[');
-  if (isBracket && args.at(-1) !== ']') failWithMessage(run, 'sh: missing ]', 2);
+  if (isBracket && args.at(-1) !== ']') failWithMessage(run, `${shellName(run.proc)}: missing ]`, 2);
   else run.status = evaluateCondition(run, isBracket ? args.slice(0, -1) : args, false);
 };
 
@@ -30,7 +31,7 @@ export function evaluateCondition(turn: ProcessTurn, words: readonly string[], i
   const isTrue = words.length > 0 && readOr(reader, 0);
   if (reader.at < words.length) reader.error ??= `${words[reader.at]}: unknown operand`;
   if (reader.error === undefined) return isTrue ? 0 : 1;
-  writeOutput(turn, `sh: ${reader.error}\n`, 'stderr');
+  writeOutput(turn, `${shellName(turn.proc)}: ${reader.error}\n`, 'stderr');
   return 2;
 }
 

@@ -19,7 +19,7 @@ import { checkCount, checkNesting, checkSize, keptBytesMax, wordsMax } from './s
 import { parseScript } from './shell.ts';
 import { collect, isAtEnd, takeCollected, takePiece, writeOutput } from './standard-streams.ts';
 import { endOfPart } from './tokens.ts';
-import { parametersOf, saveVariable, setExported } from './variables.ts';
+import { parametersOf, saveVariable, setExported, shellName } from './variables.ts';
 import { escapePattern, expandBraces, findPaths } from './wildcards.ts';
 
 /** The memory of a word besides its text. */
@@ -39,7 +39,7 @@ export function compileScript(turn: ProcessTurn, text: string): ScriptFrame {
 export function failShell(turn: ProcessTurn, message: string): never {
   const { proc, script } = turn;
   const { hasExited } = proc;
-  writeOutput(turn, `sh: ${message}\n`, 'stderr');
+  writeOutput(turn, `${shellName(turn.proc)}: ${message}\n`, 'stderr');
   leaveShell(proc, proc.options?.includes('B') && !message.startsWith('syntax') ? 1 : 2);
   if (proc === script.shell) proc.hasExited = hasExited;
   throw shellFailed;

@@ -100,10 +100,16 @@ export class FileRefusal extends Error {
     this.path = path;
   }
 
-  /** Returns the message of a program, or of the shell. */
+  /** Returns the message of a shell that has tried a redirection. */
+  textOfShell(name: string): string {
+    const { path, message } = this;
+    if (name.endsWith('bash')) return `${name}: ${path}: ${message}`;
+    return `${name}: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
+  }
+
+  /** Returns the message of a program. */
   textOf(program: string): string {
     const { path, message } = this;
-    if (program === 'sh') return `sh: can't create ${path}: ${message === missing ? 'nonexistent directory' : message}`;
     if (program === 'sed')
       return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
     return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;

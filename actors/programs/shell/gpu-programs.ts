@@ -4,6 +4,7 @@ import { cudaVersion, driverVersion, gpuTypes } from '../../../protocol/gpu-cata
 import type { CommandRun, ShellProgram } from './command-run.ts';
 import { listFiles, readFile } from './file-access.ts';
 import { failWithMessage, writeOutput } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 
 /** A GPU, or its part that the container has. */
 interface VisibleGpu {
@@ -98,7 +99,7 @@ const nvidiaSmi: ShellProgram = (run, args) => {
   const gpus = visibleGpus(run);
   const queried = args.find((arg) => arg.startsWith('--query-gpu='));
   // The program comes with the GPU. An image does not have it.
-  if (gpus.length === 0) failWithMessage(run, 'sh: nvidia-smi: not found', 127);
+  if (gpus.length === 0) failWithMessage(run, `${shellName(run.proc)}: nvidia-smi: not found`, 127);
   else if (args.includes('-L') || args.includes('--list-gpus')) list(run, gpus);
   else if (queried === undefined) showOverview(run, gpus);
   else query(run, gpus, queried.slice(12).split(','), args.find((arg) => arg.startsWith('--format=')) ?? '');

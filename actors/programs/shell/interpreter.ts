@@ -21,7 +21,7 @@ import { checkNesting } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
 import { writeOutput } from './standard-streams.ts';
 import { afterConnecting, tcpDevice } from './tcp-device.ts';
-import { saveParameters, setParameters } from './variables.ts';
+import { saveParameters, setParameters, shellName } from './variables.ts';
 import { matchesWildcards, unescapePattern } from './wildcards.ts';
 
 type ScriptOf<Kind> = Extract<ShellScript, { kind: Kind }>;
@@ -115,7 +115,7 @@ function moveScript(turn: ProcessTurn, frame: ScriptFrame): void {
       break;
     case 'condition':
       if (isDash(turn)) {
-        writeOutput(turn, 'sh: [[: not found\n', 'stderr');
+        writeOutput(turn, `${shellName(turn.proc)}: [[: not found\n`, 'stderr');
         proc.status = 127;
       } else proc.status = evaluateCondition(turn, expandWords(turn, frame, script.words, 'patterns').words);
       finishCommand(turn, frame);
@@ -267,7 +267,7 @@ function redirect(turn: ProcessTurn, frame: ScriptFrame, { body, redirections }:
     const file = operator.includes('<<') ? { text, zeros: 0, isOpen: false } : openFile(turn, word);
     if (file === undefined) {
       const reason = readError(turn, word).replace(/No such file.*/, 'no such file');
-      writeOutput(turn, `sh: can't open ${word}: ${reason}\n`, 'stderr');
+      writeOutput(turn, `${shellName(turn.proc)}: can't open ${word}: ${reason}\n`, 'stderr');
       proc.status = 1;
       return;
     }

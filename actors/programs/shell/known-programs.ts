@@ -15,6 +15,7 @@ import { forkCpuMs, programCpuMs } from './script-limits.ts';
 import { baseName, failWithMessage, programName, writeOutput } from './standard-streams.ts';
 import { connectDevice, tcpDevice } from './tcp-device.ts';
 import { runUnknown } from './unknown-programs.ts';
+import { shellName } from './variables.ts';
 
 const shell: ShellProgram = (run, args) => runScript(run, [run.call.argv[0] ?? '', ...args]);
 
@@ -107,7 +108,7 @@ function startProgram(run: CommandRun, argv: readonly string[]): boolean {
   const bytes = argv.reduce((sum, arg) => sum + arg.length + 1, 0);
   spend(run, 2 + bytes / 500, programCpuMs + (run.proc.frames.length > 1 ? forkCpuMs : 0));
   if (bytes > argumentsBytesMax || argv.some((arg) => arg.length >= argumentBytesMax)) {
-    failWithMessage(run, `sh: ${name.slice(0, 100)}: Argument list too long`, 126);
+    failWithMessage(run, `${shellName(run.proc)}: ${name.slice(0, 100)}: Argument list too long`, 126);
     return false;
   }
   const option = findIgnoredOption(name, argv.slice(1));
@@ -124,10 +125,11 @@ function runProgram(run: CommandRun, argv: readonly string[], isFirst: boolean):
   if (reply !== undefined) answer(run, reply);
   else if (tcpDevice.test(argv[0] ?? '')) connectDevice(run, argv[0] ?? '');
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
-  else if (isFirst && isMissing(run, argv[0] ?? '')) failWithMessage(run, `sh: ${argv[0]}: not found`, 127);
+  else if (isFirst && isMissing(run, argv[0] ?? ''))
+    failWithMessage(run, `${shellName(run.proc)}: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
-    failWithMessage(run, `sh: ${argv[0]}: Permission denied`, 126);
+    failWithMessage(run, `${shellName(run.proc)}: ${argv[0]}: Permission denied`, 126);
   else {
     const script = pilotAgentScript(argv);
     const interpreter = script === undefined ? interpreterOf(run, argv[0] ?? '') : ['sh', '-c', script];

@@ -6,6 +6,7 @@ import { findAccount, idOf, parseAccounts } from '../files/users.ts';
 import { type CommandRun, noteNotRun, type ShellProgram } from './command-run.ts';
 import { callFiles, readFile, readOptions, resolvePath, walkFiles } from './file-access.ts';
 import { failWithMessage, programName, writeOutput } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 
 type Accounts = 'passwd' | 'group';
 
@@ -142,7 +143,7 @@ const umask: ShellProgram = (run, [text]) => {
   const before = proc.umask ?? 0o022;
   const mode = text === undefined ? 0 : applyMode(text, 0o777 & ~before, true);
   if (text === undefined) writeOutput(run, `${before.toString(8).padStart(4, '0')}\n`);
-  else if (mode === undefined) failWithMessage(run, `sh: umask: illegal mode: ${text}`, 2);
+  else if (mode === undefined) failWithMessage(run, `${shellName(run.proc)}: umask: illegal mode: ${text}`, 2);
   else proc.umask = 0o777 & (/\d/.test(text) ? mode : ~mode);
 };
 

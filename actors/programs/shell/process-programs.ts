@@ -10,7 +10,7 @@ import { checkCount, checkNesting, checkSize, wordsMax } from './script-limits.t
 import { parseShellArguments } from './shell-arguments.ts';
 import { sendSignal, signalName, signalNumbers } from './signals.ts';
 import { failWithMessage, readAll, readWholeFile } from './standard-streams.ts';
-import { dropUnexported, setParameters, storeVariable } from './variables.ts';
+import { dropUnexported, setParameters, shellName, storeVariable } from './variables.ts';
 
 /** Runs `sh`. A mounted script file is simulated, and `runMissing` decides about any other. */
 export function runShell(
@@ -161,7 +161,7 @@ const kill: ShellProgram = (run, args) => {
       if (signal !== '0' && !sendSignal(victim, name, run.environment.nowMs))
         killProcess(script, victim, 128 + (signalNumbers.get(name) ?? 0));
     } else if (victim === undefined && Number(target) > 1 && Number(target) <= script.lastId)
-      failWithMessage(run, `sh: can't kill pid ${target}: No such process`);
+      failWithMessage(run, `${shellName(run.proc)}: can't kill pid ${target}: No such process`);
     else if (signal !== '0') noteNotRun(run, `kill ${args.join(' ')}`, 'succeeds');
   }
 };

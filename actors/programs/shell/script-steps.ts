@@ -30,6 +30,7 @@ import {
 import { formatCount, fullSpeedWork, keptBytesMax, ScriptLimitError, stepWork, workPerMs } from './script-limits.ts';
 import { hasExitTrap, startTrap } from './signals.ts';
 import { baseName, writeOutput } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 
 /**
  * A script that mostly waits takes no CPU time, and so keeps exact times: up to this much is not waited for, and a part
@@ -173,8 +174,10 @@ function failWrite(turn: ProcessTurn, refusal: FileRefusal): void {
   const frame = proc.frames.at(-1);
   if (frame?.kind !== 'restore') proc.frames.pop();
   proc.status = 1;
+  const text =
+    frame?.kind === 'call' ? refusal.textOf(baseName(frame.argv[0] ?? '')) : refusal.textOfShell(shellName(proc));
   try {
-    writeOutput(turn, `${refusal.textOf(frame?.kind === 'call' ? baseName(frame.argv[0] ?? '') : 'sh')}\n`, 'stderr');
+    writeOutput(turn, `${text}\n`, 'stderr');
   } catch {
     // Its standard error cannot be written either.
   }

@@ -3,6 +3,7 @@
 import { type CommandRun, noteNotRun, type ProcessTurn, queryCluster } from './command-run.ts';
 import type { ShellScript } from './shell.ts';
 import { failWithMessage } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 
 export const tcpDevice = /^\/dev\/tcp\/([\w.-]+)\/(\d{1,5})$/;
 
@@ -25,7 +26,7 @@ export function connectDevice(run: CommandRun, path: string): void {
   const [, host = '', port] = tcpDevice.exec(path) ?? [];
   if (!run.proc.options?.includes('B')) {
     noteNotRun(run, '/dev/tcp in sh, which is taken not to be bash', 'fails');
-    failWithMessage(run, `sh: can't open ${path}: no such file`);
+    failWithMessage(run, `${shellName(run.proc)}: can't open ${path}: no such file`);
     return;
   }
   const { failure } = queryCluster(run, { method: 'CONNECT', host, port: Number(port), path: '', timeoutMs: 131_000 });

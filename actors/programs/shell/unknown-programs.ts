@@ -6,6 +6,7 @@ import { resolvePath } from './file-access.ts';
 import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import type { ListItem, ShellScript } from './shell.ts';
 import { baseName, failWithMessage } from './standard-streams.ts';
+import { shellName } from './variables.ts';
 
 /** Tells the commands that the shell has from all others. */
 export interface CommandNames {
@@ -16,7 +17,7 @@ export interface CommandNames {
 /** Guesses what a program or a script file of the image does. */
 export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly string[], isScript = false): void {
   const [name = ''] = argv;
-  const noScript = `sh: can't open '${name}': No such file or directory`;
+  const noScript = `${shellName(run.proc)}: can't open '${name}': No such file or directory`;
   const { hasProgram, lacksProgram } = run.environment;
   const option = codeOptionOf(argv);
   const what = option === undefined ? name : `${baseName(name)} ${option}`;
@@ -37,7 +38,12 @@ export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly 
   } else {
     const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
     if (isScript) failWithMessage(run, noScript, 2);
-    else failWithMessage(run, option === undefined ? `sh: ${name}: not found` : `${baseName(name)}: ${code}`, 127);
+    else
+      failWithMessage(
+        run,
+        option === undefined ? `${shellName(run.proc)}: ${name}: not found` : `${baseName(name)}: ${code}`,
+        127,
+      );
     noteNotRun(run, what, 'fails');
   }
 }

@@ -76,3 +76,8 @@ export function setParameters(proc: VariableTable, parameters: readonly string[]
 export function saveParameters(proc: VariableTable): SavedVariable[] {
   return Object.keys(parameterVariables(parametersOf(proc))).map((name) => saveVariable(proc, name));
 }
+
+/** Returns the name with which a shell begins its messages: `$0`. */
+export function shellName({ variables }: VariableTable): string {
+  return variables.get('0') ?? 'sh';
+}

@@ -5,6 +5,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { JsonFields } from '../../protocol/kubernetes/kubectl/requests.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { simulatedKey } from '../../protocol/rest/authentication/jwt.ts';
+import { nodeAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 const folder = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -44,6 +45,19 @@ test('a token is signed, and names its account, pod and node', async () => {
     },
   });
   expect(run('named', `read token < ${folder}/token; printf %s $token`, 'two')).toBe(token);
+});
+
+test("only a pod's own node gets its token", () => {
+  const { metadata, spec } = startPod('guarded');
+  const body = { namespace: 'default', pod: 'guarded', uid: metadata.uid, expirationSeconds: 600, audience: '' };
+  const askFrom = (node = '') => {
+    const asker = cluster.engine.addExternalActor(nodeAddress('c', node, 'asker'));
+    asker.request(cluster.cluster.apiserver, 'token.project', body);
+    cluster.advance(1000);
+    return asker.received.at(-1)?.body;
+  };
+  expect(askFrom(spec.nodeName)).toHaveProperty('claims');
+  expect(askFrom('another-node')).toEqual({});
 });
 
 test('a projected token has its audience, and is renewed after 80 % of its lifetime', () => {

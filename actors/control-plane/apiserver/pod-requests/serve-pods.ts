@@ -34,7 +34,7 @@ export function servePod(self: ApiServerSelf, question: PacketForward): void {
 
 /** Handles a container that needs a token. */
 export function serveToken(self: ApiServerSelf, question: TokenProject): void {
-  const projected = projectToken(self, question.body);
+  const projected = projectToken(self, question);
   if (projected.claims === undefined) self.reply<TokenProjected>(question, 'token.projected', projected);
   else askSigner(self, { stage: 'projection', question, projected }, projected.claims);
 }

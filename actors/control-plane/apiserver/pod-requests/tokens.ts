@@ -20,6 +20,7 @@ import {
   type TokenResult,
   withAuthenticatedGroup,
 } from '../../../../protocol/rest/authentication/token-result.ts';
+import { nodeOf } from '../../../../protocol/subjects.ts';
 import { fromRfc3339 } from '../../../../protocol/time.ts';
 import { leewaySeconds } from '../request/kept-token.ts';
 import type { ApiServerState, DecisionContext } from '../state.ts';
@@ -39,11 +40,13 @@ export function findCached(state: ApiServerState, resource: string, namespace: s
  * Returns the claims of the token that the kubelet has requested last for a pod. They depend only on the pod and the
  * time, so all its containers get the same token from every API server.
  */
-export function projectToken(context: DecisionContext, asked: TokenProject['body']): TokenProjected['body'] {
+export function projectToken(context: DecisionContext, question: TokenProject): TokenProjected['body'] {
   const { state } = context;
   const { config } = state;
+  const asked = question.body;
   const pod = findCached(state, 'pods', asked.namespace, asked.pod) as Pod | undefined;
-  if (pod?.metadata.uid !== asked.uid) return {};
+  // As with the Node authorizer, a node gets only the tokens of its own pods.
+  if (pod?.metadata.uid !== asked.uid || pod.spec.nodeName !== nodeOf(question.from)) return {};
   const { serviceAccountName = 'default', nodeName = '' } = pod.spec;
   const account = findCached(state, 'serviceaccounts', asked.namespace, serviceAccountName) as
     | ServiceAccount

@@ -123,6 +123,12 @@ export function lacksProgram(container: Container, name: string, hasFile: (path:
   return !paths.some((path) => hasFile(path) || folders.some((folder) => `${path}/`.startsWith(folder)));
 }
 
+/** Returns whether `kubectl exec` has a tool for looking at the network, even where the image of a server lacks it. */
+export function isLent(container: Container, name: string): boolean {
+  const contents = contentsIn(container);
+  return /^(dig|nslookup|nc)$/.test(name) && contents !== undefined && !contents.isWhole && !contents.lacks('sh');
+}
+
 /** Returns whether the folders of `PATH` are the usual ones, so that nothing else can be found there. */
 export function isUsualPath(path = ''): boolean {
   return path.split(':').every((folder) => folder === '' || programFolders.includes(folder));

@@ -139,6 +139,14 @@ describe('a command run from outside', () => {
     expect(outside.take()).toBe('=7');
   });
 
+  test('has the tools for the network that the image of a server lacks, with a warning', () => {
+    const server = new ExecClient({ image: 'nginx:1.27' });
+    const warning = '!Troupe: the real image has no nc, so this would fail on a real cluster\n';
+    expect(server.run('nc', '-z', 'localhost', '1')).toBe(`${warning}=1`);
+    expect(server.sh('nc -z localhost 1 2>/dev/null')).toBe(`${warning}=1`);
+    expect(server.sh('wget localhost')).toBe('!sh: wget: not found\n=127');
+  });
+
   test('reads the typed input to its end', () => {
     const outside = new ExecClient();
     outside.open(['cat'], { stdin: true });

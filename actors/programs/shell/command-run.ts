@@ -92,6 +92,8 @@ export interface ShellEnvironment {
   readonly hasProgram?: (name: string) => boolean;
   /** Returns whether the image is known to lack a program. */
   readonly lacksProgram?: (name: string) => boolean;
+  /** Returns whether such a program runs all the same, with a warning. */
+  readonly isLent?: (name: string) => boolean;
   /** Whether all variables of the image are known, so that any other is unset. */
   readonly knowsVariables?: boolean;
   /**

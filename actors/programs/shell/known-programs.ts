@@ -125,7 +125,7 @@ function runProgram(run: CommandRun, argv: readonly string[], isFirst: boolean):
   if (reply !== undefined) answer(run, reply);
   else if (tcpDevice.test(argv[0] ?? '')) connectDevice(run, argv[0] ?? '');
   else if (!isBuiltIn(argv[0] ?? '') && runExecutable(run, argv)) return;
-  else if (isFirst && isMissing(run, argv[0] ?? ''))
+  else if (isFirst && isMissing(run, argv[0] ?? '') && !borrow(run, argv[0] ?? ''))
     failWithMessage(run, `${shellName(run.proc)}: ${argv[0]}: not found`, 127);
   else if (program !== undefined) program(run, argv.slice(1));
   else if (argv[0]?.includes('/') && accessError(run, argv[0], 'x') === 'Permission denied')
@@ -159,6 +159,14 @@ function isMissing(run: CommandRun, name: string): boolean {
     environment.lacksProgram?.(name.includes('/') ? resolvePath(run, name) : name) === true &&
     readFile(run, packageLog) === undefined
   );
+}
+
+/** Returns whether a missing program runs all the same, and then says so where no redirection hides it. */
+function borrow({ environment, outcome }: CommandRun, name: string): boolean {
+  if (!environment.isLent?.(name)) return false;
+  const text = `Troupe: the real image has no ${name}, so this would fail on a real cluster\n`;
+  outcome.printed.push({ stream: 'stderr', text });
+  return true;
 }
 
 /** The file by which later commands know that packages were installed. */

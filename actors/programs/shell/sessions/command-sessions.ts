@@ -5,7 +5,7 @@
 
 import type { CallAddress } from '../../built-in-program.ts';
 import { containerUser } from '../../files/users.ts';
-import { isWhollyKnown, lacksProgram } from '../../image-tools.ts';
+import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
@@ -129,6 +129,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     sockets: () => socketsOf(process, session),
     replyOf: (argv) => findReply(program, argv),
     lacksProgram: (name) => lacksProgram(input, name, (path) => process.readFile(path) !== undefined),
+    isLent: (name) => session.place === 'exec' && isLent(input, name),
     knowsVariables: isWhollyKnown(input),
     mayServe: (name, isPiped) => mayServe(process, session, name, isPiped),
     executables: executablesOf(process, session),

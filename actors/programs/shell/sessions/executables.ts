@@ -3,6 +3,7 @@
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { textBefore } from '../../../../protocol/cut-text.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
+import { isLent } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import { isMissingCommand, notFoundError } from '../../start-errors.ts';
 import type { ImageExecutables } from '../command-run.ts';
@@ -42,7 +43,7 @@ export function findExecError(
     process.readFile(name) !== undefined ||
     findReply(programOf(config, workload), command) ||
     findExecutable(workload.executables ?? {}, name, config.env.PATH);
-  if (mayExist && !lacksCommand(process, command)) return undefined;
+  if (isLent(process.input, name) || (mayExist && !lacksCommand(process, command))) return undefined;
   return { exitCode: name.includes('/') ? 127 : 126, message: execErrorOf(process, name) };
 }
 

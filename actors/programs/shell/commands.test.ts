@@ -191,6 +191,7 @@ describe('a simulated command', () => {
     ['while pidof x; do sleep 1; done; echo a', 'exits', 'a\n', ['pidof']],
     ['set -e; pstree | grep x; echo a', 'exits', 'a\n', ['pstree', 'set -e after a command that failed']],
     ['list=(a b); echo a', 'exits', 'a\n', ['list=(a b)']],
+    ['expr ab : a 2>/dev/null', 'exits', '', ['expr :']],
   ])('names what it does not run of "%s"', (script, end, output, names) => {
     expect(sh(script)).toMatchObject({ end, output, notRun: names.map((what) => ({ what })) });
   });

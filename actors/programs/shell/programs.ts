@@ -164,6 +164,8 @@ export const shellPrograms: Readonly<Record<string, ShellProgram>> = {
   expr: (run, args) => {
     spend(run, args.join('').length / 8);
     const value = evaluateArithmetic(args.join(' '), new Map());
+    const onTexts = args.find((arg) => /^(:|=|match|length|substr|index)$/.test(arg));
+    if (onTexts !== undefined) noteNotRun(run, `expr ${onTexts}`, 'fails');
     if (Number.isNaN(value)) failWithMessage(run, 'expr: syntax error', 2);
     else writeOutput(run, `${value}\n`);
     if (value === 0) run.status = 1;

@@ -4,6 +4,7 @@ import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
 import type { ContainerPort } from '../objects.ts';
+import type { ImageFetch } from './registry.ts';
 
 /** The DNS settings of a pod, which the runtime writes into its `/etc/resolv.conf`. */
 export interface DnsSettings {
@@ -132,6 +133,8 @@ export interface ContainerConfig {
   /** The options of mounts, by mount path. A token's mount has none, unless it has a mode or an owner. */
   mounts?: Readonly<Record<string, Mount>>;
   security?: ContainerSecurity;
+  /** Its pod has a user namespace (`hostUsers: false`). */
+  hasOwnUsers?: boolean;
   workingDir?: string;
   /** Volumes that are images, by mount path. */
   imageVolumes?: Readonly<Record<string, ImageMount>>;
@@ -199,10 +202,13 @@ export type SandboxRemoved = Message<'sandbox.removed', { sandboxId: string }>;
 
 /** Asks whether an image is on the node (ImageStatus). Reply: `image.described` or `cri.refused`. */
 export type ImageDescribe = Message<'image.describe', { image: string }>;
-/** `imageId` is empty if the image is not on this node. */
-export type ImageDescribed = Message<'image.described', { image: string; imageId: string; sizeBytes: number }>;
+/** `imageId` is empty if the image is not on this node. A private image has the `credentials` that pulled it. */
+export type ImageDescribed = Message<
+  'image.described',
+  { image: string; imageId: string; sizeBytes: number; credentials?: string }
+>;
 /** Pulls an image from the registry (PullImage). Reply: `image.pulled` or `cri.refused`. */
-export type ImagePull = Message<'image.pull', { image: string }>;
+export type ImagePull = Message<'image.pull', ImageFetch['body']>;
 export type ImagePulled = Message<'image.pulled', { image: string; imageId: string; sizeBytes: number }>;
 
 /** Creates a container in a sandbox (CreateContainer). Reply: `container.created` or `cri.refused`. */

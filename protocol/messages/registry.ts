@@ -5,9 +5,9 @@ import type { Message } from '../message.ts';
 
 /**
  * Resolves a reference to a manifest (HEAD and GET of `/v2/<name>/manifests/<tag>`). Reply: `image.fetched` or
- * `image.unavailable`.
+ * `image.unavailable`. `credentials` has the digest of each `user:password` to try.
  */
-export type ImageFetch = Message<'image.fetch', { image: string }>;
+export type ImageFetch = Message<'image.fetch', { image: string; credentials?: readonly string[] }>;
 export type ImageFetched = Message<
   'image.fetched',
   {
@@ -21,6 +21,8 @@ export type ImageFetched = Message<
     transferMs: number;
     /** The program of the image. */
     workload: ContainerProgram;
+    /** Those that were accepted for a private image. */
+    credentials?: string;
   }
 >;
 /** A part of an image. */

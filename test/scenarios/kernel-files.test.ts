@@ -29,6 +29,16 @@ function resize(name: string, spec: object): void {
   cluster.advance(5000);
 }
 
+test('a pod with a user namespace has a range of ids of its own', () => {
+  const [shared, first, second] = [true, false, false].map((hostUsers, i) => {
+    start(`users-${i}`, ['sleep 1000'], {}, { hostUsers });
+    return run(`users-${i}`, 'cat /proc/self/uid_map');
+  });
+  expect(shared).toBe('         0          0 4294967295\n');
+  expect(first).toMatch(/^ {9}0 +[1-9]\d+ {6}65536\n$/);
+  expect(second).not.toBe(first);
+});
+
 describe('the cgroup of a container', () => {
   test('has its limits, and counts how often it is throttled', () => {
     start('busy', ['while :; do :; done'], { resources: { limits: { cpu: '250m', memory: '100M' } } });

@@ -5,7 +5,7 @@ import type { ObjectMeta, PodSpec } from '../../../../protocol/objects.ts';
 
 /** Returns the reason and the detail of a violation, or undefined if there is none. */
 type Check = (spec: PodSpec, metadata: Partial<ObjectMeta>) => readonly [reason: string, detail: string] | undefined;
-type Container = Pick<core.Container, 'name' | 'ports' | 'securityContext'>;
+type Container = core.Container;
 
 function containersOf({ initContainers = [], containers, ephemeralContainers = [] }: PodSpec): Container[] {
   return [...initContainers, ...containers, ...(ephemeralContainers as Container[])];
@@ -50,7 +50,7 @@ const harmlessCapabilities = new Set(
   ),
 );
 const appArmorPrefix = 'container.apparmor.security.beta.kubernetes.io/';
-const selinuxTypes = new Set(['', 'container_t', 'container_init_t', 'container_kvm_t']);
+const selinuxTypes = new Set(['', 'container_t', 'container_init_t', 'container_kvm_t', 'container_engine_t']);
 const safeSysctls = new Set([
   'kernel.shm_rmid_forced',
   'net.ipv4.ip_local_port_range',
@@ -61,7 +61,9 @@ const safeSysctls = new Set([
   'net.ipv4.tcp_keepalive_intvl',
   'net.ipv4.tcp_keepalive_probes',
   'net.ipv4.tcp_keepalive_time',
+  'net.ipv4.tcp_rmem',
   'net.ipv4.tcp_syncookies',
+  'net.ipv4.tcp_wmem',
 ]);
 
 const isProfile = (type: string) => type === 'RuntimeDefault' || type === 'Localhost';
@@ -124,6 +126,17 @@ const privileged: Check = (spec) => {
   const names = namesOf(spec, ({ securityContext }) => securityContext?.privileged === true);
   if (names.length === 0) return undefined;
   return ['privileged', `${nameAll('container', names)} must not set securityContext.privileged=true`];
+};
+
+const probeHosts: Check = (spec) => {
+  const { names, values } = badValues(spec, ({ livenessProbe, readinessProbe, startupProbe, lifecycle }) =>
+    [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap(
+      (handler) => handler?.httpGet?.host || handler?.tcpSocket?.host || [],
+    ),
+  );
+  if (names.length === 0) return undefined;
+  const [reason, verb] = ['probe or lifecycle host', names.length === 1 ? 'uses' : 'use'];
+  return [reason, `${nameAll('container', unique(names))} ${verb} ${nameAll(reason, values)}`];
 };
 
 const procMount: Check = (spec) => {
@@ -266,6 +279,7 @@ const baseline = [
   hostNamespaces,
   hostPaths,
   hostPorts,
+  probeHosts,
   privileged,
   procMount,
   selinux,
@@ -288,20 +302,34 @@ const restricted = [
 export type SecurityLevel = 'privileged' | 'baseline' | 'restricted';
 const checks: Readonly<Record<SecurityLevel, readonly Check[]>> = { privileged: [], baseline, restricted };
 
+/** A level, and its version: `latest`, or such as `v1.33`. */
+export interface Standard {
+  readonly level: SecurityLevel;
+  readonly version: string;
+}
+
 /** Returns all violations of a level as one line; empty if there are none. */
-export function violations(level: SecurityLevel, spec: PodSpec, metadata: Partial<ObjectMeta>): string {
-  return failedChecks(level, spec, metadata)
+export function violations(standard: Standard, spec: PodSpec, metadata: Partial<ObjectMeta>): string {
+  return failedChecks(standard, spec, metadata)
     .map(([reason, detail]) => (detail === '' ? reason : `${reason} (${detail})`))
     .join(', ');
 }
 
 /** Returns the violations without their details. */
-export function violationReasons(level: SecurityLevel, spec: PodSpec, metadata: Partial<ObjectMeta>): string {
-  return failedChecks(level, spec, metadata)
+export function violationReasons(standard: Standard, spec: PodSpec, metadata: Partial<ObjectMeta>): string {
+  return failedChecks(standard, spec, metadata)
     .map(([reason]) => reason)
     .join(', ');
 }
 
-function failedChecks(level: SecurityLevel, spec: PodSpec, metadata: Partial<ObjectMeta>) {
-  return checks[level].map((check) => check(spec, metadata)).filter((found) => found !== undefined);
+function failedChecks({ level, version }: Standard, spec: PodSpec, metadata: Partial<ObjectMeta>) {
+  const isSince = (minor: number) => version === 'latest' || Number(version.slice(3)) >= minor;
+  const omitted = isSince(34) ? [] : [probeHosts];
+  // Root in a user namespace is not root on the node.
+  if (spec.hostUsers === false && isSince(35))
+    omitted.push(...(level === 'baseline' ? [procMount] : [nonRoot, rootUser]));
+  return checks[level]
+    .filter((check) => !omitted.includes(check))
+    .map((check) => check(spec, metadata))
+    .filter((found) => found !== undefined);
 }

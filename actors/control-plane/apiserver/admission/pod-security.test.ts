@@ -56,6 +56,33 @@ describe('a namespace that enforces', () => {
     expect(world.expectSuccess('object.create', creation(podInSafe())).code).toBe(201);
   });
 
+  it.each([
+    ['latest', true],
+    ['v1.33', false],
+  ])('baseline:%s refuses a probe of another host: %s', (version, isRefused) => {
+    createNamespace({ enforce: 'baseline', 'enforce-version': version });
+    const containers = [{ name: 'main', image: 'nginx', livenessProbe: { tcpSocket: { host: 'db', port: 80 } } }];
+    const call = creation(podInSafe({ containers }));
+    if (!isRefused) expect(world.expectSuccess('object.create', call).code).toBe(201);
+    else
+      expect(world.expectRefusal('object.create', call).message).toContain(
+        'probe or lifecycle host (container "main" uses probe or lifecycle host "db")',
+      );
+  });
+
+  it.each([
+    ['restricted', 'latest', { runAsUser: 0, runAsNonRoot: false }, ''],
+    ['restricted', 'v1.34', { runAsUser: 0 }, 'runAsUser=0'],
+    ['restricted', 'latest', { procMount: 'Unmasked' }, 'procMount'],
+    ['baseline', 'latest', { procMount: 'Unmasked' }, ''],
+  ])('%s:%s judges %j in a user namespace', (enforce, version, context, reason) => {
+    createNamespace({ enforce, 'enforce-version': version });
+    const containers = [{ name: 'main', image: 'nginx', securityContext: { ...strict, ...context } }];
+    const call = creation(podInSafe({ containers, hostUsers: false }));
+    if (reason === '') expect(world.expectSuccess('object.create', call).code).toBe(201);
+    else expect(world.expectRefusal('object.create', call).message).toContain(reason);
+  });
+
   it('warns about a controller whose pods it would refuse, when it is created and when it is changed', () => {
     createNamespace({ enforce: 'baseline' });
     const template = (hostPID: boolean) => ({

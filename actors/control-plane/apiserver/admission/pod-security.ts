@@ -1,7 +1,4 @@
-/**
- * Pod Security admission: the labels of a namespace set the level for its pods (PodSecurity). Each version of a level
- * is checked as the latest.
- */
+/** Pod Security admission: the labels of a namespace set the level for its pods (PodSecurity). */
 
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { type FieldError, invalid } from '../../../../protocol/kubernetes/field-errors.ts';
@@ -15,7 +12,7 @@ import type {
   Status,
 } from '../../../../protocol/objects.ts';
 import { nameForRefusal } from './naming.ts';
-import { type SecurityLevel, violationReasons, violations } from './pod-security-checks.ts';
+import { type SecurityLevel, type Standard, violationReasons, violations } from './pod-security-checks.ts';
 
 const prefix = 'pod-security.kubernetes.io/';
 
@@ -54,14 +51,14 @@ export function evaluatePod(object: KubernetesObject, namespace: KubernetesObjec
   const { spec, metadata } = subject;
   const enforced = enforcedPolicy(labels);
   if (object.kind === 'Pod') {
-    const problems = violations(enforced.level, spec, metadata);
+    const problems = violations(enforced, spec, metadata);
     if (problems !== '') {
       const detail = `violates PodSecurity "${enforced.level}:${enforced.version}": ${problems}`;
       return { refusal: failure.forbidden('pods', nameForRefusal(object), detail), warnings: [] };
     }
   }
   const warned = warningPolicy(labels);
-  const problems = violations(warned.level, spec, metadata);
+  const problems = violations(warned, spec, metadata);
   if (problems === '') return noProblem;
   return { warnings: [`would violate PodSecurity "${warned.level}:${warned.version}": ${problems}`] };
 }
@@ -71,15 +68,10 @@ function hasPolicy(labels: Readonly<Record<string, string>>): boolean {
   return false;
 }
 
-interface Policy {
-  readonly level: SecurityLevel;
-  readonly version: string;
-}
-
 type Labels = Readonly<Record<string, string>>;
 
 /** Returns the enforced level. An unknown level counts as the strictest one. */
-function enforcedPolicy(labels: Labels): Policy {
+function enforcedPolicy(labels: Labels): Standard {
   const level = labels[`${prefix}enforce`] ?? 'privileged';
   const version = labels[`${prefix}enforce-version`] ?? 'latest';
   return { level: isLevel(level) ? level : 'restricted', version };
@@ -89,7 +81,7 @@ function enforcedPolicy(labels: Labels): Policy {
  * Returns the level for warnings. By default it is the enforced one, so that controllers get a warning before their
  * pods are refused.
  */
-function warningPolicy(labels: Labels): Policy {
+function warningPolicy(labels: Labels): Standard {
   const level = labels[`${prefix}warn`];
   const version = labels[`${prefix}warn-version`];
   if (level !== undefined) return { level: isLevel(level) ? level : 'privileged', version: version ?? 'latest' };
@@ -141,10 +133,11 @@ function labelErrors(labels: Labels): FieldError[] {
 }
 
 /** Returns a warning for each set of violations, with the first pod's name and the number of other pods. */
-function podWarnings(namespace: string, { level, version }: Policy, pods: readonly Pod[]): string[] {
+function podWarnings(namespace: string, standard: Standard, pods: readonly Pod[]): string[] {
+  const { level, version } = standard;
   const namesByReason = new Map<string, string[]>();
   for (const { spec, metadata } of pods) {
-    const reasons = violationReasons(level, spec, metadata);
+    const reasons = violationReasons(standard, spec, metadata);
     if (reasons !== '') namesByReason.set(reasons, [...(namesByReason.get(reasons) ?? []), metadata.name]);
   }
   if (namesByReason.size === 0) return [];

@@ -1,6 +1,7 @@
 /** The files of `/proc` and `/sys/fs/cgroup` (cgroup v2) that probes and scripts read. Each is made when it is read. */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import { digestOf } from '../../../../protocol/image-reference.ts';
 import { cpuMaxText, memoryMaxText } from '../../../../protocol/kubernetes/cpu-shares.ts';
 import { sysctlPath } from '../../../../protocol/kubernetes/sysctl-name.ts';
 import type { NodeSize } from '../../../../protocol/messages/container.ts';
@@ -68,6 +69,13 @@ function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
+/** A pod with a user namespace has 65,536 ids of its node. Here the range follows from the address of its sandbox. */
+function describeIdMap({ input }: Source): string {
+  const block = 1 + (Number.parseInt(digestOf(input.pause).slice(-4), 16) % 65_534);
+  const range = input.config.hasOwnUsers ? [0, block * 65_536, 65_536] : [0, 0, 2 ** 32 - 1];
+  return range.map((id) => `${id}`.padStart(10)).join(' ');
+}
+
 /** The files of the first process (man 5 proc_pid). */
 const processFiles: Readonly<Record<string, KernelFile>> = {
   cgroup: '0::/',
@@ -77,8 +85,10 @@ const processFiles: Readonly<Record<string, KernelFile>> = {
     Object.entries({ HOSTNAME: input.hostname, ...input.config.env })
       .map(([name, value]) => `${name}=${value}\0`)
       .join(''),
+  gid_map: describeIdMap,
   oom_score_adj: ({ input }) => input.config.oomScoreAdj ?? 0,
   status: describeStatus,
+  uid_map: describeIdMap,
 };
 
 /** The capabilities of Linux, in the order of their bits. */

@@ -45,6 +45,7 @@ export function containerConfig(
   if (mounts.options !== undefined) config.mounts = mounts.options;
   const security = securityOf(pod, container);
   if (security !== undefined) config.security = security;
+  if (pod.hostUsers === false) config.hasOwnUsers = true;
   if (container.workingDir) config.workingDir = `/${cleanPath(container.workingDir)}`;
   if (!isEmpty(mounts.images)) config.imageVolumes = mounts.images;
   return config;

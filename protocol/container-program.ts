@@ -290,5 +290,7 @@ export interface RegistryImage {
   base?: string;
   /** The reason why pulls of these images fail. By default they succeed. */
   failure?: 'not-found' | 'unauthorized' | 'unavailable';
+  /** Makes these images private: a pod needs a pull secret with this `user:password`. */
+  credentials?: string;
   workload?: ContainerProgram;
 }

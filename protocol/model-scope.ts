@@ -82,6 +82,8 @@ export interface InventoryContainer {
   readonly program: ContainerProgram;
   /** Who has described the program; `nobody` where it is guessed. */
   readonly describedBy: 'user' | 'catalogue' | 'nobody';
+  /** Whether its image needs a pull secret. */
+  readonly isPrivate?: boolean;
   /** Whether it is expected to end: an init container, or a container of a Job. */
   readonly isTask: boolean;
 }

@@ -36,6 +36,7 @@ const podSpec = {
   containers: container,
   initContainers: container,
   ephemeralContainers: container,
+  imagePullSecrets: true,
   hostUsers: only(true),
   securityContext: { ...securityContext, ...allOf('fsGroup supplementalGroups supplementalGroupsPolicy sysctls') },
   volumes: {
@@ -62,7 +63,9 @@ export const nodeScope: DeclareScope = ({ containers }) => ({
     pods: { fields: { spec: podSpec }, annotations: [programAnnotation, 'kubernetes.io/config.*'] },
     services: { fields: { spec: serviceSpec }, annotations: ['troupe/forwarded-selector'] },
   },
-  omissions: containers.flatMap((one) => [...findSecurityGuess(one), ...findMemoryVolumes(one), ...findMusl(one)]),
+  omissions: containers.flatMap((one) =>
+    [findSecurityGuess, findUncheckedLogin, findMemoryVolumes, findMusl].flatMap((find) => find(one)),
+  ),
 });
 
 /** Finds what is assumed about a container's security context. */
@@ -81,6 +84,13 @@ function findSecurityGuess({ owner, pod, container, program, describedBy }: Inve
     text = `${name} has runAsNonRoot, and its image is assumed to have a numeric user other than root`;
   else if (isRestricted && !isPlayed) text = `${name} is assumed to need no access that its securityContext denies`;
   return text === undefined ? [] : [{ name: 'fields', subject: 'securityContext', owner, text }];
+}
+
+/** Finds pull secrets that cannot be wrong, because the image is not described as private. */
+function findUncheckedLogin({ owner, pod, container, isPrivate }: InventoryContainer): Omission[] {
+  if (isPrivate || !pod.spec.imagePullSecrets?.length) return [];
+  const text = `the imagePullSecrets of ${owner} are assumed to work for ${container.image}, which is not described with credentials`;
+  return [{ name: 'fields', subject: 'imagePullSecrets', owner, text }];
 }
 
 /** Finds volumes in memory that a program fills beside other containers. Alone, it has the limit of its pod. */

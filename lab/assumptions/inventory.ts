@@ -1,7 +1,7 @@
 /** What users have put into a cluster: their objects, the templates in them, and the programs of their containers. */
 
 import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
-import { findEntry, findImage } from '../../actors/outside/registry/catalogue.ts';
+import { findCredentials, findDescription, findEntry, findImage } from '../../actors/outside/registry/catalogue.ts';
 import { wellKnownImages } from '../../actors/programs/catalogue.ts';
 import { describingRepository } from '../../actors/programs/mirrors.ts';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
@@ -100,14 +100,17 @@ export class Inventory implements ClusterInventory {
   }
 
   #programOf(image: string): ImageProgram {
-    return getOrCreate(this.#programs, image, () => findProgram(this.images, image));
+    return getOrCreate(this.#programs, image, () => ({
+      ...findProgram(this.images, image),
+      ...(findCredentials(this.images, image) && { isPrivate: true }),
+    }));
   }
 }
 
-type ImageProgram = Pick<InventoryContainer, 'program' | 'describedBy'>;
+type ImageProgram = Pick<InventoryContainer, 'program' | 'describedBy' | 'isPrivate'>;
 
 function findProgram(images: readonly RegistryImage[], image: string): ImageProgram {
-  const described = findEntry(images, image);
+  const described = findDescription(images, image);
   const entry = described ?? findEntry(wellKnownImages, describingRepository(image));
   const user = findImage(images, image).workload?.user;
   const program: ContainerProgram = { ...entry?.workload, ...(user !== undefined && { user }) };

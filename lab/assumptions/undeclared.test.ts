@@ -196,6 +196,14 @@ test.each([
   expect(assumptions.find(({ name }) => name === 'fields')?.text).toEqual(text && expect.stringContaining(text));
 });
 
+test('pull secrets are named unless the image is described as private', () => {
+  const manifests = [deployment('web', {}, { imagePullSecrets: [{ name: 'login' }] })];
+  expect(itemsOf(play(manifests))).toEqual(['fields:imagePullSecrets']);
+  const outcome = play(manifests, { cluster: { images: [{ image: 'example.com/*', credentials: 'ci:secret' }] } });
+  expect(itemsOf(outcome)).toEqual([]);
+  expect(outcome.assumptions.map(({ name }) => name)).toContain('unknown-images');
+});
+
 test('what a step adds is named, also if a later one removes it', () => {
   const patch = (value: string | null) => ({
     'service/web': { metadata: { annotations: { 'example.com/mode': value } } },

@@ -152,7 +152,7 @@ function startPulls(self: KubeletSelf): void {
     // A pull may take long. The request is repeated, so that a lost reply does not block all other pulls.
     const note: PullNote = { about: 'pull', pull: next.number };
     const options = { deadlineMs: 3_600_000, retries: 60, retryMs: 60_000, note };
-    next.call = self.request<ImagePull>(workerContextOf(self).runtime, 'image.pull', { image: next.image }, options);
+    next.call = self.request<ImagePull>(workerContextOf(self).runtime, 'image.pull', next.question.body, options);
   }
 }
 

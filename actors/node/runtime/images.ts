@@ -1,8 +1,8 @@
-/** The images of a node and their pulls. An image is never pulled twice at once, and only the layers that are missing. */
+/** The images of a node and their pulls. Requests for one image share a pull, which fetches only the layers that are missing. */
 
 import { canonicalReference } from '../../../protocol/image-reference.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { Message, WithNote } from '../../../protocol/message.ts';
+import type { WithNote } from '../../../protocol/message.ts';
 import type {
   CriRefused,
   ImageDescribe,
@@ -44,16 +44,24 @@ export function imageOf({ state }: RuntimeSelf, image: string): LocalImage | und
 /** Replies with an image's id and size. Both are empty if the image is not on this node. */
 export function describeImage(self: RuntimeSelf, event: ImageDescribe): void {
   const { image } = event.body;
-  const { imageId, sizeBytes } = imageOf(self, image) ?? { imageId: '', sizeBytes: 0 };
-  self.reply<ImageDescribed>(event, 'image.described', { image, imageId, sizeBytes });
+  const { imageId = '', sizeBytes = 0, credentials } = imageOf(self, image) ?? {};
+  self.reply<ImageDescribed>(event, 'image.described', {
+    image,
+    imageId,
+    sizeBytes,
+    ...(credentials && { credentials }),
+  });
 }
 
 /** Requests a pull. The requester, a message or the id of a sandbox, gets the result. */
-export function requestPull(self: RuntimeSelf, image: string, requester: Message | string): void {
+export function requestPull(self: RuntimeSelf, image: string, requester: ImagePull | string): void {
   const { pulls } = self.state;
-  const key = canonicalReference(image);
+  const credentials = typeof requester === 'string' ? undefined : requester.body.credentials;
+  // Only those with the same credentials share a pull.
+  const key = canonicalReference(image) + (credentials ?? '');
   const pull = getOrCreate(pulls, key, () => ({
     image,
+    ...(credentials && { credentials }),
     phase: 'queued' as const,
     askers: [],
     sandboxes: [],
@@ -82,7 +90,8 @@ function startPulls(self: RuntimeSelf): void {
     const dialMs = input.config['dial-timeout'];
     // TCP repeats what is lost, so the request is repeated too.
     const options = { deadlineMs: dialMs, retries: 3, retryMs: dialMs / 4, note: { pull: key } };
-    self.request<ImageFetch>(input.registry, 'image.fetch', { image: pull.image }, options);
+    const { image, credentials } = pull;
+    self.request<ImageFetch>(input.registry, 'image.fetch', { image, ...(credentials && { credentials }) }, options);
   }
 }
 
@@ -91,14 +100,13 @@ export function handleManifest(
   self: RuntimeSelf,
   event: WithNote<ImageFetched, NoteWith<'pull'>>,
 ): FinishedPull | undefined {
-  const { state } = self;
   const key = event.note.pull;
-  const pull = state.pulls.get(key);
+  const pull = self.state.pulls.get(key);
   if (pull === undefined) return undefined;
-  const { digest, sizeBytes, workload, layers = [{ digest, sizeBytes }] } = event.body;
-  pull.found = { image: pull.image, imageId: digest, sizeBytes, layers, workload };
-  const held = state.images.get(key);
-  if (held?.imageId === digest) return finishPull(self, key, pull, storeImage(self, key, pull.found));
+  const { digest, sizeBytes, workload, credentials, layers = [{ digest, sizeBytes }] } = event.body;
+  pull.found = { image: pull.image, imageId: digest, sizeBytes, layers, workload, ...(credentials && { credentials }) };
+  const held = imageOf(self, pull.image);
+  if (held?.imageId === digest) return finishPull(self, key, pull, storeImage(self, pull.found));
   pull.phase = 'transferring';
   const bytes = missingBytes(self, layers);
   const share = sizeBytes > 0 ? bytes / sizeBytes : 0;
@@ -142,13 +150,14 @@ export function handleLayers(
     const isTooLarge =
       hasKnownDisk(self) && missingBytes(self, layersOf(pull.found)) > usageOf(self, 'imagefs').available;
     if (isTooLarge) return finishPull(self, key, pull, { message: pullMessage(pull.image, 'full-disk') });
-    return finishPull(self, key, pull, storeImage(self, key, pull.found));
+    return finishPull(self, key, pull, storeImage(self, pull.found));
   }
   fetchLayers(self, key, { image: pull.image, bytes: leftBytes, isContinued: true }, reportMs);
   return undefined;
 }
 
-function storeImage(self: RuntimeSelf, key: string, image: LocalImage): LocalImage {
+function storeImage(self: RuntimeSelf, image: LocalImage): LocalImage {
+  const key = canonicalReference(image.image);
   self.state.images.set(key, image);
   self.disk.replace(imagePrefix + key, [image]);
   self.disk.sync();

@@ -111,11 +111,14 @@ export interface LocalImage {
   /** Its layers, the newest first. */
   readonly layers?: readonly ImageLayer[];
   readonly workload: ContainerProgram;
+  /** Those that pulled it, if it is private. */
+  readonly credentials?: string;
 }
 
 /** A pull that is queued or under way. */
 export interface PendingPull {
   image: string;
+  credentials?: readonly string[];
   phase: 'queued' | 'resolving' | 'transferring';
   /** Requests that wait for the image, and the ids of sandboxes that need it. */
   askers: Message[];

@@ -21,7 +21,7 @@ import {
   removeDeadline,
   setDeadline,
 } from '../../client-go/deadline-heap.ts';
-import { findImage, layersOf } from './catalogue.ts';
+import { findCredentials, findImage, layersOf } from './catalogue.ts';
 import {
   beginDownload,
   completeDownloads,
@@ -191,8 +191,9 @@ function countPull(self: RegistrySelf, { from, body }: LayersFetch): boolean {
 function replyManifest(self: RegistrySelf, request: ImageFetch): void {
   const { image } = request.body;
   const { failure, workload } = imageOf(self, image);
-  if (failure !== undefined) {
-    replyUnavailable(self, request, failure);
+  const credentials = findCredentials(self.state.input.images, image);
+  if (failure !== undefined || (credentials && !request.body.credentials?.includes(credentials))) {
+    replyUnavailable(self, request, failure ?? 'unauthorized');
     return;
   }
   const sizeBytes = sizeOf(self, image);
@@ -208,6 +209,7 @@ function replyManifest(self: RegistrySelf, request: ImageFetch): void {
     ),
     transferMs: perNode > 0 ? (sizeBytes / perNode) * 1000 : 0,
     workload: describeProgram(workload),
+    ...(credentials && { credentials }),
   });
 }
 

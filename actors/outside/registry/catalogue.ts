@@ -32,9 +32,26 @@ export function findImage(images: readonly RegistryImage[], image: string): Regi
   // Bitnami's builds behave like the originals, but do not run as root.
   const isRebuilt = known !== undefined && /(^|\/)bitnami\w*\//.test(image);
   return (
-    findEntry(images, image) ??
+    findDescription(images, image) ??
     (isRebuilt ? { ...known, workload: { ...known.workload, user: '1001' } } : known) ?? { image }
   );
+}
+
+/** Returns the entry that describes an image. One that has only `credentials` describes nothing. */
+export function findDescription(images: readonly RegistryImage[], image: string): RegistryImage | undefined {
+  return findEntry(
+    images.filter(({ image, about, credentials, ...rest }) => !credentials || Object.keys(rest).length > 0),
+    image,
+  );
+}
+
+/** Returns the digest of the credentials that an image needs. They may be set for its whole registry. */
+export function findCredentials(images: readonly RegistryImage[], image: string): string | undefined {
+  const found = findEntry(
+    images.filter(({ credentials }) => credentials),
+    image,
+  )?.credentials;
+  return found && digestOf(found);
 }
 
 /** Returns the most exact entry: a full reference, then a repository, then a pattern. Among equals the first wins. */

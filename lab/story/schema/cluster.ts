@@ -109,6 +109,7 @@ const image = objectSchema(
       description: 'Why it cannot be pulled.',
       enum: ['not-found', 'unauthorized', 'unavailable'],
     },
+    credentials: textSchema('Makes it private: a pod needs a pull secret with this `user:password`.', 'ci:secret'),
     workload,
   },
   ['image'],

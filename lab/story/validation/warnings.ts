@@ -1,7 +1,7 @@
 /** Finds names in a story that stand for nothing, so that the run would measure something else than was meant. */
 
 import { fullNameOf, outsideAddress } from '../../../actors/network/resolver/outside-names.ts';
-import { findImage } from '../../../actors/outside/registry/catalogue.ts';
+import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
 import type { Mistake } from '../../../deploy/input-error.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
@@ -48,7 +48,7 @@ function imageWarnings(source: YamlSource, story: Story, used: readonly string[]
     // The run names the unused images of a file among its assumptions.
     if (typeof entry === 'string') return [];
     // Another version of an image that is used may be meant for a change of the story.
-    if (names.has(withoutVersion(entry.image)) || used.some((image) => findImage([entry], image) === entry)) return [];
+    if (names.has(withoutVersion(entry.image)) || used.some((image) => findEntry([entry], image) === entry)) return [];
     return [
       source.mistake(
         ['cluster', 'images', i, 'image'],

@@ -10,6 +10,7 @@ import { restoreFiles, updateVolumes } from './mounted-files.ts';
 import * as ticks from './probe-ticks.ts';
 import { type ProbeKind, probeOf, probeTimes } from './probes.ts';
 import * as run from './probes-and-hooks.ts';
+import { pullSecretsOf } from './pull-secrets.ts';
 import * as resources from './resources.ts';
 import {
   handleContainerChange,
@@ -55,6 +56,8 @@ export const containerWorker = defineActor({
       beginAttempt: start.beginAttempt,
       requestImageStatus: image.requestImageStatus,
       decideImageAction: image.decideImageAction,
+      readPullSecrets: image.readPullSecrets,
+      handlePullSecret: image.handlePullSecret,
       pullImage: image.pullImage,
       handleImagePulled: image.handleImagePulled,
       handlePullFailure: image.handlePullFailure,
@@ -99,6 +102,7 @@ export const containerWorker = defineActor({
       isStartError: (_, { body }: { body: { code: string } }) => body.code === 'StartError',
       hasExited: ({ state }) => state.latest?.state !== 'running',
       needsImage: ({ state }) => state.images.length > 0,
+      hasPullSecrets: ({ state }) => pullSecretsOf(state.pod).length > 0,
       isHalted: ({ state }) => state.latest?.state === 'exited' && state.kill?.isHalt === true,
       isNotFound: (_self, event) => event.body.code === 'NotFound',
       isDown: ({ state }) => state.latest?.state === 'exited',

@@ -1,13 +1,20 @@
 /** The worker's steps to get its container's image: check, pull, and back-off after a failure. */
 
 import { formatDuration } from '../../../../protocol/flags.ts';
+import type { WithNote } from '../../../../protocol/message.ts';
+import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { CriRefused, ImageDescribe, ImageDescribed } from '../../../../protocol/messages/cri.ts';
-import type { ImageObtain, ImageObtained } from '../../../../protocol/messages/pod-worker.ts';
+import type { EventOccurred, ImageObtain, ImageObtained } from '../../../../protocol/messages/pod-worker.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
+import type { Secret } from '../../../../protocol/objects.ts';
+import { getObject, isNotFound } from '../../../client-go/api-calls.ts';
+import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { backOffLeftMs, nextBackOff } from './backoff.ts';
 import { imageNameError } from './image-name.ts';
 import { imageActionOf, withDefaultTag } from './pull-policy.ts';
+import { credentialsFor, pullSecretsOf } from './pull-secrets.ts';
 import {
+  type ContainerWorkerNote,
   type ContainerWorkerSelf,
   type ContainerWorkerState,
   recordContainerEvent,
@@ -53,12 +60,55 @@ export function requestImageStatus(self: ContainerWorkerSelf): void {
   self.raise({ type: 'start.failed' });
 }
 
-/** Decides whether to pull the image. */
-export function decideImageAction(self: ContainerWorkerSelf, event: ImageDescribed): void {
+/** Requests the pod's pull secrets. The kubelet waits a second for its cache of Secrets. */
+export function readPullSecrets(self: ContainerWorkerSelf, { body }: ImageDescribed): void {
+  const { state } = self;
+  const namespace = state.pod.metadata.namespace ?? 'default';
+  state.open = new Set(pullSecretsOf(state.pod));
+  for (const name of state.open) {
+    const options = { deadlineMs: 1000, note: { pullSecret: name, body } };
+    getObject(self, state.input.place.apiserver, { namespace, resource: 'secrets', name }, options);
+  }
+}
+
+/** Stores a pull secret, and goes on after the last one. One that cannot be read now stays as it was last seen. */
+export function handlePullSecret(
+  self: ContainerWorkerSelf,
+  event: WithNote<RequestSucceeded | RequestRefused | RequestExpired, ContainerWorkerNote | undefined>,
+): void {
+  const { state } = self;
+  const { note } = event;
+  if (typeof note !== 'object' || !('pullSecret' in note) || !state.open.delete(note.pullSecret)) return;
+  state.pullSecrets ??= new Map();
+  if (event.type === 'request.succeeded') state.pullSecrets.set(note.pullSecret, event.body.object as Secret);
+  else if (isNotFound(event)) state.pullSecrets.delete(note.pullSecret);
+  if (state.open.size > 0) return;
+  const missing = pullSecretsOf(state.pod).filter((name) => !state.pullSecrets?.has(name));
+  if (missing.length > 0) {
+    const message = `Unable to retrieve some image pull secrets (${missing.join(', ')}); attempting to pull the image may not succeed.`;
+    const body = {
+      regarding: referenceTo(state.pod),
+      type: 'Warning',
+      reason: 'FailedToRetrieveImagePullSecret',
+      message,
+    } as const;
+    self.send<EventOccurred>(state.input.place.kubelet, 'event.occurred', body);
+  }
+  decideImageAction(self, note);
+}
+
+function credentialsOf(state: ContainerWorkerState): string[] | undefined {
+  return state.pullSecrets && credentialsFor(currentImage(state).image, state.pullSecrets.values());
+}
+
+/** Decides whether to pull the image. A private one on the node serves only pods with the credentials that pulled it. */
+export function decideImageAction(self: ContainerWorkerSelf, event: Pick<ImageDescribed, 'body'>): void {
   const { state } = self;
   const { image, imagePullPolicy } = currentImage(state);
   if (image === specOf(state).image) state.imageId = event.body.imageId;
-  switch (imageActionOf(image, imagePullPolicy, event.body.imageId !== '')) {
+  const { imageId, credentials } = event.body;
+  const mayUse = credentials === undefined || credentialsOf(state)?.includes(credentials) === true;
+  switch (imageActionOf(image, imagePullPolicy, imageId !== '' && mayUse)) {
     case 'present':
       recordContainerEvent(
         self,
@@ -88,7 +138,9 @@ export function pullImage(self: ContainerWorkerSelf): void {
   state.pullingSince = self.monotonic();
   // There is no real limit, since the kubelet is in the same process and always answers.
   const options = { deadlineMs: 86_400_000 };
-  self.request<ImageObtain>(state.input.place.kubelet, 'image.obtain', { image: withDefaultTag(image) }, options);
+  const credentials = credentialsOf(state);
+  const body = { image: withDefaultTag(image), ...(credentials && { credentials }) };
+  self.request<ImageObtain>(state.input.place.kubelet, 'image.obtain', body, options);
 }
 
 /** Records the image that was pulled. */

@@ -5,6 +5,8 @@ import type { StartFailure } from './start.ts';
 const startFailure = (reason: StartFailure) =>
   ({ actions: { type: 'handleStartFailure', params: { reason } } }) as const;
 const report = (stage: 'starting' | 'blocked') => ({ type: 'reportToPod', params: { stage } }) as const;
+const decided = { 'image.ready': 'imaged', 'image.missing': 'pulling' } as const;
+const secretRead = { actions: 'handlePullSecret' } as const;
 
 /**
  * The steps from the image to the process:
@@ -22,12 +24,18 @@ export const startingState = {
     inspecting: {
       entry: 'requestImageStatus',
       on: {
-        'image.described': { actions: 'decideImageAction' },
-        'image.ready': 'imaged',
-        'image.missing': 'pulling',
+        'image.described': [
+          { guard: 'hasPullSecrets', actions: 'readPullSecrets', target: 'authenticating' },
+          { actions: 'decideImageAction' },
+        ],
+        ...decided,
         'cri.refused': startFailure('ImageInspectError'),
         'request.expired': startFailure('ImageInspectError'),
       },
+    },
+    /** The pod's pull secrets are read before the decision. */
+    authenticating: {
+      on: { 'request.succeeded': secretRead, 'request.refused': secretRead, 'request.expired': secretRead, ...decided },
     },
     pulling: {
       entry: 'pullImage',

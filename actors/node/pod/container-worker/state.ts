@@ -2,7 +2,7 @@
 
 import type { Self } from '../../../../protocol/actor.ts';
 import type { VolumeContents } from '../../../../protocol/messages/container.ts';
-import type { RuntimeContainerStatus } from '../../../../protocol/messages/cri.ts';
+import type { ImageDescribed, RuntimeContainerStatus } from '../../../../protocol/messages/cri.ts';
 import type {
   ContainerBegin,
   ContainerStage,
@@ -10,7 +10,7 @@ import type {
   EventOccurred,
   VolumeContent,
 } from '../../../../protocol/messages/pod-worker.ts';
-import type { Container, ContainerStatus, KubernetesObject, Pod } from '../../../../protocol/objects.ts';
+import type { Container, ContainerStatus, KubernetesObject, Pod, Secret } from '../../../../protocol/objects.ts';
 import { referenceTo } from '../../../client-go/event-recorder.ts';
 import type { WaitingReason } from '../status/container-status.ts';
 import type { SourceRef } from '../volumes/sources.ts';
@@ -67,6 +67,8 @@ export interface ContainerWorkerState {
   images: readonly WantedImage[];
   imageId: string;
   pullingSince: number;
+  /** The pod's pull secrets that exist, by name. */
+  pullSecrets?: Map<string, Secret>;
   /** The sources of the environment: open requests, objects read, and the Services' variables. Then the result. */
   open: Set<string>;
   sources: Map<string, KubernetesObject | null>;
@@ -103,8 +105,13 @@ export interface ContainerWorkerState {
 /** kubelet's --runtime-request-timeout of 2 min. Within it requests are repeated, in case a message was lost. */
 export const runtimeCall = { deadlineMs: 120_000, retries: 11, retryMs: 10_000 };
 
-/** What a request is about: the files of the volumes, a ConfigMap or Secret, a probe or hook, or new resources. */
-export type ContainerWorkerNote = 'files' | { source: SourceRef } | { flow: string } | { about: 'resources' };
+/** What a request is about: the files of the volumes, a ConfigMap or Secret, a probe or hook, new resources, or a pull secret. */
+export type ContainerWorkerNote =
+  | 'files'
+  | { source: SourceRef }
+  | { flow: string }
+  | { about: 'resources' }
+  | { pullSecret: string; body: ImageDescribed['body'] };
 
 /** The worker's access to the engine. */
 export type ContainerWorkerSelf = Self<ContainerWorkerState, ContainerWorkerNote>;

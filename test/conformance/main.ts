@@ -18,7 +18,7 @@ It needs Linux with unshare and ip, kubectl, and Go 1.26 or newer. The first bui
   PATTERN          Only specs whose names match one of these regular expressions.
   --others         Runs the other specs of sig-node, sig-cli, sig-auth and sig-apps instead.
   --jobs N         Specs at a time, each on a cluster of its own. The default is 12; each needs 0.6 GB.
-  --limit SECONDS  When a spec is interrupted. The default is 180. Specs that wait by design get 720 more.
+  --limit SECONDS  When a spec is interrupted. The default is 180. Specs that wait by design get 12 to 35 minutes more.
   --output FOLDER  Gets the results and the logs, in a new folder. The default is the temporary folder.
   --e2e FILE       A program that was built from test/upstream/go/e2e.`;
 
@@ -36,10 +36,15 @@ const { values, positionals } = parseArgs({
   },
 });
 
-/** These need a feature, a cloud or a machine that a default cluster lacks, or are known upstream to fail by chance. */
-const outOfReach = String.raw`\[(Feature:|Disruptive\]|Flaky\]|Alpha\]|Conformance\])`;
+/** Specs are labelled with these features, although a default cluster has them. */
+const defaultFeatures =
+  /^Feature:(ContainerRestartRules|EnvFiles|Example|HostAccess|InPlacePodVerticalScaling|NodeAuthorizer|PodLevelResources|SupplementalGroupsPolicy|UserNamespacesSupport)$/;
 const waitsByDesign =
-  /\[Slow\]|CronJob|\*?not\*? be restarted|monotonically|never be ready|NoExecuteTaintManager|same hostPort|resourcequota status|500 podspec updates/;
+  /\[Slow\]|CronJob|\*?not\*? be restarted|monotonically|never be ready|NoExecuteTaintManager|same hostPort|resourcequota status|500 podspec updates|only pod-level|pod-level memory limit|creates slices/;
+/** This one waits for several back-offs of five minutes. */
+const waitsLongest = /cap back-off/;
+
+const quote = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 function fail(text: string): never {
   console.error(text);
@@ -72,6 +77,9 @@ function runIsolated(): number {
 /** Returns the names of the specs that are asked for, and Ginkgo's flags for them. */
 function chooseSpecs(e2e: string): { names: string[]; choice: string[] } {
   const listed = execFileSync(e2e, ['--list-tests'], { encoding: 'utf8', maxBuffer: 1e8, stdio: 'pipe' });
+  // These need a feature, a cloud or a machine that a default cluster lacks, or are known upstream to fail by chance.
+  const features = [...new Set(listed.match(/(?<=\[)Feature:[^\]]+/g))].filter((one) => !defaultFeatures.test(one));
+  const outOfReach = String.raw`\[(${[...features.map(quote), 'Disruptive|Flaky|Alpha|Conformance'].join('|')})\]`;
   const group = values.others ? String.raw`\[sig-(node|cli|auth|apps)\]` : String.raw`\[Conformance\]`;
   const names = [...new Set(listed.match(/(?<=\.go:\d+: ).*/g))].filter(
     (name) =>
@@ -79,7 +87,7 @@ function chooseSpecs(e2e: string): { names: string[]; choice: string[] } {
       !(values.others && new RegExp(outOfReach).test(name)) &&
       (positionals.length === 0 || positionals.some((pattern) => new RegExp(pattern).test(name))),
   );
-  const exact = names.map((name) => `--ginkgo.focus=${name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`);
+  const exact = names.map((name) => `--ginkgo.focus=${quote(name)}$`);
   const whole = [`--ginkgo.focus=${group}`, ...(values.others ? [`--ginkgo.skip=${outOfReach}`] : [])];
   return { names, choice: positionals.length === 0 ? whole : exact };
 }
@@ -91,7 +99,8 @@ async function runSuite(e2e: string, troupe: string): Promise<number> {
   mkdirSync(values.output, { recursive: true });
   const folder = mkdtempSync(join(resolve(values.output), 'conformance-'));
   for (const name of ['claims', 'failed']) mkdirSync(join(folder, name));
-  const limitOf = (spec: string) => Number(values.limit) + (waitsByDesign.test(spec) ? 720 : 0);
+  const limitOf = (spec: string) =>
+    Number(values.limit) + (waitsLongest.test(spec) ? 2100 : waitsByDesign.test(spec) ? 720 : 0);
   const suite: Suite = { e2e, troupe, choice, folder, limitOf };
   console.log(`${names.length} specs; results and logs are in ${folder}`);
 

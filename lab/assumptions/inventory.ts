@@ -87,9 +87,9 @@ export class Inventory implements ClusterInventory {
     const isJob = /^(Cron)?Job\//.test(owner);
     const describe = (container: Container, isMain: boolean): InventoryContainer => {
       const { image = '' } = container;
-      const { program, describedBy } = this.#programOf(image);
+      const { program, describedBy, ...privacy } = this.#programOf(image);
       const isTask = !istioRoleOf(container) && (isMain ? isJob && !isPlainServer(image) : !isSidecar(container));
-      const facts = { owner, pod, container, isTask };
+      const facts = { owner, pod, container, isTask, ...privacy };
       const isIstio = (istioRoleOf(container) ?? 'router') !== 'router';
       if (annotation === undefined || isIstio) return { ...facts, program, describedBy };
       const { stock, ...withoutStock } = program;

@@ -4,7 +4,6 @@ import type { ProcessorUsage } from '../actor.ts';
 import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
 import type { ContainerPort } from '../objects.ts';
-import type { ImageFetch } from './registry.ts';
 
 /** The DNS settings of a pod, which the runtime writes into its `/etc/resolv.conf`. */
 export interface DnsSettings {
@@ -208,7 +207,7 @@ export type ImageDescribed = Message<
   { image: string; imageId: string; sizeBytes: number; credentials?: string }
 >;
 /** Pulls an image from the registry (PullImage). Reply: `image.pulled` or `cri.refused`. */
-export type ImagePull = Message<'image.pull', ImageFetch['body']>;
+export type ImagePull = Message<'image.pull', { image: string; credentials?: readonly string[] }>;
 export type ImagePulled = Message<'image.pulled', { image: string; imageId: string; sizeBytes: number }>;
 
 /** Creates a container in a sandbox (CreateContainer). Reply: `container.created` or `cri.refused`. */

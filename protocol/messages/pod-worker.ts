@@ -4,7 +4,6 @@ import type { Message } from '../message.ts';
 import type { ContainerStatus, KubernetesEvent, Pod, PodCondition, PodSpec } from '../objects.ts';
 import type { DnsSettings, Mount, RuntimeCondition, RuntimeContainerStatus, SandboxStatus } from './cri.ts';
 import type { DeviceEdits } from './device-plugin.ts';
-import type { ImageFetch } from './registry.ts';
 
 /** The node of a worker, and the addresses of the components it uses. */
 export interface WorkerContext {
@@ -171,6 +170,6 @@ export type ContainerReported = Message<
  * Asks the kubelet to pull an image if needed. It pulls one at a time (`--serialize-image-pulls`). Reply:
  * `image.obtained` or `cri.refused`.
  */
-export type ImageObtain = Message<'image.obtain', ImageFetch['body']>;
+export type ImageObtain = Message<'image.obtain', { image: string; credentials?: readonly string[] }>;
 /** `pullMs` does not include the time in the queue. */
 export type ImageObtained = Message<'image.obtained', { imageId: string; sizeBytes: number; pullMs: number }>;

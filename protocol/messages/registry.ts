@@ -4,8 +4,8 @@ import type { ContainerProgram } from '../container-program.ts';
 import type { Message } from '../message.ts';
 
 /**
- * Resolves a reference to a manifest (HEAD and GET of `/v2/<name>/manifests/<tag>`). Reply: `image.fetched` or
- * `image.unavailable`. `credentials` has the digest of each `user:password` to try.
+ * Resolves a reference to a manifest (HEAD and GET of `/v2/<name>/manifests/<tag>`). `credentials` has the digest
+ * of each user and password to try. Reply: `image.fetched` or `image.unavailable`.
  */
 export type ImageFetch = Message<'image.fetch', { image: string; credentials?: readonly string[] }>;
 export type ImageFetched = Message<

@@ -170,6 +170,6 @@ export type ContainerReported = Message<
  * Asks the kubelet to pull an image if needed. It pulls one at a time (`--serialize-image-pulls`). Reply:
  * `image.obtained` or `cri.refused`.
  */
-export type ImageObtain = Message<'image.obtain', { image: string }>;
+export type ImageObtain = Message<'image.obtain', { image: string; credentials?: readonly string[] }>;
 /** `pullMs` does not include the time in the queue. */
 export type ImageObtained = Message<'image.obtained', { imageId: string; sizeBytes: number; pullMs: number }>;

@@ -60,8 +60,8 @@ describe('kubectl logs', () => {
 
   it('follows the output', async () => {
     const following = cluster.start('logs -f web');
-    await cluster.run('get --raw /api/v1/namespaces/default/services/web:80/proxy/hello');
-    await following.until(/\/hello/);
+    await cluster.run('get --raw /api/v1/namespaces/default/services/web:80/proxy/?hello');
+    await following.until(/hello/);
     await following.stop();
   });
 
@@ -103,7 +103,7 @@ describe('kubectl port-forward', () => {
     const forwarding = cluster.start('port-forward pod/web :80');
     await forwarding.until(/Forwarding from 127\.0\.0\.1:(\d+) -> 80/);
     const port = Number(/127\.0\.0\.1:(\d+)/.exec(forwarding.output.out)?.[1]);
-    expect(await requestOverHttp(port, '/x')).toMatch(/^HTTP\/1\.1 200 /);
+    expect(await requestOverHttp(port, '/')).toMatch(/^HTTP\/1\.1 200 /);
     await forwarding.stop();
   });
 });

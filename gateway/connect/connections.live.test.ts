@@ -112,7 +112,11 @@ describe('a proxy', () => {
       return items.find(({ metadata }: { metadata: { name: string } }) => metadata.name === 'web');
     };
     expect(await web('pods')).toMatchObject({ metadata: { labels: { app: 'web' } }, status: { phase: 'Running' } });
-    expect((await web('runningpods/')).spec.containers).toMatchObject([{ name: 'web' }, { image: 'busybox' }]);
+    expect((await web('runningpods/')).spec.containers).toMatchObject([
+      { name: 'web' },
+      { name: 'job' },
+      { name: 'sorter' },
+    ]);
   });
 
   test('reports that nobody listens, and redirects a URL without its last slash', async () => {

@@ -15,7 +15,7 @@ import { type Figures, measure, medianSeconds } from './shared/measure.ts';
 import { stepActor } from './single-actor.ts';
 import { measureTab } from './tab.ts';
 import { measureTraces } from './traces.ts';
-import { measureTrials } from './trials.ts';
+import { measureTrials, measureVariants } from './trials.ts';
 import { countServedRequests, type Size, startEmpty, startPods, startTraffic } from './whole-cluster.ts';
 
 const messages = 2_000_000;
@@ -58,6 +58,7 @@ export const benchmarks = {
   hosts: measureHosts,
   traces: measureTraces,
   trials: measureTrials,
+  variants: measureVariants,
   check: () => measureCheck(),
   workers: measureWorkers,
   page: measurePage,

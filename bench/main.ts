@@ -185,6 +185,10 @@ function makeTable(): string {
     ...hostLines(runAlone('hosts')),
     ...traceLines(runAlone('traces')),
     ...trialLines(runAlone('trials')),
+    [
+      'five variants that differ after minute 10 of 12: as fast as from the start',
+      `${formatFigure(runAlone('variants'), 'speedup', hundredths)} ×`,
+    ],
     ...workerLines(runAlone('workers')),
     ...pageLines(runAlone('page')),
     ...tabLines(runAlone('tab')),

@@ -1,9 +1,12 @@
-/** The rows of a lab: how long one seed takes, once the code is compiled. */
+/** The rows of a lab: how long one seed takes once the code is compiled, and what a shared beginning saves. */
 
+import { strictEqual } from 'node:assert';
 import { loadStory } from '../lab/story/load-story.ts';
 import { type PreparedStory, parseStory } from '../lab/story/prepared-story.ts';
 import { findStory } from '../lab/story/shipped-experiments.ts';
 import { runTrial } from '../lab/trial/run-trial.ts';
+import { type TrialJob, withBeginnings } from '../lab/trial/trial-job.ts';
+import { TrialPlayer } from '../lab/trial/trial-player.ts';
 import { type Figures, measure } from './shared/measure.ts';
 
 const warmUpSeeds = 5;
@@ -30,4 +33,34 @@ function measureSeeds(story: PreparedStory): { wall: number; virtual: number } {
     for (let seed = 1; seed <= measuredSeeds; seed++) virtualMs += runTrial({ ...story, seed }).virtualMs;
   });
   return { wall: wallSeconds / measuredSeeds, virtual: virtualMs / 1000 / measuredSeeds };
+}
+
+/** What happens to the guestbook in minute 10 of 12. */
+const lateSteps = [
+  'crash: node-1',
+  'cut: node-2, for: 1m',
+  'drain: node-3',
+  'crash: kube-apiserver, for: 30s',
+  'scale: { rc/frontend: 6 }',
+];
+
+/** Measures a lab of five variants, each from the start and from a saved moment. @throws Error if the trials differ */
+export function measureVariants(): Figures {
+  const jobs = lateSteps.map((step): TrialJob => {
+    const set = [`story=[{ at: 10m, ${step} }]`, 'end=12m', 'expect=[{ ready: all }]'];
+    return { script: loadStory([findStory('guestbook')], { set }), isWatched: true };
+  });
+  const play = (some: readonly TrialJob[], seed: number) => {
+    const player = new TrialPlayer();
+    return measure(() => some.map((job) => player.play(job, seed)));
+  };
+  play(withBeginnings(jobs), 0);
+  let [fromStartSeconds, fromMomentSeconds] = [0, 0];
+  for (const seed of [1, 2]) {
+    const [whole, shared] = [play(jobs, seed), play(withBeginnings(jobs), seed)];
+    strictEqual(JSON.stringify(shared.result), JSON.stringify(whole.result));
+    fromStartSeconds += whole.processorSeconds / 2;
+    fromMomentSeconds += shared.processorSeconds / 2;
+  }
+  return { fromStartSeconds, fromMomentSeconds, speedup: fromStartSeconds / fromMomentSeconds };
 }

@@ -3,14 +3,29 @@
  *
  * A run is plain data that is reachable from its engine. This remembers what each object holds, and writes it back into
  * the same objects, so that everything that knows them sees the earlier state. `#private` fields and the variables of
- * functions cannot be reached: they must not change, except caches. The same holds for a WeakMap: use `SavableWeakMap`.
+ * functions cannot be reached: they must not change, except caches. A function can `keep` its state instead. For a
+ * WeakMap, use `SavableWeakMap`.
  */
 
 import { Envelope } from '../../engine/core/envelope.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { SavableWeakMap } from './savable-weak-map.ts';
 
 /** The fields of requests and actors whose values never change, although another value may take their place. */
 const constantFields: readonly string[] = ['body', 'chartState'];
+
+const keptByEngine = new WeakMap<object, object[]>();
+
+/** Returns the objects that only functions of a run know. They are a root of its state. */
+export function keptOf(engine: object): object[] {
+  return getOrCreate(keptByEngine, engine, () => []);
+}
+
+/** Returns an object that only a function will know, and adds it to the state of a run. */
+export function keep<State extends object>(engine: object, state: State): State {
+  keptOf(engine).push(state);
+  return state;
+}
 
 /** What one object held. */
 interface SavedObject {

@@ -28,31 +28,31 @@ interface FaultRecord {
 
 /** The active faults of all actors. When one ends, the others of its kind stay in force. */
 export class ActorFaults {
-  readonly #engine: Engine;
+  private readonly engine: Engine;
   /** By address and end message. */
-  readonly #records = new Map<string, FaultRecord[]>();
+  private readonly records = new Map<string, FaultRecord[]>();
 
   constructor(engine: Engine) {
-    this.#engine = engine;
+    this.engine = engine;
   }
 
   /**
    * Begins a fault of an actor. Returns a function that ends it. Does nothing where no actor is alive at the address.
    */
   begin(address: string, ailment: ActorFault): () => void {
-    const { incarnation } = this.#engine.summarizeActor(address) ?? {};
+    const { incarnation } = this.engine.summarizeActor(address) ?? {};
     if (incarnation === undefined) return () => {};
     const key = `${JSON.stringify(ailment.end)} ${address}`;
     const record = { ailment, incarnation };
     const others = () =>
-      (this.#records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
-    this.#records.set(key, [...others(), record]);
+      (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
+    this.records.set(key, [...others(), record]);
     this.#send(address, ailment.begin);
     return () => {
-      if (this.#engine.summarizeActor(address)?.incarnation !== incarnation) return;
+      if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
       const remaining = others();
-      if (remaining.length === 0) this.#records.delete(key);
-      else this.#records.set(key, remaining);
+      if (remaining.length === 0) this.records.delete(key);
+      else this.records.set(key, remaining);
       if (remaining.length === 0 || ailment.isCumulative) this.#send(address, ailment.end);
       for (const other of ailment.isCumulative ? remaining : remaining.slice(-1))
         this.#send(address, other.ailment.begin);
@@ -60,6 +60,6 @@ export class ActorFaults {
   }
 
   #send(address: string, [type, body]: MessageContent<Message>): void {
-    this.#engine.inject(address, type, body);
+    this.engine.inject(address, type, body);
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { keep } from '../cluster/saved-state.ts';
 
 /** What is counted. For a clock: all events of the machine's processes. For a disk: all writes. */
 export type ImpactUnit = 'messages' | 'streams' | 'requests' | 'events' | 'writes' | 'actors' | 'bytes';
@@ -16,18 +17,18 @@ export interface ImpactCounter {
 
 /** Counts calls of `note` by the recorder that `makeRecorder` returns. */
 export function countImpact(engine: Engine, makeRecorder: (note: () => void) => Recorder): ImpactCounter {
-  let count = 0;
+  const impact = keep(engine, { count: 0 });
   const stop = engine.record(
     makeRecorder(() => {
-      count++;
+      impact.count++;
     }),
   );
-  return { count: () => count, stop };
+  return { count: () => impact.count, stop };
 }
 
 /** Returns a function that tells whether an actor is on one of some machines. It remembers its answers. */
 export function isOnMachine(engine: Engine, machines: readonly string[]): (address: string) => boolean {
-  const results = new Map<string, boolean>();
+  const results = keep(engine, new Map<string, boolean>());
   return (address) => {
     const cached = results.get(address);
     if (cached !== undefined) return cached;

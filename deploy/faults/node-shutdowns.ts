@@ -1,6 +1,7 @@
 /** The shutdown of machines: each kubelet is told, and its machine loses power when it has terminated its pods. */
 
 import type { NodeShutdown, ShutdownProgress } from '../../protocol/messages/node-shutdown.ts';
+import { keep } from '../cluster/saved-state.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
 import type { FaultTarget } from './fault-target.ts';
 import { matchMachines } from './match-targets.ts';
@@ -36,12 +37,12 @@ function beginShutdown({ engine }: FaultContext, kubelet: string, powerOff: () =
     return { isWaiting: () => false, finish: () => {} };
   }
   const latestMs = engine.now() + first.delayMs;
-  let isDone = false;
+  const state = keep(engine, { isDone: false });
   // A machine that somebody has restarted meanwhile stays on.
-  const isWaiting = () => !isDone && (read()?.boot ?? first.boot) === first.boot;
+  const isWaiting = () => !state.isDone && (read()?.boot ?? first.boot) === first.boot;
   const finish = () => {
     const isDue = isWaiting();
-    isDone = true;
+    state.isDone = true;
     unhook();
     if (isDue) powerOff();
   };

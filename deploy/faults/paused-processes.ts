@@ -7,22 +7,22 @@ export const foreverMs = 10 * 365 * 86_400_000;
 
 /** The pauses of one host. */
 export class PausedProcesses {
-  readonly #engine: Engine;
+  private readonly engine: Engine;
   /** When each pause of a process ends, in ms since the Unix epoch of the run. */
-  readonly #ends = new Map<string, Map<object, number>>();
+  private readonly ends = new Map<string, Map<object, number>>();
 
   constructor(engine: Engine) {
-    this.#engine = engine;
+    this.engine = engine;
   }
 
   /** Pauses processes for `ms`. Returns the addresses of those that are alive, and a function that ends the pause. */
   pause(addresses: readonly string[], ms: number): { met: string[]; end: () => void } {
     const pauseKey = {};
-    const met = addresses.filter((address) => this.#engine.pause(address, ms));
-    const endsAtMs = this.#engine.now() + ms;
+    const met = addresses.filter((address) => this.engine.pause(address, ms));
+    const endsAtMs = this.engine.now() + ms;
     for (const address of met) {
-      const ends = this.#ends.get(address) ?? new Map<object, number>();
-      this.#ends.set(address, ends.set(pauseKey, endsAtMs));
+      const ends = this.ends.get(address) ?? new Map<object, number>();
+      this.ends.set(address, ends.set(pauseKey, endsAtMs));
     }
     const end = () => {
       for (const address of met) this.#end(address, pauseKey);
@@ -31,9 +31,9 @@ export class PausedProcesses {
   }
 
   #end(address: string, pauseKey: object): void {
-    const ends = this.#ends.get(address);
+    const ends = this.ends.get(address);
     if (!ends?.delete(pauseKey)) return;
-    if (ends.size === 0) this.#ends.delete(address);
-    this.#engine.resume(address, Math.max(0, ...[...ends.values()].map((endsAtMs) => endsAtMs - this.#engine.now())));
+    if (ends.size === 0) this.ends.delete(address);
+    this.engine.resume(address, Math.max(0, ...[...ends.values()].map((endsAtMs) => endsAtMs - this.engine.now())));
   }
 }

@@ -76,6 +76,8 @@ class InstalledFault implements FaultHandle {
   /** With a shared count: returns how to affect a message that matches, once it has its turn. */
   select: ((message: Message, path: MessagePath) => (() => MessageVerdict) | undefined) | undefined;
   isOnArrival = false;
+  /** What its function counts in. It is here so that it is saved with the run. */
+  state: unknown;
   private readonly table: FaultTable;
 
   constructor(table: FaultTable, fault: MessageFault) {
@@ -147,6 +149,7 @@ export class FaultTable {
       );
     };
     const installed = this.#add((message, path) => select(message, path)?.() ?? 'pass');
+    installed.state = [matcher, limiter];
     installed.isOnArrival = match.isOnArrival === true;
     if (match.isCountShared) [installed.shared, installed.select] = [new SharedCount(match), select];
     return installed;

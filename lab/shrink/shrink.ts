@@ -9,8 +9,10 @@ import type { Story } from '../story/format/story.ts';
 import { withInlineManifests } from '../story/inline-manifests.ts';
 import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
 import { storySchema } from '../story/schema/story.ts';
+import { sharedMs } from '../story/shared-beginning.ts';
 import { writtenStory } from '../story/story-addons.ts';
 import { runTrial, type Trial } from '../trial/run-trial.ts';
+import type { SharedBeginning } from '../trial/trial-job.ts';
 import { findSimplest, simplifyMost } from './delta-debugging.ts';
 import { cutAfter, idleTimesOf, withIdleTimes } from './idle-times.ts';
 import { onFewerNodes } from './nodes.ts';
@@ -74,16 +76,16 @@ export async function shrink(story: PreparedStory, options: ShrinkOptions = {}):
   const end = () => workers?.end();
   signal?.addEventListener('abort', end);
   const observers = { isWatched, ...(definitions && { definitions }) };
-  const play = async (one: PreparedStory, soughtFailure?: string) =>
-    workers?.play(one, soughtFailure) ?? runTrial(one, { ...observers, soughtFailure });
+  const play = async (one: PreparedStory, soughtFailure?: string, beginning?: SharedBeginning) =>
+    workers?.play(one, soughtFailure, beginning) ?? runTrial(one, { ...observers, soughtFailure });
   try {
     const trial = await play(inlinedStory, '');
     const soughtFailure = trial.reasons[0]?.group;
     if (soughtFailure === undefined || signal?.aborted) return undefined;
-    const oracle = new Oracle(
+    const oracle: Oracle = new Oracle(
       { script: inlinedStory, trial },
       {
-        play: (one) => play(one, soughtFailure),
+        play: (one) => play(one, soughtFailure, beginningOf(one, oracle.best.script)),
         jobs,
         budget,
         signal,
@@ -103,6 +105,15 @@ export async function shrink(story: PreparedStory, options: ShrinkOptions = {}):
     signal?.removeEventListener('abort', end);
     end();
   }
+}
+
+/** A shorter beginning is played again in less time than saving it takes, in ms. */
+const worthSavingMs = 30_000;
+
+/** Returns what a smaller story shares with the smallest that fails, and so probably with the next one to try. */
+function beginningOf(story: PreparedStory, best: PreparedStory): SharedBeginning | undefined {
+  const untilMs = story.seed === best.seed ? sharedMs(story, best) : 0;
+  return untilMs < worthSavingMs ? undefined : { key: '', untilMs };
 }
 
 /** Shrinks until nothing can be removed or the budget is exhausted. Returns whether it was exhausted. */

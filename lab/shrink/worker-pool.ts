@@ -2,6 +2,7 @@
 
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { Trial } from '../trial/run-trial.ts';
+import type { SharedBeginning } from '../trial/trial-job.ts';
 import { WorkerProcess } from '../trial/worker-process.ts';
 
 /** Processes that live until they are ended. */
@@ -18,10 +19,13 @@ export class WorkerPool {
     this.#isWatched = isWatched;
   }
 
-  /** Runs a story with its seed; `soughtFailure` as in `ObserverOptions`. */
-  async play(story: PreparedStory, soughtFailure?: string): Promise<Trial> {
+  /** Runs a story with its seed; `soughtFailure` and `beginning` as in `TrialJob`. */
+  async play(story: PreparedStory, soughtFailure?: string, beginning?: SharedBeginning): Promise<Trial> {
     const worker = this.#idle.pop() ?? (await new Promise<WorkerProcess>((resolve) => this.#waiting.push(resolve)));
-    const trial = await worker.play({ script: story, isWatched: this.#isWatched, soughtFailure }, story.seed);
+    const trial = await worker.play(
+      { script: story, isWatched: this.#isWatched, soughtFailure, beginning },
+      story.seed,
+    );
     const nextWaiting = this.#waiting.shift();
     if (nextWaiting === undefined) this.#idle.push(worker);
     else nextWaiting(worker);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { smallStory } from '../story/testing/small-stories.ts';
 import { PoolEnded, TrialPool } from './pool.ts';
 import type { Trial } from './run-trial.ts';
-import { RecentBeginnings, type TrialJob } from './trial-job.ts';
+import type { TrialJob } from './trial-job.ts';
 
 const script = smallStory({});
 
@@ -60,14 +60,4 @@ test('an abort ends the workers, and rejects running, waiting and later trials',
     ['a1', 'end'],
     ['b1', 'end'],
   ]);
-});
-
-test('the three beginnings that were used last are kept', () => {
-  const beginnings = new RecentBeginnings<undefined>();
-  let made = '';
-  for (const name of 'abcadacb')
-    beginnings.use(name, () => {
-      made += name;
-    });
-  expect(made).toBe('abcdb');
 });

@@ -1,7 +1,8 @@
 /** Plays trials in parallel, in worker processes: any jobs, the seeds of one story, or several stories with the same seeds. */
 
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Trial } from './run-trial.ts';
-import { beginningName, RecentBeginnings, type TrialJob } from './trial-job.ts';
+import { beginningName, keptBeginnings, type TrialJob, withBeginnings } from './trial-job.ts';
 import { WorkerProcess } from './worker-process.ts';
 
 /** The error of the trials that were unfinished when their pool was ended or aborted. */
@@ -25,8 +26,8 @@ export type PoolWorker = Pick<WorkerProcess, 'start' | 'play' | 'end'>;
 /** A worker, with what the pool knows about it. */
 interface Slot {
   readonly worker: PoolWorker;
-  /** The beginnings that it has saved. */
-  readonly beginnings: RecentBeginnings<true>;
+  /** The beginnings that it has saved; the one that it used last comes first. */
+  beginnings: readonly string[];
   playing: PendingTrial | undefined;
 }
 
@@ -50,7 +51,7 @@ export class TrialPool {
   constructor({ parallel, signal, makeWorker = () => new WorkerProcess() }: TrialPoolOptions) {
     this.#slots = Array.from({ length: parallel }, () => ({
       worker: makeWorker(),
-      beginnings: new RecentBeginnings<true>(),
+      beginnings: [],
       playing: undefined,
     }));
     this.#signal = signal;
@@ -64,7 +65,6 @@ export class TrialPool {
    * whose beginning it has saved.
    *
    * @throws PoolEnded
-   * @throws Error where the story of a job does not fit its `beginning`
    */
   play(job: TrialJob, seed: Trial['seed']): Promise<Trial> {
     if (this.#hasEnded) return Promise.reject(new PoolEnded('the pool has ended'));
@@ -101,7 +101,8 @@ export class TrialPool {
   #playIn(slot: Slot, pending: PendingTrial): void {
     const { job, seed, beginning, resolve, reject } = pending;
     slot.playing = pending;
-    if (beginning !== undefined) slot.beginnings.use(beginning, () => true);
+    if (beginning !== undefined)
+      slot.beginnings = [...new Set([beginning, ...slot.beginnings])].slice(0, keptBeginnings);
     slot.worker
       .play(job, seed)
       .then(resolve, reject)
@@ -113,7 +114,7 @@ export class TrialPool {
 }
 
 function isSavedIn({ beginning }: PendingTrial, { beginnings }: Slot): boolean {
-  return beginning !== undefined && beginnings.has(beginning);
+  return beginning !== undefined && beginnings.includes(beginning);
 }
 
 function isSavedNowhere(pending: PendingTrial, _: Slot, slots: readonly Slot[]): boolean {
@@ -157,26 +158,31 @@ export function runSeeds(
   return playCombinations([job], seeds, options);
 }
 
-/** Plays all jobs with all seeds: all jobs with one seed, then all with the next. The promise resolves when all are done or the signal has come. */
+/**
+ * Plays all jobs with all seeds: all jobs with one seed, then all with the next. Jobs that share a beginning play it once.
+ * The promise resolves when all are done or the signal has come.
+ */
 export async function playCombinations(
   jobs: readonly TrialJob[],
   seeds: Iterable<number>,
   options: PlayOptions,
 ): Promise<void> {
   const { parallel, signal, onTrial } = options;
-  const remaining = tasks(jobs, seeds, options);
-  // There may be no end to the seeds, so each worker takes the next task when it has finished one.
-  const takeTask = () => (signal.aborted ? undefined : remaining.next().value);
-  const firstTasks = Array.from({ length: parallel }, takeTask).filter((task) => task !== undefined);
-  const pool = new TrialPool({ parallel: firstTasks.length, signal });
-  const playFrom = async (first: Task) => {
-    for (let task: Task | undefined = first; task !== undefined; task = takeTask()) {
-      const trial = await pool.play(task.job, task.seed);
-      if (!signal.aborted) onTrial(task.story, trial);
-    }
+  const remaining = batches(withBeginnings(jobs), seeds, options);
+  // There may be no end to the seeds, so each worker takes the next batch when it has finished one.
+  const takeBatch = () => (signal.aborted ? undefined : remaining.next().value);
+  const firstBatches = Array.from({ length: parallel }, takeBatch).filter((batch) => batch !== undefined);
+  const pool = new TrialPool({ parallel: Math.min(parallel, firstBatches.flat().length), signal });
+  const play = async ({ story, job, seed }: Task) => {
+    const trial = await pool.play(job, seed);
+    if (!signal.aborted) onTrial(story, trial);
+  };
+  const playFrom = async (first: Task[]) => {
+    for (let batch: Task[] | undefined = first; batch !== undefined; batch = takeBatch())
+      await Promise.all(batch.map(play));
   };
   try {
-    await Promise.all(firstTasks.map(playFrom));
+    await Promise.all(firstBatches.map(playFrom));
   } catch (error) {
     if (!(error instanceof PoolEnded)) throw error;
   } finally {
@@ -190,12 +196,17 @@ interface Task {
   readonly seed: number;
 }
 
-function* tasks(
+/** Yields the tasks without a result. Those with the same seed and beginning come together. */
+function* batches(
   jobs: readonly TrialJob[],
   seeds: Iterable<number>,
   { isKnown }: PlayOptions,
-): Generator<Task, undefined> {
+): Generator<Task[], undefined> {
   for (const seed of seeds) {
-    for (const [story, job] of jobs.entries()) if (!isKnown(story, seed)) yield { story, job, seed };
+    const byBeginning = new Map<string | number, Task[]>();
+    for (const [story, job] of jobs.entries())
+      if (!isKnown(story, seed))
+        getOrCreate(byBeginning, job.beginning?.key ?? story, () => []).push({ story, job, seed });
+    yield* byBeginning.values();
   }
 }

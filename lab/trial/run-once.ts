@@ -7,10 +7,10 @@ import { livenessProperties } from '../invariants/cluster/built-in.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
 import type { OutcomeOptions, RunOutcome } from '../story/outcome.ts';
 import { ClusterInvariants } from '../story/play/cluster-invariants.ts';
-import { playStory } from '../story/play/play-story.ts';
+import { newRun } from '../story/play/play-story.ts';
 import { combineObservers, type RunObserver } from '../story/play/run-observer.ts';
 import type { RunReporter } from '../story/play/run-reporter.ts';
-import type { SavedMoment } from '../story/play/saved-moment.ts';
+import { type MomentRequest, momentSaver, type SavedMoment } from '../story/play/saved-moment.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 
 /** The result of a run. */
@@ -34,8 +34,10 @@ export interface ObserverOptions extends OutcomeOptions {
    * liveness is checked at the end only where this reason is about it.
    */
   readonly soughtFailure?: string | undefined;
-  /** Where the run starts, instead of at the start. The observers do not see what came before. */
+  /** Where the run starts, instead of at the start. Only the invariants have seen what came before. */
   readonly moment?: SavedMoment | undefined;
+  /** A moment to save on the way. */
+  readonly saving?: MomentRequest | undefined;
   /** Actors for the cluster in place of the real ones. */
   readonly definitions?: readonly ActorDefinition[];
 }
@@ -44,17 +46,19 @@ export interface ObserverOptions extends OutcomeOptions {
 export function runOnce(
   story: PreparedStory,
   reporter: RunReporter,
-  { observers = [], isWatched = true, soughtFailure, moment, definitions, ...options }: ObserverOptions = {},
+  { observers = [], isWatched = true, soughtFailure, moment, saving, definitions, ...options }: ObserverOptions = {},
 ): RunResult {
   const fingerprintObserver = new FingerprintObserver();
-  const invariants = isWatched ? [new ClusterInvariants()] : [];
-  const invariantObservers =
-    soughtFailure === undefined ? invariants : invariants.map((one) => new FirstViolationObserver(one, soughtFailure));
+  const invariants = isWatched ? (moment?.observed.invariants ?? new ClusterInvariants()) : undefined;
+  const checker =
+    invariants && soughtFailure !== undefined ? new FirstViolationObserver(invariants, soughtFailure) : invariants;
   try {
     const fingerprints = story.skipsFingerprint ? [] : [fingerprintObserver];
-    const observer = combineObservers([...observers, ...fingerprints, ...invariantObservers]);
-    const played = moment?.play(story, observer, options) ?? playStory(story, reporter, observer, definitions, options);
-    const outcome = invariants[0]?.addResults(played) ?? played;
+    const observer = combineObservers([...observers, ...fingerprints, ...(checker ? [checker] : [])]);
+    const run =
+      moment?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
+    const played = run.playToEnd(saving && momentSaver({ run, script: story, invariants }, saving));
+    const outcome = invariants?.addResults(played) ?? played;
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };
   } catch (error) {
     return { outcome: undefined, error, fingerprint: fingerprintObserver.fingerprint };

@@ -2,6 +2,7 @@
 
 import type { OutcomeOptions } from '../story/outcome.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
+import { sharedMs } from '../story/shared-beginning.ts';
 import type { Trial } from './run-trial.ts';
 
 /** The story that a worker runs. */
@@ -15,24 +16,16 @@ export interface TrialJob extends OutcomeOptions {
   readonly hasFootprint?: boolean;
   /** As in `TrialOptions`. */
   readonly hasCoverage?: boolean;
-  /**
-   * Lets the job start from a saved moment. The trial is the same without it. Invariants, coverage and the footprint
-   * need the whole run, so this saves time only with `isWatched: false` and `hasCoverage: false`; see also `canStartLate`.
-   */
-  readonly beginning?: SharedBeginning;
+  /** Lets the job start from a saved moment, and save one. The trial is the same without it, even if it is wrong. */
+  readonly beginning?: SharedBeginning | undefined;
 }
 
 /** The part of a run that is the same in all jobs with this key and the same seed. */
 export interface SharedBeginning {
-  /** Stands for the cluster and the manifests. */
+  /** A pool gives jobs with the same key to the same worker. */
   readonly key: string;
-  /** No step, traffic or expectation comes before this time, in ms since the start. */
+  /** When the jobs begin to differ, in ms since the start. */
   readonly untilMs: number;
-}
-
-/** The error of a job whose story does not fit its `beginning`. It is a bug in the code that made the job. */
-export class WrongBeginning extends Error {
-  override readonly name = 'WrongBeginning';
 }
 
 /** Returns a name that is the same for all trials that can start from the same saved moment. */
@@ -41,24 +34,27 @@ export function beginningName({ beginning, script }: TrialJob, seed: Trial['seed
 }
 
 /** How many beginnings a player keeps. Each holds a whole cluster. */
-const keptBeginnings = 3;
+export const keptBeginnings = 3;
 
-/** A value for each of the beginnings that were used last. */
-export class RecentBeginnings<Value> {
-  readonly #values = new Map<string, Value>();
-
-  has(name: string): boolean {
-    return this.#values.has(name);
+/** Gives a `beginning` to the jobs that share one with others. */
+export function withBeginnings(jobs: readonly TrialJob[]): TrialJob[] {
+  const beginnings = new Map<TrialJob, SharedBeginning>();
+  for (const [i, job] of jobs.entries()) {
+    if (beginnings.has(job)) continue;
+    const others = jobs
+      .slice(i + 1)
+      .filter((other) => !beginnings.has(other))
+      .map((other) => ({ other, ms: sharedMs(job.script, other.script) }))
+      .sort((a, b) => b.ms - a.ms);
+    // More jobs share a shorter beginning. The group is the one that saves the most time.
+    const savedMs = others.map(({ ms }, place) => ms * (place + 1));
+    const group = others.slice(0, savedMs.indexOf(Math.max(...savedMs)) + 1);
+    const untilMs = group.at(-1)?.ms ?? 0;
+    if (untilMs === 0) continue;
+    for (const one of [job, ...group.map(({ other }) => other)]) beginnings.set(one, { key: String(i), untilMs });
   }
-
-  /** Returns the value of a beginning. A new one replaces the one that was unused for longest. */
-  use(name: string, make: () => Value): Value {
-    const values = this.#values;
-    const known = values.get(name);
-    const isKnown = values.delete(name);
-    for (const oldest of values.keys()) if (values.size >= keptBeginnings) values.delete(oldest);
-    const value = isKnown ? (known as Value) : make();
-    values.set(name, value);
-    return value;
-  }
+  return jobs.map((job) => {
+    const beginning = beginnings.get(job);
+    return beginning === undefined ? job : { ...job, beginning };
+  });
 }

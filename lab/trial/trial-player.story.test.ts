@@ -6,17 +6,27 @@
  */
 
 import { expect, test } from 'vitest';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { ActionGenerator } from '../explore/action-generator.ts';
+import { defaultBaseStory, loadBaseStory, scriptOf } from '../explore/base-story.ts';
+import { RandomChoice } from '../explore/random-choice.ts';
+import { ScheduleGenerator } from '../explore/schedule-generator.ts';
+import { namePoolOf } from '../explore/world-names.ts';
 import type { SavedMoment } from '../story/play/saved-moment.ts';
 import { storyRandom } from '../story/play/story-random.ts';
 import { runTrial } from './run-trial.ts';
-import { shopJob, shopStories } from './testing/shop-jobs.ts';
-import { type TrialJob, WrongBeginning } from './trial-job.ts';
+import { contentsOf, findChanges, hiddenFieldsOf } from './testing/run-contents.ts';
+import { lateJobs, shopJob, shopStories } from './testing/shop-jobs.ts';
+import type { TrialJob } from './trial-job.ts';
 import { TrialPlayer } from './trial-player.ts';
 
 const jobs = Object.entries(shopStories).map(([name, fields]) => shopJob({ name, ...fields }));
 const fromStart = (job: TrialJob, seed: number) => runTrial({ ...job.script, seed }, job);
-const momentOf = (player: TrialPlayer, job: TrialJob) => player.momentOf(job, 1) as SavedMoment;
+
+/** Plays a job, and returns the moment that it has saved. */
+function momentOf(player: TrialPlayer, job: TrialJob): SavedMoment {
+  player.play(job, 1);
+  return player.momentOf(job, 1) as SavedMoment;
+}
 
 test('each trial is the same as from the start, in any order', () => {
   const seed = 7;
@@ -25,11 +35,36 @@ test('each trial is the same as from the start, in any order', () => {
   const random = storyRandom(seed);
   const order = [...jobs, ...jobs].map((job) => ({ job, place: random() })).sort((a, b) => a.place - b.place);
   for (const { job } of order) {
-    expect(player.momentOf(job, seed)).toBeDefined();
     expect(player.play(job, seed), job.script.story.name).toEqual(expected.get(job));
+    expect(player.momentOf(job, seed)).toBeDefined();
   }
   const failed = jobs.filter((job) => !expected.get(job)?.passed).map(({ script }) => script.story.name);
   expect(failed).toEqual(['early stop']);
+});
+
+test('so is a trial from the middle of a story, with its faults, traffic, claims, invariants and coverage', () => {
+  const player = new TrialPlayer();
+  const late = lateJobs();
+  const trials = late.map((job, i) => {
+    expect(player.momentOf(job, 1)?.untilMs).toBe(i === 0 ? undefined : 60_000);
+    return player.play(job, 1);
+  });
+  expect(trials).toEqual(late.map((job) => fromStart(job, 1)));
+  expect(new Set(trials.map(({ fingerprint }) => fingerprint)).size).toBe(late.length);
+});
+
+test('a job starts from the latest moment that fits, and the three that were used last are kept', () => {
+  const player = new TrialPlayer();
+  const jobAt = (second: number) => ({
+    ...shopJob({ story: [{ at: `${second}s`, crash: 'node-1' }], end: '40s' }),
+    beginning: { key: '', untilMs: second * 1000 },
+  });
+  const starts = [31, 33, 35, 33, 37, 34, 31].map((second) => {
+    const start = player.momentOf(jobAt(second), 1)?.untilMs;
+    expect(player.play(jobAt(second), 1)).toEqual(fromStart(jobAt(second), 1));
+    return start;
+  });
+  expect(starts).toEqual([undefined, 31_000, 33_000, 33_000, 35_000, 33_000, undefined]);
 });
 
 test('an error in the middle of an event does not change the next trial', () => {
@@ -58,97 +93,120 @@ test('a trial says when a Service had no ready endpoints', () => {
 });
 
 test.each([
-  ['a claim', shopJob({ end: '31s', always: [{ ready: 'all' }] })],
   ['a count of messages', shopJob({ end: '31s', expect: [{ messages: { type: 'object.create', count: '> 0' } }] })],
-  ['coverage', { ...shopJob({ end: '31s' }), hasCoverage: true }],
   ['a beginning that takes too long', { ...shopJob({ end: '31s' }), beginning: { key: 'shop', untilMs: 10 } }],
+  [
+    'a step that waits then',
+    shopJob({
+      story: [
+        { when: { endpoints: { db: 9 } }, within: '31s' },
+        { at: '32s', say: 'Go.' },
+      ],
+    }),
+  ],
+  ['a group that runs then', shopJob({ story: [{ steps: [{ at: '31s', crash: 'node-1' }] }], end: '32s' })],
 ])('a job with %s is played from the start', (_, job) => {
   const player = new TrialPlayer();
-  expect(player.momentOf(job, 1)).toBeUndefined();
   expect(player.play(job, 1)).toEqual(fromStart(job, 1));
+  expect(player.momentOf(job, 1)).toBeUndefined();
+});
+
+const earlier = new TrialPlayer();
+
+test.each([
+  { story: [{ at: '29s', crash: 'node-1' }] },
+  { story: [{ when: { ready: 'all' } }] },
+  { end: '31s', traffic: [{ name: 'a', to: 'http://shop/', rate: '1/s' }] },
+  {},
+  { end: '31s', cluster: { nodes: 2 } },
+  { end: '31s', always: [{ ready: 'all' }] },
+])('a job with %j does not start from the moment of others, although it has their key', (fields) => {
+  const other = shopJob({ end: '31s' });
+  expect(momentOf(earlier, other)).toBeDefined();
+  expect(earlier.momentOf(shopJob(fields), 1)).toBeUndefined();
+  expect(earlier.momentOf(other, 2)).toBeUndefined();
+  expect(earlier.momentOf({ ...other, isWatched: true }, 1)).toBeUndefined();
 });
 
 test.each([
-  [{ story: [{ at: '29s', crash: 'node-1' }] }, 'the first step can come before'],
-  [{ story: [{ when: { ready: 'all' } }] }, 'the first step can come before'],
-  [{ end: '1m', traffic: [{ name: 'a', to: 'http://shop/', rate: '1/s' }] }, 'the traffic "a" can come before'],
-  [{}, 'the end can come before'],
-  [{ end: '1m', cluster: { nodes: 2 } }, 'had another cluster or manifests'],
-])('a job with %j does not fit its beginning', (fields, message) => {
+  ['before the first step', jobs],
+  ['in the middle', lateJobs()],
+])('after all stories, everything holds again what it held at a moment %s', (_, all) => {
   const player = new TrialPlayer();
-  if ('cluster' in fields) momentOf(player, shopJob({ end: '1m' }));
-  expect(() => player.play(shopJob(fields), 1)).toThrow(WrongBeginning);
-  expect(() => player.play(shopJob(fields), 1)).toThrow(message);
-});
-
-/** Returns all objects that a run can reach, each with its path and what it holds. It skips only the statecharts. */
-function contentsOf(root: object): Map<object, { path: string; held: unknown[] }> {
-  const definitions = new Set<unknown>(componentsOf(undefined).definitions);
-  const found = new Map([[root, { path: 'context', held: heldBy(root) }]]);
-  for (const [, { path, held }] of found) {
-    for (const [i, value] of held.entries()) {
-      if (typeof value !== 'object' || value === null || found.has(value) || definitions.has(value)) continue;
-      const name = typeof held[i - 1] === 'string' ? held[i - 1] : '*';
-      if (name !== 'chartState') found.set(value, { path: `${path}.${name}`, held: heldBy(value) });
-    }
-  }
-  return found;
-}
-
-function heldBy(object: object): unknown[] {
-  if (Array.isArray(object)) return [...object];
-  return object instanceof Map || object instanceof Set ? [...object.entries()].flat() : Object.entries(object).flat();
-}
-
-test('after all stories, every object holds again what it held at the moment', () => {
-  const player = new TrialPlayer();
-  const moment = momentOf(player, shopJob({ end: '1m' }));
-  const before = contentsOf(moment.context);
-  for (const job of jobs) player.play(job, 1);
+  const moment = momentOf(player, all[0] as TrialJob);
   moment.restore();
-  const changed = [...before].filter(([object, { held }]) => {
-    const now = heldBy(object);
-    return now.length !== held.length || now.some((value, i) => !Object.is(value, held[i]));
-  });
-  expect(changed.map(([, { path }]) => path)).toEqual([]);
+  const before = contentsOf(moment);
+  for (const job of all) player.play(job, 1);
+  moment.restore();
+  // Make a `#private` field `private`, and `keep` the variables of a function.
+  expect(findChanges(before)).toEqual([]);
 });
 
-/** The classes of `storyPartsOf`, and those that only these hold. */
-const madeForEachStory = [
-  'ActorFaults',
-  'ChangePeriods',
-  'ChangePlayback',
-  'HttpProbes',
-  'MachineFaults',
-  'MessageCounter',
-  'PausedProcesses',
-];
+test.each(Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? 3) }, (_, i) => i + 1))(
+  'random story %i is the same from its middle, and is restored whole',
+  (seed) => {
+    const world = loadBaseStory([defaultBaseStory()]);
+    const { story, manifests } = world.preparedStory;
+    const random = new RandomChoice(seed);
+    const generator = new ScheduleGenerator(
+      random,
+      new ActionGenerator(random, namePoolOf({ story, manifests }), story.cluster),
+    );
+    const { schedule } = generator.generate();
+    const script = scriptOf(world, schedule, 1);
+    const job = { script, isWatched: true, beginning: { key: '', untilMs: (schedule.at(-1)?.atMs ?? 0) + 1000 } };
+    const player = new TrialPlayer();
+    const trial = player.play(job, 1);
+    const moment = player.momentOf(job, 1);
+    console.log(
+      seed,
+      job.beginning.untilMs,
+      moment !== undefined,
+      trial.faults.map((f) => f.what.slice(0, 20)).join('|'),
+    );
+    if (moment === undefined) return;
+    moment.restore();
+    const before = contentsOf(moment);
+    expect(player.play(job, 1)).toEqual(trial);
+    moment.restore();
+    expect(findChanges(before)).toEqual([]);
+  },
+);
 
-/** The `#private` fields in a run. Each is a constant, a cache, a reference to something that is saved, or restores itself. */
+/**
+ * The `#private` fields in a run. Each is a constant, a cache, a reference to something that is saved, restores itself, or
+ * is unused in runs that are saved.
+ */
 const hiddenFields = {
   ApiClient: 'apiserver timeoutMs rest',
   ApiServers: 'localServers',
+  BuiltInNode: 'fields',
   CertificateGuard: 'engine startMs ends',
   Cluster: 'components part configs',
   ClusterView: 'onChange',
   CompiledChart: 'configurations raised lastStates',
   EventLog: 'tell',
   FailureCauses: 'engine',
+  LostRequestsObserver: 'story',
+  MacroResultCache: 'known',
+  MessageCounter: 'counters',
+  ObjectFields: 'texts table required',
   ReportedOmissions: 'apiServers',
   SavableWeakMap: 'layer',
   StoryAssumptions: 'spec',
+  TimelineGrouping: 'groups untilMs held onLine',
   TrafficMeter: 'cluster',
   WaitChains: 'engine',
 };
 
 test('a run keeps no state in fields that cannot be saved', () => {
-  const objects = contentsOf(momentOf(new TrialPlayer(), shopJob({ end: '1m' })).context);
+  const objects = contentsOf(momentOf(new TrialPlayer(), lateJobs()[0] as TrialJob));
   const found: Record<string, string> = {};
   for (const [object, { path }] of objects)
     if (object instanceof WeakMap || object instanceof WeakSet) found[path] = 'weak';
   for (const type of new Set([...objects.keys()].map((object) => Object.getPrototypeOf(object)?.constructor))) {
-    const fields = [...String(type).matchAll(/^\s*#(\w+)(?= =|;)/gm)].map(([, name]) => name);
-    if (fields.length > 0 && !madeForEachStory.includes(type.name)) found[type.name] = fields.join(' ');
+    const fields = hiddenFieldsOf(type);
+    if (fields.length > 0) found[type.name] = fields.join(' ');
   }
   // If a new field changes during a run, make it `private` instead. Otherwise add it to the list.
   expect(found).toEqual(hiddenFields);

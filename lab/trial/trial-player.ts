@@ -1,32 +1,36 @@
 /** Plays jobs one after the other, in this process or browser tab, each from a saved moment where it can. */
 
-import { canStartLate, findEarlyPart, SavedMoment } from '../story/play/saved-moment.ts';
+import type { SavedMoment } from '../story/play/saved-moment.ts';
 import { runTrial, type Trial } from './run-trial.ts';
-import { beginningName, RecentBeginnings, type TrialJob, WrongBeginning } from './trial-job.ts';
+import { keptBeginnings, type TrialJob } from './trial-job.ts';
 
-/** Plays jobs, and keeps the beginnings of the last ones. */
+/** Plays jobs, and keeps the moments that were used last. */
 export class TrialPlayer {
-  readonly #moments = new RecentBeginnings<SavedMoment | undefined>();
+  /** The one that was used last comes first. */
+  #moments: readonly SavedMoment[] = [];
 
-  /** Plays a job with a seed. @throws WrongBeginning */
+  /** Plays a job with a seed, and saves the end of its beginning on the way. */
   play(job: TrialJob, seed: Trial['seed']): Trial {
-    return runTrial({ ...job.script, seed }, { ...job, moment: this.momentOf(job, seed) });
+    const script = { ...job.script, seed };
+    if (job.beginning === undefined || job.hasFootprint === true) return runTrial(script, job);
+    const { untilMs } = job.beginning;
+    const moment = this.momentOf(job, seed);
+    if (moment !== undefined) this.#use(moment);
+    const isNew = untilMs > (moment?.untilMs ?? 0);
+    const saving = isNew ? { untilMs, onSaved: (saved: SavedMoment) => this.#use(saved) } : undefined;
+    // Parts of a trial belong to its run, which will go back to the moment.
+    return structuredClone(runTrial(script, { ...job, moment, saving }));
   }
 
-  /** Returns the moment that a job starts from; undefined if it is played from the start. @throws WrongBeginning */
-  momentOf(job: TrialJob, seed: Trial['seed']): SavedMoment | undefined {
-    const { script, beginning } = job;
-    const name = beginningName(job, seed);
-    if (beginning === undefined || name === undefined) return undefined;
-    const { key, untilMs } = beginning;
-    const early = findEarlyPart(script.story, untilMs);
-    if (early !== undefined)
-      throw new WrongBeginning(`${script.file}: ${early} can come before its beginning ends, at ${untilMs} ms`);
-    const isFollowed = job.isWatched || job.hasCoverage !== false || job.hasFootprint === true;
-    if (isFollowed || !canStartLate(script.story)) return undefined;
-    const moment = this.#moments.use(name, () => SavedMoment.of({ ...script, seed }, untilMs));
-    if (moment?.isBeginningOf(script) === false)
-      throw new WrongBeginning(`${script.file}: an earlier job with the key "${key}" had another cluster or manifests`);
-    return moment;
+  /** Returns the latest saved moment that a job can start from. */
+  momentOf({ script, isWatched }: TrialJob, seed: Trial['seed']): SavedMoment | undefined {
+    return this.#moments
+      .filter(({ observed }) => observed.script.seed === seed && (observed.invariants !== undefined) === isWatched)
+      .sort((a, b) => b.untilMs - a.untilMs)
+      .find((moment) => moment.isBeginningOf(script));
+  }
+
+  #use(moment: SavedMoment): void {
+    this.#moments = [moment, ...this.#moments.filter((one) => one !== moment)].slice(0, keptBeginnings);
   }
 }

@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TrialPool } from './pool.ts';
-import { shopJob, shopStories } from './testing/shop-jobs.ts';
-import { TrialPlayer } from './trial-player.ts';
+import { playCombinations } from './pool.ts';
+import { runTrial, type Trial } from './run-trial.ts';
+import { lateJobs } from './testing/shop-jobs.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const jiti = join(root, 'node_modules', 'jiti', 'lib', 'jiti-cli.mjs');
@@ -16,13 +16,15 @@ test('a lab runs from the sources', { timeout: 600_000 }, () => {
   expect(stdout + stderr).toContain('PASSED');
 });
 
-test('a worker rejects a job that does not fit its beginning, and plays the next', { timeout: 600_000 }, async () => {
-  const pool = new TrialPool({ parallel: 1 });
-  const job = shopJob(shopStories.rollout);
-  try {
-    await expect(pool.play(shopJob({ end: '1s' }), 1)).rejects.toThrow('the end can come before');
-    expect(await pool.play(job, 1)).toEqual(new TrialPlayer().play(job, 1));
-  } finally {
-    pool.end();
-  }
+test('workers that share beginnings give the trials of runs from the start', { timeout: 600_000 }, async () => {
+  const jobs = lateJobs()
+    .slice(1)
+    .map(({ script }) => ({ script, isWatched: true }));
+  const trials: Trial[] = [];
+  const { signal } = new AbortController();
+  const onTrial = (story: number, trial: Trial) => {
+    trials[story] = trial;
+  };
+  await playCombinations(jobs, [3], { parallel: 2, signal, isKnown: () => false, onTrial });
+  expect(trials).toEqual(jobs.map(({ script }) => runTrial({ ...script, seed: 3 })));
 });

@@ -4,7 +4,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { heapOptions } from '../../deploy/heap-limit.ts';
 import { reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
-import type { TrialJob, WorkerAnswer, WorkerMessage } from './worker.ts';
+import type { TrialJob, WorkerMessage } from './worker.ts';
 
 /** The module of the worker beside this one, in the sources or the build. */
 const workerModule = new URL(import.meta.url.replace(/worker-process(?=\.\w+$)/, 'worker'));
@@ -67,11 +67,10 @@ function isAlive({ connected, exitCode, signalCode }: ChildProcess): boolean {
 }
 
 function runSeed(worker: ChildProcess, seed: Trial['seed']): Promise<Trial> {
-  return new Promise((resolve, reject) => {
-    const handleTrial = (answer: WorkerAnswer) => {
+  return new Promise((resolve) => {
+    const handleTrial = (trial: Trial) => {
       worker.off('exit', handleExit);
-      if (answer instanceof Error) reject(answer);
-      else resolve(answer);
+      resolve(trial);
     };
     const handleExit = (code: number | null, signal: string | null) => {
       worker.off('message', handleTrial);

@@ -5,7 +5,7 @@
 
 import { stopPretenuring } from '../../deploy/heap-limit.ts';
 import type { Trial } from './run-trial.ts';
-import { type TrialJob, WrongBeginning } from './trial-job.ts';
+import type { TrialJob } from './trial-job.ts';
 import { TrialPlayer } from './trial-player.ts';
 
 export type { TrialJob };
@@ -13,25 +13,13 @@ export type { TrialJob };
 /** A message to the worker: a job or a seed. */
 export type WorkerMessage = TrialJob | { readonly seed: Trial['seed'] };
 
-/** The answer to a seed: its trial, or why the job cannot be played. */
-export type WorkerAnswer = Trial | Error;
-
 const player = new TrialPlayer();
 let job: TrialJob | undefined;
-
-function answerOf(job: TrialJob, seed: Trial['seed']): WorkerAnswer {
-  try {
-    return player.play(job, seed);
-  } catch (error) {
-    if (error instanceof WrongBeginning) return error;
-    throw error;
-  }
-}
 
 stopPretenuring();
 process.on('message', (message: WorkerMessage) => {
   if ('script' in message) job = message;
-  else if (job !== undefined) process.send?.(answerOf(job, message.seed));
+  else if (job !== undefined) process.send?.(player.play(job, message.seed));
 });
 // Ctrl-C reaches all processes of a terminal, and SIGTERM all of a systemd unit. The parent decides when this one ends.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => {});

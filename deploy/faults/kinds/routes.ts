@@ -1,6 +1,7 @@
 /** The fault of a node that loses its routing rules. */
 
 import { nodeAddress } from '../../../protocol/subjects.ts';
+import { keep } from '../../cluster/saved-state.ts';
 import type { ActiveFault, FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { localHost } from '../make-inventory.ts';
@@ -38,12 +39,12 @@ function flushNode({ engine, inventory, host }: FaultContext, machine: string): 
   const onArrival = host !== localHost && { isOnArrival: true };
   const cut = engine.addMessageFault({ between: { a: [machine], b: ['*'] }, ...onArrival }, 'drop');
   const unwatch = engine.record({ ended: ({ address }) => address === network && end() });
-  let isOver = false;
+  const state = keep(engine, { isOver: false });
   function end(): void {
-    if (isOver) return;
-    isOver = true;
+    if (state.isOver) return;
+    state.isOver = true;
     unwatch();
     cut.heal();
   }
-  return { targets: [network], affectedCount: () => cut.touched, end, isEndedByRestart: () => isOver };
+  return { targets: [network], affectedCount: () => cut.touched, end, isEndedByRestart: () => state.isOver };
 }

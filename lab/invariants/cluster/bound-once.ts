@@ -7,9 +7,9 @@ import { watchDelayMaxMs } from './recent-values.ts';
 export const boundOnce: Invariant = {
   name: 'a pod is bound once, to a node that exists',
   checks: '`spec.nodeName` is written once; the node may have been deleted within the last minute',
-  watch: ({ objects, now }, { checked, violated }) => {
+  watch: ({ objects, now, keep }, { checked, violated }) => {
     /** When nodes were deleted, in ms since the epoch. */
-    const deletedAt = new Map<string, number>();
+    const deletedAt = keep(new Map<string, number>());
     const isKnownNode = (node: string) =>
       objects.of('nodes').has(node) || now() - (deletedAt.get(node) ?? -watchDelayMaxMs) < watchDelayMaxMs;
     return {

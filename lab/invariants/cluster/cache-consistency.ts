@@ -23,11 +23,10 @@ interface Informer {
 export const cacheConsistency: Invariant = {
   name: "every informer's cache equals etcd at its revision",
   checks: 'one cache at a time, at most ten per second',
-  watch: ({ log, stateOf }, { checked, violated }) => {
-    const informers = new Map<string, Informer>();
+  watch: ({ log, stateOf, keep }, { checked, violated }) => {
+    const informers = keep(new Map<string, Informer>());
     /** The informers still to check in this round, and the number of checks to skip after a large one. */
-    let pendingAddresses: string[] = [];
-    let checksToSkip = 0;
+    const state = keep({ pendingAddresses: [] as string[], checksToSkip: 0 });
 
     function compare(address: string, informer: Informer, store: Mvcc): void {
       const { input, objects, version } = stateOf(address) as InformerState;
@@ -36,7 +35,7 @@ export const cacheConsistency: Invariant = {
       checked();
       const key = collectionPrefix(input.resource, input.namespace ?? '');
       const { kvs } = selectRange(store, { key, rangeEnd: prefixEnd(key), revision: version });
-      checksToSkip = Math.floor((kvs.length + objects.size) / objectsPerCheck);
+      state.checksToSkip = Math.floor((kvs.length + objects.size) / objectsPerCheck);
       const prefixLength = collectionPrefix(input.resource, '').length;
       const expected = kvs.filter(({ value }) => informer.asked(value as KubernetesObject));
       const who = `${address}, which has cached ${input.resource} up to revision ${version},`;
@@ -60,10 +59,10 @@ export const cacheConsistency: Invariant = {
       },
       ended: ({ address }) => informers.delete(address),
       passed: () => {
-        if (checksToSkip > 0) checksToSkip--;
+        if (state.checksToSkip > 0) state.checksToSkip--;
         else if (log.newest !== undefined) {
-          if (pendingAddresses.length === 0) pendingAddresses = [...informers.keys()];
-          const next = pendingAddresses.pop() ?? '';
+          if (state.pendingAddresses.length === 0) state.pendingAddresses = [...informers.keys()];
+          const next = state.pendingAddresses.pop() ?? '';
           const informer = informers.get(next);
           if (informer !== undefined) compare(next, informer, log.newest);
         }

@@ -6,12 +6,12 @@ import type { Invariant } from './invariant.ts';
 export const durableWrites: Invariant = {
   name: 'what was written stays written',
   checks: 'the logs of all etcd members, including after a restart',
-  watch: ({ log }, { checked, violated }) => {
-    let seen = 0;
+  watch: ({ log, keep }, { checked, violated }) => {
+    const state = keep({ seen: 0 });
     return {
       passed: () => {
-        if (log.revision > seen) checked();
-        seen = log.revision;
+        if (log.revision > state.seen) checked();
+        state.seen = log.revision;
         log.compare((member, was, is) => {
           violated(`revision ${was.modRevision} was ${wordsOf(was)}, and is ${wordsOf(is)} in ${member}`);
         });

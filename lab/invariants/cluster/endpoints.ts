@@ -17,11 +17,11 @@ const resource = 'endpointslices.discovery.k8s.io';
 export const endpoints: Invariant = {
   name: 'endpoints hold only ready pods that match',
   checks: 'an address that stays wrong for a minute while the controller manager is working',
-  watch: ({ objects, leaderLeases, forbiddenWrites, now }, { checked, violated }) => {
-    const wrongAddresses = new LastingConditions();
+  watch: ({ objects, leaderLeases, forbiddenWrites, now, keep }, { checked, violated }) => {
+    const wrongAddresses = keep(new LastingConditions());
     /** The slices that have a pod as ready, by the pod's key, and the slices of each Service. */
-    const slicesOfPod = new Map<string, Set<string>>();
-    const slicesOfService = new Map<string, Set<string>>();
+    const slicesOfPod = keep(new Map<string, Set<string>>());
+    const slicesOfService = keep(new Map<string, Set<string>>());
 
     const sliceOf = (key: string) => objects.of<EndpointSlice>(resource).get(key);
 

@@ -19,6 +19,8 @@ export interface InvariantContext {
   now(): number;
   /** Returns the state of a living actor. It is read-only. */
   stateOf(address: string): unknown;
+  /** Returns an object, which a saved moment then includes. All that an invariant remembers must be in such objects. */
+  keep<State extends object>(state: State): State;
 }
 
 /** Receives the results of an invariant. */

@@ -26,8 +26,8 @@ export const nodeCapacity: Invariant = {
   name: "no node's requests exceed its allocatable",
   checks:
     'each binding, against what its scheduler must know: its own bindings immediately, those of others after a minute',
-  watch: ({ objects, leaderLeases, now }, { checked, violated }) => {
-    const podsByNode = new Map<string, Map<string, PodOnNode>>();
+  watch: ({ objects, leaderLeases, now, keep }, { checked, violated }) => {
+    const podsByNode = keep(new Map<string, Map<string, PodOnNode>>());
 
     function removePod(pod: Pod): void {
       podsByNode.get(pod.spec.nodeName ?? '')?.delete(pod.metadata.uid ?? '');

@@ -10,9 +10,9 @@ import { podTitle, podUidOf } from './pod-process.ts';
 export const pauseOutlives: Invariant = {
   name: 'the pause container outlives its business containers',
   checks: 'each pause container that stops before an app container of its pod, unless it was killed',
-  watch: ({ objects }, { checked, violated }) => {
+  watch: ({ objects, keep }, { checked, violated }) => {
     /** The running app containers of each pause container, by address. */
-    const containersOfPause = new Map<string, Set<string>>();
+    const containersOfPause = keep(new Map<string, Set<string>>());
     return {
       spawned: ({ kind, address }) => {
         if (kind !== 'container') return;

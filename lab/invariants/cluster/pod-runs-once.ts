@@ -7,9 +7,9 @@ import { podTitle, podUidOf } from './pod-process.ts';
 export const podRunsOnce: Invariant = {
   name: 'no pod runs twice at once',
   checks: 'each pod UID has one pause container in the whole cluster; a replacement on another node is a different pod',
-  watch: ({ objects }, { checked, violated }) => {
+  watch: ({ objects, keep }, { checked, violated }) => {
     /** The pause container of each pod, by the pod's uid. */
-    const pauseByPod = new Map<string, string>();
+    const pauseByPod = keep(new Map<string, string>());
     return {
       spawned: ({ kind, address }) => {
         if (kind !== 'pause') return;

@@ -27,11 +27,11 @@ export const replacedVersions: Invariant = {
   name: 'an update replaces exactly the version that it names',
   checks:
     "each confirmed update with a `resourceVersion`, of components and of outside clients, against etcd's history",
-  watch: ({ log }, { checked, violated }) => {
-    const open = new OpenRequests<VersionedUpdate>();
-    let confirmed: VersionedUpdate[] = [];
+  watch: ({ log, keep }, { checked, violated }) => {
+    const open = keep(new OpenRequests<VersionedUpdate>());
+    const state = keep({ confirmed: [] as VersionedUpdate[] });
     /** The client that each version was confirmed to. */
-    const writers = new Map<number, string>();
+    const writers = keep(new Map<number, string>());
 
     function handleUpdate(message: Message): void {
       const update = versionedUpdate(message.from, message.body as UpdateBody);
@@ -43,7 +43,7 @@ export const replacedVersions: Invariant = {
       if (update === undefined || type !== 'request.succeeded') return;
       const written = Number((body as RequestSucceeded['body']).object.metadata.resourceVersion);
       // With the same version, nothing had to be written.
-      if (written !== update.replaces) confirmed.push({ ...update, written });
+      if (written !== update.replaces) state.confirmed.push({ ...update, written });
     }
 
     function check({ client, key, replaces, written }: VersionedUpdate, store: Mvcc): void {
@@ -68,10 +68,10 @@ export const replacedVersions: Invariant = {
       },
       passed: () => {
         const { newest } = log;
-        if (confirmed.length === 0 || newest === undefined) return;
+        if (state.confirmed.length === 0 || newest === undefined) return;
         if (writers.size > confirmedMax) writers.clear();
-        for (const update of confirmed) if (update.written <= newest.revision) check(update, newest);
-        confirmed = confirmed.filter(({ written }) => written > newest.revision);
+        for (const update of state.confirmed) if (update.written <= newest.revision) check(update, newest);
+        state.confirmed = state.confirmed.filter(({ written }) => written > newest.revision);
       },
     };
   },

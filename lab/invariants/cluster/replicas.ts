@@ -40,10 +40,10 @@ function groupOf(pod: Pod): string {
 export const replicas: Invariant = {
   name: 'no controller makes more pods than it is to have',
   checks: 'each new pod of a ReplicationController, ReplicaSet or Job, unless there was a fault within the last minute',
-  watch: ({ leaderLeases, faultFreePeriods, now }, { checked, violated }) => {
-    const desired = new RecentValues();
+  watch: ({ leaderLeases, faultFreePeriods, now, keep }, { checked, violated }) => {
+    const desired = keep(new RecentValues());
     /** The active pods of each group, by uid. */
-    const pods = new Map<string, Map<string, CreatedPod>>();
+    const pods = keep(new Map<string, Map<string, CreatedPod>>());
 
     function removeInactive(pod: Pod, isActive: boolean): void {
       if (!isActive) pods.get(groupOf(pod))?.delete(pod.metadata.uid ?? '');

@@ -21,8 +21,8 @@ const resourcesOfAll = new Set(['leases.coordination.k8s.io', 'events']);
 export const singleLeader: Invariant = {
   name: 'at most one leader acts',
   checks: 'all writes of schedulers and controller managers, except Leases and Events',
-  watch: (_, { checked, violated }) => {
-    const leaders = new Map<string, Leader>();
+  watch: ({ keep }, { checked, violated }) => {
+    const leaders = keep(new Map<string, Leader>());
 
     function handleWrite({ from, sentAt, body, type }: Message): void {
       const found = replica.exec(from);

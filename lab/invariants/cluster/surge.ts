@@ -10,9 +10,9 @@ import { RecentValues } from './recent-values.ts';
 export const surge: Invariant = {
   name: 'no Deployment surges more than it may',
   checks: 'the total replicas of its ReplicaSets, whenever one of them grows',
-  watch: ({ objects, now, faultFreePeriods }, { checked, violated }) => {
-    const allowedTotals = new RecentValues();
-    const sizes = new RecentValues();
+  watch: ({ objects, now, faultFreePeriods, keep }, { checked, violated }) => {
+    const allowedTotals = keep(new RecentValues());
+    const sizes = keep(new RecentValues());
 
     function check(key: string, set: ReplicaSet): void {
       const owner = controllerOf(set);

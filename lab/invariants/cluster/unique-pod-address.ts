@@ -7,10 +7,10 @@ import { podTitle, podUidOf } from './pod-process.ts';
 export const uniquePodAddress: Invariant = {
   name: 'two pods never share an address',
   checks: 'the addresses of all running pause containers',
-  watch: ({ objects }, { checked, violated }) => {
+  watch: ({ objects, keep }, { checked, violated }) => {
     /** The running pause container with each address. Pods in the host network are left out. */
-    const owners = new Map<string, string>();
-    const addresses = new Map<string, string>();
+    const owners = keep(new Map<string, string>());
+    const addresses = keep(new Map<string, string>());
     return {
       spawned: ({ kind, address, input }) => {
         if (kind !== 'pause') return;

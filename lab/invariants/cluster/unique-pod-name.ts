@@ -12,19 +12,19 @@ import { podUidOf } from './pod-process.ts';
 export const uniquePodName: Invariant = {
   name: 'no two pods of a StatefulSet have one name at once',
   checks: 'the same for all pods that ever had the name, except pods that were force-deleted',
-  watch: (_, { checked, violated }) => {
+  watch: ({ keep }, { checked, violated }) => {
     /** The names of StatefulSet pods, by uid. */
-    const names = new Map<string, string>();
+    const names = keep(new Map<string, string>());
     /**
      * The running pause containers, and the new ones since the last check. Their pods may be written to etcd in the
      * meantime.
      */
-    const runningPauses = new Set<string>();
-    let newPauses: string[] = [];
+    const runningPauses = keep(new Set<string>());
+    const state = keep({ newPauses: [] as string[] });
     /** The latest pause container for each pod name. */
-    const latestByName = new Map<string, string>();
+    const latestByName = keep(new Map<string, string>());
     /** Names of pods that a user has deleted by force. Two pods may run then. */
-    const forceDeleted = new Set<string>();
+    const forceDeleted = keep(new Set<string>());
 
     function check(address: string): void {
       const name = names.get(podUidOf(address));
@@ -52,14 +52,14 @@ export const uniquePodName: Invariant = {
       spawned: ({ kind, address }) => {
         if (kind !== 'pause') return;
         runningPauses.add(address);
-        newPauses.push(address);
+        state.newPauses.push(address);
       },
       ended: ({ kind, address }) => {
         if (kind === 'pause') runningPauses.delete(address);
       },
       passed: () => {
-        if (names.size > 0) for (const address of newPauses) check(address);
-        if (newPauses.length > 0) newPauses = [];
+        if (names.size > 0) for (const address of state.newPauses) check(address);
+        if (state.newPauses.length > 0) state.newPauses = [];
       },
     };
   },

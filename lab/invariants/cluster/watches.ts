@@ -30,10 +30,10 @@ interface PendingEvent {
 export const watchDelivery: Invariant = {
   name: 'no watch misses, repeats or reorders a change',
   checks: "each event that a component receives, against etcd's log",
-  watch: ({ log }, { checked, violated }) => {
-    const changes = new WrittenChanges();
-    const openWatches = new Map<string, OpenWatch>();
-    let pendingEvents: PendingEvent[] = [];
+  watch: ({ log, keep }, { checked, violated }) => {
+    const changes = keep(new WrittenChanges());
+    const openWatches = keep(new Map<string, OpenWatch>());
+    const state = keep({ pendingEvents: [] as PendingEvent[] });
 
     function handleOpen({ from, stream, body }: Message): void {
       const { resource, resourceVersion = '0', ...request } = body as ObjectWatch['body'];
@@ -50,7 +50,7 @@ export const watchDelivery: Invariant = {
       if (type === 'ERROR') openWatches.delete(`${receiver} ${stream}`);
       else {
         const key = type === 'BOOKMARK' ? '' : objectKey(object);
-        pendingEvents.push({ watch, type, key, revision: Number(object.metadata.resourceVersion) });
+        state.pendingEvents.push({ watch, type, key, revision: Number(object.metadata.resourceVersion) });
       }
     }
 
@@ -80,11 +80,11 @@ export const watchDelivery: Invariant = {
       },
       passed: () => {
         const later: PendingEvent[] = [];
-        for (const one of pendingEvents) {
+        for (const one of state.pendingEvents) {
           if (one.revision <= log.revision) checkEvent(one);
           else later.push(one);
         }
-        pendingEvents = later;
+        state.pendingEvents = later;
       },
     };
   },

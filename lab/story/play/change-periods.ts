@@ -35,61 +35,61 @@ const calmMs = 10_000;
 export class ChangePeriods {
   /** In the order in which they began. */
   readonly all: ChangePeriod[] = [];
-  readonly #open = new Map<object, OpenChange>();
-  readonly #context: () => RunContext;
-  #last: OpenChange | undefined;
+  private readonly open = new Map<object, OpenChange>();
+  private readonly context: () => RunContext;
+  private last: OpenChange | undefined;
 
   constructor(context: () => RunContext) {
-    this.#context = context;
+    this.context = context;
   }
 
   /** Whether a change has not settled yet. */
   get isInProgress(): boolean {
-    return [...this.#open.values()].some(({ period }) => period.settledAt === undefined);
+    return [...this.open.values()].some(({ period }) => period.settledAt === undefined);
   }
 
   /** Whether a change can still have effects. */
   get isOpen(): boolean {
-    return this.#open.size > 0;
+    return this.open.size > 0;
   }
 
   /** Begins a change now. It lasts at least while `isRunning`. */
   begin(action: object, noun: string, isRunning: () => boolean): void {
-    const context = this.#context();
+    const context = this.context();
     context.faultPhases.dueAt = context.engine.now();
-    const earlier = this.#open.get(action);
-    if (earlier !== undefined && earlier.period.settledAt === undefined) this.#last = earlier;
+    const earlier = this.open.get(action);
+    if (earlier !== undefined && earlier.period.settledAt === undefined) this.last = earlier;
     else {
       const period = { noun, action, beganAt: context.engine.now(), settledAt: undefined };
-      this.#last = { period, baseline: new ReadinessBaseline(context), commands: [] };
+      this.last = { period, baseline: new ReadinessBaseline(context), commands: [] };
       this.all.push(period);
-      this.#open.set(action, this.#last);
+      this.open.set(action, this.last);
     }
     this.extendLast(isRunning);
   }
 
   /** Lets the change that began last go on while `isRunning`. */
   extendLast(isRunning: () => boolean): void {
-    this.#last?.commands.push(isRunning);
+    this.last?.commands.push(isRunning);
   }
 
   /** Checks which changes have settled. */
   update(): void {
-    const context = this.#context();
+    const context = this.context();
     const now = context.engine.now();
     let isClusterCalm: boolean | undefined;
     const isCalm = () => {
       isClusterCalm ??= !hasUnnoticedDamage(context) && !hasTerminatingPod(context) && !isRoutingBehind(context);
       return isClusterCalm;
     };
-    for (const [action, change] of this.#open) {
+    for (const [action, change] of this.open) {
       const { period, baseline } = change;
       if ((period.noun === 'apply' || period.noun === 'patch') && change.commands.length > 0)
         if (baseline.hasNewTemplate()) period.noun = 'rollout';
       change.commands = change.commands.filter((isRunning) => isRunning());
       const isSettled = change.commands.length === 0 && context.isServed() && baseline.isRestored() && isCalm();
       period.settledAt = isSettled ? (period.settledAt ?? now) : undefined;
-      if (now - (period.settledAt ?? now) >= calmMs) this.#open.delete(action);
+      if (now - (period.settledAt ?? now) >= calmMs) this.open.delete(action);
     }
   }
 }

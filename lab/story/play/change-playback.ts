@@ -42,52 +42,52 @@ export class ChangePlayback {
   readonly recorded: PodCountSample[] = [];
   /** When the first file began, in ms since the epoch. */
   startMs: number | undefined;
-  readonly #files: PlayedFile[] = [];
-  #count = 0;
-  readonly #cluster: Cluster;
-  readonly #applied: AppliedObjects;
-  readonly #tell: TimelineSink;
-  #planner: ExternalActor | undefined;
+  private readonly files: PlayedFile[] = [];
+  private count = 0;
+  private readonly cluster: Cluster;
+  private readonly applied: AppliedObjects;
+  private readonly tell: TimelineSink;
+  private planner: ExternalActor | undefined;
 
   /** Created and deleted objects are recorded in `applied`. */
   constructor(cluster: Cluster, applied: AppliedObjects, tell: TimelineSink) {
-    this.#cluster = cluster;
-    this.#applied = applied;
-    this.#tell = tell;
+    this.cluster = cluster;
+    this.applied = applied;
+    this.tell = tell;
   }
 
   /** Starts to play a file. Its times count from now. */
   play(file: ChangesFile): void {
-    const { engine, apiserver } = this.#cluster;
-    const user = this.#cluster.clientAddress(`user-${this.#count++}`);
+    const { engine, apiserver } = this.cluster;
+    const user = this.cluster.clientAddress(`user-${this.count++}`);
     const startMs = engine.now();
     engine.spawn(user, 'user', { apiserver } satisfies UserInput, { machine: externalMachine });
-    this.#planner ??= engine.addExternalActor(
-      this.#cluster.clientAddress('planner'),
+    this.planner ??= engine.addExternalActor(
+      this.cluster.clientAddress('planner'),
       (message) => this.#handleResult(message as ChangeTried),
       {
         machine: externalMachine,
       },
     );
-    this.#planner.keepsReceived = false;
+    this.planner.keepsReceived = false;
     this.startMs ??= startMs;
     this.left += file.count;
     const entries = entriesOf(file);
-    this.#files.push({ user, startMs, entries, next: entries.next().value });
+    this.files.push({ user, startMs, entries, next: entries.next().value });
     this.sendDue();
   }
 
   /** Sends the next changes to the users. The run calls it regularly. */
   sendDue(): void {
-    const untilMs = this.#cluster.engine.now() + planAheadMs;
-    for (const file of this.#files) this.#sendChanges(file, untilMs);
+    const untilMs = this.cluster.engine.now() + planAheadMs;
+    for (const file of this.files) this.#sendChanges(file, untilMs);
   }
 
   #sendChanges(file: PlayedFile, untilMs: number): void {
     const { user, startMs, entries } = file;
     let batch: PlannedChange[] = [];
     const send = () => {
-      if (batch.length > 0) this.#planner?.send<ChangesPlan>(user, 'changes.plan', { changes: batch });
+      if (batch.length > 0) this.planner?.send<ChangesPlan>(user, 'changes.plan', { changes: batch });
       batch = [];
     };
     for (let entry = file.next; entry !== undefined && startMs + entry.atMs <= untilMs; entry = file.next) {
@@ -95,7 +95,7 @@ export class ChangePlayback {
       const at = startMs + entry.atMs;
       for (const change of entry.changes) batch.push({ at, ...change });
       if (entry.running !== undefined) this.recorded.push({ atMs: at, pods: entry.running });
-      if (entry.programs !== undefined) this.#planner?.send<ProgramsPlan>(user, 'programs.plan', entry.programs);
+      if (entry.programs !== undefined) this.planner?.send<ProgramsPlan>(user, 'programs.plan', entry.programs);
       if (entry.nodes !== undefined) this.#sendPlacements(entry.nodes, at);
       if (batch.length >= batchSize) send();
     }
@@ -103,10 +103,10 @@ export class ChangePlayback {
   }
 
   #sendPlacements(nodes: NonNullable<ChangeEntry['nodes']>, at: number): void {
-    const { name, controlPlane } = this.#cluster.spec;
+    const { name, controlPlane } = this.cluster.spec;
     const placements = Object.entries(nodes).flatMap(([of, names]) => names.map((node) => ({ of, node, at })));
     for (let i = 0; i < controlPlane.scheduler; i++)
-      this.#planner?.send<PlacementsPlan>(controlPlaneAddress(name, 'scheduler', i), 'placements.plan', placements);
+      this.planner?.send<PlacementsPlan>(controlPlaneAddress(name, 'scheduler', i), 'placements.plan', placements);
   }
 
   #handleResult({ body }: ChangeTried): void {
@@ -115,17 +115,17 @@ export class ChangePlayback {
     const kind = findResource(target.resource) as ResourceKind;
     const reference = { kind, namespace: target.namespace ?? '', name: target.name };
     const subject = `${shortKind(kind.kind)}/${target.name}`;
-    const { engine } = this.#cluster;
+    const { engine } = this.cluster;
     const eventFields = { atMs: engine.now() - engine.epochMs, who: 'user', subject };
     this.left--;
     if (refusal !== undefined) {
       this.refused.push(`${verb} ${subject}: ${refusal}`);
-      this.#tell({ ...eventFields, weight: 'bad', before: `cannot ${verb}`, after: `: ${refusal}` });
+      this.tell({ ...eventFields, weight: 'bad', before: `cannot ${verb}`, after: `: ${refusal}` });
       return;
     }
-    this.#tell({ ...eventFields, weight: 'plain', before: pastTense[verb] });
-    if (verb === 'create') noteApplied(this.#applied, reference);
-    if (verb === 'delete') forgetApplied(this.#applied, reference);
+    this.tell({ ...eventFields, weight: 'plain', before: pastTense[verb] });
+    if (verb === 'create') noteApplied(this.applied, reference);
+    if (verb === 'delete') forgetApplied(this.applied, reference);
   }
 }
 

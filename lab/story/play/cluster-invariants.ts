@@ -1,5 +1,6 @@
 /** Observes a run and checks everything that must hold in any cluster. */
 
+import { keep } from '../../../deploy/cluster/saved-state.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { etcdFull } from '../../../protocol/exhaustion-logs.ts';
@@ -37,36 +38,38 @@ export class ClusterInvariants implements RunObserver {
   readonly violations: Violation[] = [];
   /** How often each invariant was tested, by its name. */
   readonly checked = new Map<string, number>();
-  readonly #invariants: readonly Invariant[];
-  readonly #hooks: InvariantHooks[] = [];
-  readonly #etcd = new EtcdView();
-  readonly #leaderLeases = new LeaderLeases();
-  readonly #faultFreePeriods = new FaultFreePeriods();
-  readonly #forbiddenWrites = new ForbiddenWrites();
+  private readonly invariants: readonly Invariant[];
+  private readonly hooks: InvariantHooks[] = [];
+  private readonly etcd = new EtcdView();
+  private readonly leaderLeases = new LeaderLeases();
+  private readonly faultFreePeriods = new FaultFreePeriods();
+  private readonly forbiddenWrites = new ForbiddenWrites();
 
   /** By default all safety invariants are checked. */
   constructor(invariants: readonly Invariant[] = safetyInvariants) {
-    this.#invariants = invariants;
+    this.invariants = invariants;
   }
 
-  /** Starts to observe a run that has not been set up yet. */
+  /** Starts to observe a run that has not been set up yet. In a run from a saved moment, it observes already. */
   begin(engine: Engine): Recorder {
-    const heartbeats = this.#leaderLeases;
-    const calm = this.#faultFreePeriods;
-    const { objects, log } = this.#etcd;
+    if (this.hooks.length > 0) return {};
+    const heartbeats = this.leaderLeases;
+    const calm = this.faultFreePeriods;
+    const { objects, log } = this.etcd;
     const memoryOf = (address: string) => engine.selfOf(address).state;
     const context: InvariantContext = {
       objects,
       log,
       leaderLeases: heartbeats,
       faultFreePeriods: calm,
-      forbiddenWrites: this.#forbiddenWrites,
+      forbiddenWrites: this.forbiddenWrites,
       now: () => engine.now(),
       stateOf: memoryOf,
+      keep: (state) => keep(engine, state),
     };
-    for (const invariant of this.#invariants) {
+    for (const invariant of this.invariants) {
       this.checked.set(invariant.name, 0);
-      this.#hooks.push(invariant.watch(context, this.#reporterOf(invariant.name, engine)));
+      this.hooks.push(invariant.watch(context, this.#reporterOf(invariant.name, engine)));
     }
     return this.#recorder();
   }
@@ -74,11 +77,11 @@ export class ClusterInvariants implements RunObserver {
   /** Reads all writes since the last call, and lets the invariants check what depends on time. */
   afterEvent(engine: Engine): void {
     const atMs = engine.now();
-    this.#etcd.read(engine, (write) => {
-      this.#leaderLeases.handleWrite(write, atMs);
-      for (const one of this.#hooks) one.wrote?.(write);
+    this.etcd.read(engine, (write) => {
+      this.leaderLeases.handleWrite(write, atMs);
+      for (const one of this.hooks) one.wrote?.(write);
     });
-    for (const one of this.#hooks) one.passed?.();
+    for (const one of this.hooks) one.passed?.();
   }
 
   /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */
@@ -86,13 +89,13 @@ export class ClusterInvariants implements RunObserver {
     if (hasFailed) return;
     this.afterEvent(engine);
     const endMs = engine.now() + convergenceTimeoutMs;
-    while (this.#faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
+    while (this.faultFreePeriods.isHealed && this.#missing(engine).length > 0 && engine.now() < endMs) {
       for (let i = 0; i < 10; i++) {
         engine.runFor(100);
         this.afterEvent(engine);
       }
     }
-    if (!this.#faultFreePeriods.isHealed) return;
+    if (!this.faultFreePeriods.isHealed) return;
     for (const { name } of livenessProperties) this.#reporterOf(name, engine).checked();
     for (const [{ name }, what] of this.#missing(engine)) this.#reporterOf(name, engine).violated(what);
   }
@@ -109,13 +112,13 @@ export class ClusterInvariants implements RunObserver {
     const schedulers = engine.actors('*.master.scheduler.*');
     const refused = schedulers.flatMap((address) => (engine.read(address, 'refusedByAddons') ?? []) as string[]);
     return livenessProperties.flatMap((property) => {
-      const what = property.missing(this.#etcd.objects, (uid) => this.#forbiddenWrites.isHindered(uid), refused);
+      const what = property.missing(this.etcd.objects, (uid) => this.forbiddenWrites.isHindered(uid), refused);
       return what === undefined ? [] : [[property, what] satisfies [LivenessProperty, string]];
     });
   }
 
   #reporterOf(invariant: string, engine: Engine): ViolationReporter {
-    const reported = new Set<string>();
+    const reported = keep(engine, new Set<string>());
     return {
       checked: () => this.checked.set(invariant, (this.checked.get(invariant) ?? 0) + 1),
       violated: (what) => {
@@ -130,14 +133,14 @@ export class ClusterInvariants implements RunObserver {
     const handlers = this.#hearers();
     return {
       spawned: (actor) => {
-        this.#etcd.handleSpawned(actor);
-        this.#faultFreePeriods.handleSpawned(actor);
-        for (const one of this.#hooks) one.spawned?.(actor);
+        this.etcd.handleSpawned(actor);
+        this.faultFreePeriods.handleSpawned(actor);
+        for (const one of this.hooks) one.spawned?.(actor);
       },
       ended: (actor) => {
-        this.#etcd.handleEnded(actor);
-        this.#faultFreePeriods.handleEnded(actor);
-        for (const one of this.#hooks) one.ended?.(actor);
+        this.etcd.handleEnded(actor);
+        this.faultFreePeriods.handleEnded(actor);
+        for (const one of this.hooks) one.ended?.(actor);
       },
       delivered: (message, receiver) => {
         const matching = handlers.get(message.type);
@@ -145,10 +148,10 @@ export class ClusterInvariants implements RunObserver {
       },
       logged: (address, _level, message, fields, atMs) => {
         // A full etcd stops all controllers, until somebody ends its alarm.
-        if (message === etcdFull) this.#faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
-        for (const one of this.#hooks) one.logged?.(address, message, fields);
+        if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
+        for (const one of this.hooks) one.logged?.(address, message, fields);
       },
-      faultReported: (_what, atMs, band) => this.#faultFreePeriods.recordFault(atMs, band),
+      faultReported: (_what, atMs, band) => this.faultFreePeriods.recordFault(atMs, band),
     };
   }
 
@@ -156,11 +159,11 @@ export class ClusterInvariants implements RunObserver {
   #hearers(): ReadonlyMap<string, readonly MessageHandler[]> {
     const handlers = new Map<string, MessageHandler[]>([
       // Messages, not engine faults, break and repair the image registry.
-      ['registry.fail', [({ sentAt }) => this.#faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'begin' })]],
-      ['registry.recover', [({ sentAt }) => this.#faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'end' })]],
-      ['alarm.disarm', [({ sentAt }) => this.#faultFreePeriods.recordFault(sentAt, { id: 'nospace', is: 'end' })]],
+      ['registry.fail', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'begin' })]],
+      ['registry.recover', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'registry', is: 'end' })]],
+      ['alarm.disarm', [({ sentAt }) => this.faultFreePeriods.recordFault(sentAt, { id: 'nospace', is: 'end' })]],
     ]);
-    for (const { delivered = {} } of [this.#forbiddenWrites, ...this.#hooks]) {
+    for (const { delivered = {} } of [this.forbiddenWrites, ...this.hooks]) {
       for (const [type, hear] of Object.entries(delivered)) handlers.set(type, [...(handlers.get(type) ?? []), hear]);
     }
     return handlers;

@@ -25,19 +25,19 @@ const intervalMs = 1000;
 
 /** Probes targets. */
 export class HttpProbes {
-  readonly #cluster: Cluster;
-  readonly #probes = new Map<string, Probe>();
-  #externalActor: ExternalActor | undefined;
+  private readonly cluster: Cluster;
+  private readonly probes = new Map<string, Probe>();
+  private externalActor: ExternalActor | undefined;
 
   constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+    this.cluster = cluster;
   }
 
   /** Returns the last result for a target if it is not older than `sinceMs`. Sends a new request when one is due. */
   resultOf(target: string, sinceMs: number): ProbeAnswer | undefined {
-    const now = this.#cluster.engine.now();
-    const probe = this.#probes.get(target) ?? { askedAt: Number.NEGATIVE_INFINITY, request: 0 };
-    this.#probes.set(target, probe);
+    const now = this.cluster.engine.now();
+    const probe = this.probes.get(target) ?? { askedAt: Number.NEGATIVE_INFINITY, request: 0 };
+    this.probes.set(target, probe);
     const isDue = now >= probe.askedAt + intervalMs && probe.request === 0;
     if (isDue) {
       probe.askedAt = now;
@@ -53,8 +53,8 @@ export class HttpProbes {
 
   /** The external actor that sends requests. It is created with its traffic generator on first use. */
   get #player(): ExternalActor {
-    if (this.#externalActor !== undefined) return this.#externalActor;
-    const { engine, spec, nodes } = this.#cluster;
+    if (this.externalActor !== undefined) return this.externalActor;
+    const { engine, spec, nodes } = this.cluster;
     const input: TrafficInput = {
       name: 'probe',
       target: '-',
@@ -64,15 +64,15 @@ export class HttpProbes {
       startAt: engine.now(),
     };
     engine.spawn(this.#address('probe'), 'traffic', input, { machine: externalMachine });
-    this.#externalActor = engine.addExternalActor(this.#address('prober'), (message) => this.#handleReply(message), {
+    this.externalActor = engine.addExternalActor(this.#address('prober'), (message) => this.#handleReply(message), {
       machine: externalMachine,
     });
-    this.#externalActor.keepsReceived = false;
-    return this.#externalActor;
+    this.externalActor.keepsReceived = false;
+    return this.externalActor;
   }
 
   #handleReply(message: { type: string; body: unknown; request: number }): void {
-    const probe = [...this.#probes.values()].find(({ request }) => request === message.request);
+    const probe = [...this.probes.values()].find(({ request }) => request === message.request);
     if (probe === undefined) return;
     const { askedAt } = probe;
     probe.request = 0;
@@ -84,6 +84,6 @@ export class HttpProbes {
   }
 
   #address(name: string): string {
-    return this.#cluster.clientAddress(name);
+    return this.cluster.clientAddress(name);
   }
 }

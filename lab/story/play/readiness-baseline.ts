@@ -9,19 +9,22 @@ import type { RunContext } from './run-context.ts';
 
 /** The applied objects as they were, and whether they were ready. */
 export class ReadinessBaseline {
-  readonly #context: RunContext;
-  readonly #objects = new Map<string, { readonly object: KubernetesObject | undefined; readonly wasReady: boolean }>();
+  private readonly context: RunContext;
+  private readonly objects = new Map<
+    string,
+    { readonly object: KubernetesObject | undefined; readonly wasReady: boolean }
+  >();
 
   constructor(context: RunContext) {
-    this.#context = context;
+    this.context = context;
     for (const [key, name] of context.applied)
-      this.#objects.set(key, { object: this.#find(name), wasReady: this.#isReady(name) });
+      this.objects.set(key, { object: this.#find(name), wasReady: this.#isReady(name) });
   }
 
   /** Returns whether an object that was ready is not any more, although its spec is the same. */
   hasRelapse(): boolean {
-    return [...this.#context.applied].some(
-      ([key, name]) => this.#objects.get(key)?.wasReady && !this.#isReady(name) && !this.#isEdited(key, name),
+    return [...this.context.applied].some(
+      ([key, name]) => this.objects.get(key)?.wasReady && !this.#isReady(name) && !this.#isEdited(key, name),
     );
   }
 
@@ -30,32 +33,32 @@ export class ReadinessBaseline {
    * deleted or scaled to zero has no address for good.
    */
   isRestored(): boolean {
-    return [...this.#context.applied].every(
+    return [...this.context.applied].every(
       ([key, name]) =>
         name.kind.kind === 'Service' ||
         this.#isReady(name) ||
-        (this.#objects.get(key)?.wasReady === false && !this.#isEdited(key, name)),
+        (this.objects.get(key)?.wasReady === false && !this.#isEdited(key, name)),
     );
   }
 
   /** Returns whether a workload has a new pod template. */
   hasNewTemplate(): boolean {
     const templateOf = (object: KubernetesObject | undefined) => (object as Deployment | undefined)?.spec?.template;
-    return [...this.#context.applied].some(([key, name]) => {
-      const [before, now] = [templateOf(this.#objects.get(key)?.object), templateOf(this.#find(name))];
+    return [...this.context.applied].some(([key, name]) => {
+      const [before, now] = [templateOf(this.objects.get(key)?.object), templateOf(this.#find(name))];
       return before !== undefined && now !== undefined && !deepEqual(before, now);
     });
   }
 
   #isEdited(key: string, name: ObjectName): boolean {
-    return this.#objects.get(key)?.object?.metadata.generation !== this.#find(name)?.metadata.generation;
+    return this.objects.get(key)?.object?.metadata.generation !== this.#find(name)?.metadata.generation;
   }
 
   #isReady(name: ObjectName): boolean {
-    return evaluateObject(this.#context, name).holds;
+    return evaluateObject(this.context, name).holds;
   }
 
   #find({ kind, namespace, name }: ObjectName): KubernetesObject | undefined {
-    return this.#context.view.find(groupResource(kind), namespace, name);
+    return this.context.view.find(groupResource(kind), namespace, name);
   }
 }

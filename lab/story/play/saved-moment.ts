@@ -1,111 +1,107 @@
-/**
- * The beginning that several stories share, played once and saved: each story then starts from its end.
- *
- * The context of the run is saved. What belongs to one story is made anew: its `StoryRun`, and `storyPartsOf`.
- */
+/** A moment of a run, saved in memory. Each story that is the same until then can start from it. */
 
 import { componentsOf } from '../../../deploy/cluster/components.ts';
-import { SavedState } from '../../../deploy/cluster/saved-state.ts';
-import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { keptOf, SavedState } from '../../../deploy/cluster/saved-state.ts';
+import type { Engine } from '../../../engine/engine.ts';
 import { StoredObjects } from '../../invariants/cluster/stored-objects.ts';
-import { conditionParts } from '../conditions/conditions.ts';
-import type { Story } from '../format/story.ts';
-import type { OutcomeOptions, RunOutcome } from '../outcome.ts';
+import type { OutcomeOptions } from '../outcome.ts';
 import type { PreparedStory } from '../prepared-story.ts';
-import { allConditions } from '../story-conditions.ts';
-import { parseMs } from '../value-formats.ts';
+import { firstActionMs, hasSameMeasures, sharedMs } from '../shared-beginning.ts';
 import type { ClaimUpdate } from './claims/claim-checker.ts';
 import { WatchedMeasure } from './claims/watched-measure.ts';
-import { playOn, StoryRun } from './play-story.ts';
+import type { ClusterInvariants } from './cluster-invariants.ts';
+import type { StoryRun } from './play-story.ts';
 import { type ConditionContext, elapsed, type RunContext } from './run-context.ts';
 import type { RunObserver } from './run-observer.ts';
-import { silentReporter } from './run-reporter.ts';
-import { setUpRun, storyPartsOf } from './set-up-run.ts';
 import { resolutionMs } from './waits.ts';
 
-/** Returns what a story does before a time, in ms since the start; undefined if it only waits. */
-export function findEarlyPart({ story: [first] = [], traffic = [], end }: Story, ms: number): string | undefined {
-  const isLate = (time: unknown) => typeof time === 'string' && parseMs(time) >= ms;
-  const flow = traffic.find(({ from }) => !isLate(from));
-  if (flow !== undefined) return `the traffic "${flow.name}"`;
-  if (first === undefined) return isLate(end) ? undefined : 'the end';
-  return isLate(first.at) && first.after === undefined ? undefined : 'the first step';
+/** A run with its story, and the invariants that observe it. */
+export interface ObservedRun {
+  readonly run: StoryRun;
+  readonly script: PreparedStory;
+  readonly invariants: ClusterInvariants | undefined;
 }
 
-/**
- * Returns whether a story can start from a saved moment. It cannot where something has to follow the run from its
- * start, or where users' code may keep state of its own.
- */
-export function canStartLate(story: Story): boolean {
-  const { always = [], sometimes = [], eventually = [], measure = [], cluster = {} } = story;
-  const parts = allConditions(story).flatMap(conditionParts);
-  const isFollowed =
-    [...always, ...sometimes, ...eventually].length > 0 ||
-    parts.some(({ definition }) => definition.begin !== undefined) ||
-    // Measures can use the cost of node groups, which is not in the history of the beginning.
-    (measure.length > 0 && cluster.nodeGroups !== undefined);
-  return !isFollowed && cluster.addons?.[0] === undefined && cluster.servers === undefined;
+/** Asks a run for a saved moment. */
+export interface MomentRequest {
+  /** The moment is the last one before this time, in ms since the start. */
+  readonly untilMs: number;
+  /** Not called if the run has ended by then, has violated an invariant, or is in the middle of a step. */
+  onSaved(moment: SavedMoment): void;
 }
 
-/** A run that has begun, and can go back to that moment. */
+/** The longest beginning whose writes are kept for the measures of other stories, in ms. */
+const historyMaxMs = 3_600_000;
+
+/** Returns the `beforePass` of `StoryRun.play` that saves a moment. */
+export function momentSaver(observed: ObservedRun, { untilMs, onSaved }: MomentRequest): (ms: number) => void {
+  const { run, script, invariants } = observed;
+  // The history has no traffic and faults, and not the cost of node groups.
+  const isPlain = untilMs <= firstActionMs(script.story) && script.story.cluster?.nodeGroups === undefined;
+  const history = isPlain && untilMs <= historyMaxMs && elapsed(run.context) === 0 ? [] : undefined;
+  run.claims.history = history;
+  let isOver = false;
+  return (ms) => {
+    const leftMs = untilMs - elapsed(run.context);
+    if (isOver || leftMs - ms >= resolutionMs) return;
+    isOver = true;
+    run.claims.history = undefined;
+    if (leftMs >= resolutionMs && run.canBeSaved && invariants?.violations[0] === undefined)
+      onSaved(new SavedMoment(observed, untilMs, history));
+  };
+}
+
+/** A run that can go back to one of its moments. Several moments can be of the same run. */
 export class SavedMoment {
-  /** The run. Its state is that of the last story until `restore`. */
-  readonly context: RunContext;
-  readonly #beginning: PreparedStory;
-  readonly #history: readonly ClaimUpdate[];
+  /** Its state is that of the last story until `restore`. */
+  readonly observed: ObservedRun;
+  readonly untilMs: number;
+  readonly #history: readonly ClaimUpdate[] | undefined;
   readonly #state: SavedState;
+  /** The charts keep these where `SavedState` does not look. */
+  readonly #transitionCounts: ReadonlyMap<object, number>;
 
-  /** Plays the beginning of a story until just before a time. Returns undefined if it fails, or takes longer. */
-  static of(script: PreparedStory, untilMs: number): SavedMoment | undefined {
-    const { name, date, cluster, traffic } = script.story;
-    // A run notes when it got ready only if it has traffic.
-    const story = { name, ...(date && { date }), ...(cluster && { cluster }), ...(traffic && { traffic: [] }) };
-    const beginning = { ...script, story };
-    const { stage, flush } = setUpRun(beginning, silentReporter);
-    let history: ClaimUpdate[];
-    try {
-      history = new StoryRun(beginning, stage, silentReporter, { flush, witness: undefined }).beginUntil(untilMs);
-    } catch {
-      // Each story gets this error again when it is played from the start, and reports it.
-      return undefined;
-    }
-    return elapsed(stage) < untilMs - resolutionMs ? new SavedMoment(beginning, stage, history) : undefined;
-  }
-
-  private constructor(beginning: PreparedStory, context: RunContext, history: readonly ClaimUpdate[]) {
-    this.context = context;
-    this.#beginning = beginning;
+  constructor(observed: ObservedRun, untilMs: number, history: readonly ClaimUpdate[] | undefined) {
+    const { run, script, invariants = {} } = observed;
+    const { engine } = run.context;
+    this.observed = observed;
+    this.untilMs = untilMs;
     this.#history = history;
-    this.#state = new SavedState([context], [beginning.story, ...componentsOf(undefined).definitions]);
+    this.#state = new SavedState(
+      [run, invariants, keptOf(engine)],
+      [script, script.story, script.manifests, ...componentsOf(undefined).definitions],
+    );
+    this.#transitionCounts = new Map(transitionsOf(engine).map((one) => [one, one.count]));
   }
 
-  /** Returns whether a story has the cluster and the manifests of this moment. */
+  /** Returns whether a story would have had this moment, too. */
   isBeginningOf(script: PreparedStory): boolean {
-    const partsOf = ({ story, manifests }: PreparedStory) => [
-      story.date,
-      story.cluster,
-      manifests.first.map(({ object }) => object),
-    ];
-    return deepEqual(partsOf(script), partsOf(this.#beginning));
+    const own = this.observed.script;
+    const withOwnMeasures = this.#history !== undefined && this.untilMs <= firstActionMs(script.story);
+    return sharedMs(own, script, withOwnMeasures) >= this.untilMs;
   }
 
   /** Takes the run back to the moment. */
   restore(): void {
     this.#state.restore();
+    for (const one of transitionsOf(this.observed.run.context.engine)) one.count = this.#transitionCounts.get(one) ?? 0;
   }
 
-  /** Plays a story from the moment, as `playStory` does from the start. `observer` sees only this part. */
-  play(script: PreparedStory, observer: RunObserver, options: OutcomeOptions): RunOutcome {
-    const { context } = this;
+  /** Returns the run at the moment, ready to play the rest of a story. `observer` sees only that part. */
+  continueWith(script: PreparedStory, observer: RunObserver, options: OutcomeOptions): StoryRun {
+    const { run } = this.observed;
+    const { context } = run;
     this.restore();
-    Object.assign(
-      context,
-      storyPartsOf(script, context, () => context),
-    );
+    run.continueWith(script, { flush: () => {}, witness: observer, options });
     context.engine.record(observer.begin(context.engine));
-    const begun = { measures: measuresAfter(this.#history, context) };
-    return playOn(script, context, silentReporter, { flush: () => {}, witness: observer, options, begun });
+    if (!hasSameMeasures(this.observed.script.story, script.story))
+      run.claims.replaceMeasures(measuresAfter(this.#history ?? [], context));
+    return run;
   }
+}
+
+function transitionsOf(engine: Engine) {
+  return [...engine.transitionCounts().values()].flat();
 }
 
 /** Returns the measures of a story, after showing them the writes of its beginning as `ClaimChecker` would have. */

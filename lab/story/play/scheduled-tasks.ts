@@ -13,26 +13,26 @@ const isBefore = (a: ScheduledTask, b: ScheduledTask) => (a.atMs === b.atMs ? a.
 
 /** Tasks ordered by time. */
 export class ScheduledTasks {
-  readonly #entries: ScheduledTask[] = [];
-  #count = 0;
+  private readonly entries: ScheduledTask[] = [];
+  private count = 0;
 
   /** Schedules a task, in ms since the epoch. It runs after earlier tasks with the same time. */
   add(atMs: number, task: () => void): void {
-    pushHeap(this.#entries, { atMs, number: this.#count++, task }, isBefore);
+    pushHeap(this.entries, { atMs, number: this.count++, task }, isBefore);
   }
 
   get isEmpty(): boolean {
-    return this.#entries.length === 0;
+    return this.entries.length === 0;
   }
 
   /** ms since the epoch of the next task; Infinity for none. */
   get nextMs(): number {
-    return this.#entries[0]?.atMs ?? Number.POSITIVE_INFINITY;
+    return this.entries[0]?.atMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Runs all tasks that are due. */
   runDue(nowMs: number): void {
     // The engine counts whole µs.
-    while (this.nextMs < nowMs + 0.001) popHeap(this.#entries, isBefore)?.task();
+    while (this.nextMs < nowMs + 0.001) popHeap(this.entries, isBefore)?.task();
   }
 }

@@ -132,36 +132,26 @@ export function setUpRun(
     isServed: () => servingApiServers(engine, cluster.spec).size > 0,
     faultPhases: {},
     passTime: passTimeOf(engine),
-    ...storyPartsOf(preparedStory, { engine, cluster, applied, tell }, () => context),
+    probes: new HttpProbes(cluster),
+    random: storyRandom(seed, engine),
+    changes: new ChangePlayback(cluster, applied, tell),
+    messageCounter: new MessageCounter(),
+    names: new Map(),
+    engineFaults: new EngineFaults(engine),
+    chosen: new Map(),
+    faults: [],
+    changePeriods: new ChangePeriods(() => context),
+    groups: nodeGroupsOf(story.cluster),
+    ...storyPartsOf(preparedStory),
   };
   beginConditions(context, allConditions(story));
   return { stage: context, flush: () => grouping.flush() };
 }
 
-/**
- * Returns the parts of a context that nothing uses before the first step. A run from a saved moment gets new ones, so
- * they may keep their state where it cannot be saved.
- */
-export function storyPartsOf(
-  { story, manifests, seed, folder }: PreparedStory,
-  { engine, cluster, applied, tell }: Pick<RunContext, 'engine' | 'cluster' | 'applied' | 'tell'>,
-  context: () => RunContext,
-) {
-  return {
-    story,
-    probes: new HttpProbes(cluster),
-    random: storyRandom(seed),
-    changes: new ChangePlayback(cluster, applied, tell),
-    messageCounter: new MessageCounter(),
-    vocabulary: () => storyEnvironment(story, manifests),
-    code: functionResolver(folder, () => storyEnvironment(story, manifests)),
-    names: new Map(),
-    engineFaults: new EngineFaults(engine),
-    chosen: new Map(),
-    faults: [],
-    changePeriods: new ChangePeriods(context),
-    groups: nodeGroupsOf(story.cluster),
-  } satisfies Partial<RunContext>;
+/** Returns the parts of a context that a run replaces when it continues with another story. */
+export function storyPartsOf({ story, manifests, folder }: PreparedStory) {
+  const vocabulary = () => storyEnvironment(story, manifests);
+  return { story, vocabulary, code: functionResolver(folder, vocabulary) } satisfies Partial<RunContext>;
 }
 
 /** Returns the functions of a story's servers. The story was refused if one of them does not exist. */

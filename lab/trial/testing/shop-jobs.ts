@@ -1,7 +1,7 @@
 /** Jobs for tests that share a beginning: a shop with sidecars, an autoscaler and a database, and what happens to it. */
 
 import { images, smallStory, workload } from '../../story/testing/small-stories.ts';
-import type { TrialJob } from '../trial-job.ts';
+import { type TrialJob, withBeginnings } from '../trial-job.ts';
 
 const [database, ...databaseService] = workload('db', {
   kind: 'StatefulSet',
@@ -92,4 +92,35 @@ export function shopJob(fields: object): TrialJob {
     hasEndpointGaps: true,
     beginning: { key: 'shop', untilMs: 30_000 },
   };
+}
+
+/** What has happened by second 60. Several faults are in force then, a rollout goes on, and a step is still repeated. */
+const sharedSteps = [
+  { at: '32s', delete: podOf('shop'), every: 'about 10s', times: 6 },
+  { at: '35s', cut: 'node-3', for: '30s' },
+  { when: { endpoints: { cart: 1 } }, pause: 'kube-scheduler', for: '40s' },
+  { at: '40s', skew: { node: 'node-1', ahead: '2s' } },
+  { after: '10s', patch: { 'deployment/cart': restarted } },
+  { at: '59s', shutdown: 'node-2', for: '8s' },
+];
+
+/** Returns the jobs of a lab whose stories differ from second 60 on. */
+export function lateJobs(): TrialJob[] {
+  const shared = {
+    cluster,
+    manifests,
+    traffic: [{ ...traffic[0], from: undefined }],
+    end: '80s',
+    always: [{ cel: 'pods.size() >= 3' }],
+    sometimes: [{ endpoints: { cart: 0 } }],
+    measure: [{ say: 'most pods', most: 'pods.size()' }],
+  };
+  const endings = [
+    [{ at: '60s', heal: 'all' }],
+    [{ at: '61s', delete: podOf('cart') }],
+    [{ after: '3s', scale: { 'deployment/cart': 3 } }],
+    [],
+  ];
+  const scripts = endings.map((steps) => smallStory({ ...shared, story: [...sharedSteps, ...steps] }));
+  return withBeginnings(scripts.map((script) => ({ script, isWatched: true })));
 }

@@ -28,36 +28,39 @@ export interface ClaimUpdate {
 export class ClaimChecker {
   /** Gets all updates, if it is set. */
   history: ClaimUpdate[] | undefined;
-  readonly #context: RunContext;
-  readonly #always: readonly WatchedClaim[];
-  readonly #sometimes: readonly WatchedClaim[];
-  readonly #eventually: readonly (readonly [Expectation, WatchedClaim])[];
-  readonly #measured: readonly WatchedMeasure[];
-  readonly #ofAddons: AddonClaims | undefined;
-  readonly #watchers: readonly ConditionWatcher[];
+  private readonly context: RunContext;
+  private readonly always: readonly WatchedClaim[];
+  private readonly sometimes: readonly WatchedClaim[];
+  private readonly eventually: readonly (readonly [Expectation, WatchedClaim])[];
+  private measured: readonly WatchedMeasure[];
+  private readonly ofAddons: AddonClaims | undefined;
+  private watchers: readonly ConditionWatcher[];
 
-  /** `ownMeasures` replaces the story's measures by ones that have followed the run until now. */
-  constructor(context: RunContext, ownMeasures?: readonly WatchedMeasure[]) {
-    this.#context = context;
+  constructor(context: RunContext) {
+    this.context = context;
     const added = context.cluster.spec.addons?.length ? addonClaimsOf(context) : undefined;
-    this.#ofAddons = added;
+    this.ofAddons = added;
     const code = (reference: string) => added?.code.get(reference) ?? context.code(reference);
     // What etcd has committed stays true while no API server serves.
     const conditionContext = { ...context, code, isServed: () => true };
     const { always = [], sometimes = [], eventually = [], measure = [] } = context.story;
     const warn = (name: string, seen: string) => addToTimeline(context, 'bad', `no longer true: ${name}: ${seen}`);
-    this.#always = [...always, ...(added?.always ?? [])].map(
-      (claim) => new WatchedClaim(conditionContext, claim, warn),
-    );
-    this.#sometimes = sometimes.map((claim) => new WatchedClaim(conditionContext, claim));
-    this.#eventually = eventually.map((one) => {
+    this.always = [...always, ...(added?.always ?? [])].map((claim) => new WatchedClaim(conditionContext, claim, warn));
+    this.sometimes = sometimes.map((claim) => new WatchedClaim(conditionContext, claim));
+    this.eventually = eventually.map((one) => {
       const { within, ...claim } = one;
       return [one, new WatchedClaim(conditionContext, claim)];
     });
-    this.#measured =
-      ownMeasures ?? [...measure, ...(added?.measure ?? [])].map((one) => new WatchedMeasure(conditionContext, one));
-    const claims = [...this.#always, ...this.#sometimes, ...this.#eventually.map(([, claim]) => claim)];
-    this.#watchers = [...claims, ...this.#measured].map(({ watcher }) => watcher);
+    this.measured = [...measure, ...(added?.measure ?? [])].map((one) => new WatchedMeasure(conditionContext, one));
+    const claims = [...this.always, ...this.sometimes, ...this.eventually.map(([, claim]) => claim)];
+    this.watchers = [...claims, ...this.measured].map(({ watcher }) => watcher);
+  }
+
+  /** Replaces the measures by ones that have followed the run until now. */
+  replaceMeasures(measures: readonly WatchedMeasure[]): void {
+    const ofClaims = this.watchers.slice(0, this.watchers.length - this.measured.length);
+    this.measured = measures;
+    this.watchers = [...ofClaims, ...measures.map(({ watcher }) => watcher)];
   }
 
   /**
@@ -66,8 +69,8 @@ export class ClaimChecker {
    * @throws StoryError the first time that the measure of an add-on fails
    */
   update(): void {
-    const stage = this.#context;
-    const lookouts = this.#watchers;
+    const stage = this.context;
+    const lookouts = this.watchers;
     const writes: ObjectWrite[] | undefined = this.history && [];
     if (writes !== undefined) this.history?.push({ atMs: stage.engine.now(), writes });
     stage.etcd.read(stage.engine, (write) => {
@@ -76,25 +79,25 @@ export class ClaimChecker {
       stage.assumptions.handleWrite(write);
       for (const one of lookouts) one.handleWrite(write);
     });
-    for (const one of this.#measured) one.addElapsedTime();
+    for (const one of this.measured) one.addElapsedTime();
     for (const one of lookouts) one.update();
-    const failure = this.#ofAddons?.takeFailure();
+    const failure = this.ofAddons?.takeFailure();
     if (failure !== undefined) throw new StoryError(failure);
   }
 
   /** Returns the results of the `always` claims; of a story that was stopped, only the violations. */
   checkAlways(isStopped: boolean): ExpectationResult[] {
-    const results = this.#always.map((claim) => this.#alwaysResult(claim));
-    return isStopped ? results.filter(({ holds }, i) => !holds && this.#always[i]?.violation !== undefined) : results;
+    const results = this.always.map((claim) => this.#alwaysResult(claim));
+    return isStopped ? results.filter(({ holds }, i) => !holds && this.always[i]?.violation !== undefined) : results;
   }
 
   /**
    * Waits until each `eventually` claim has become true and stayed so, one after the other, and returns the results.
    */
   *checkingEventually(): Generator<number, ExpectationResult[]> {
-    const stage = this.#context;
+    const stage = this.context;
     const results: ExpectationResult[] = [];
-    for (const [{ within = defaultTimeout }, claim] of this.#eventually) {
+    for (const [{ within = defaultTimeout }, claim] of this.eventually) {
       yield* untilTrue(stage, () => this.#hasStayed(claim), parseMs(within) + stableMs);
       const { name, weight, seen, trueSinceMs } = claim;
       const atMs = (trueSinceMs ?? stage.engine.now()) - stage.startMs;
@@ -105,8 +108,8 @@ export class ClaimChecker {
 
   /** Returns the results of the `sometimes` claims. */
   sometimesResults(): SometimesResult[] {
-    const { startMs } = this.#context;
-    return this.#sometimes.map(({ name, firstTrue, seen }) => {
+    const { startMs } = this.context;
+    return this.sometimes.map(({ name, firstTrue, seen }) => {
       if (firstTrue === undefined) return { expected: name, seen };
       return { expected: name, seen: firstTrue.seen, atMs: firstTrue.atMs - startMs };
     });
@@ -115,12 +118,12 @@ export class ClaimChecker {
   /** Returns the values of the measures. */
   measures(): CustomMeasure[] {
     // The readings of an add-on may have changed since the last full second.
-    for (const one of this.#measured.slice(this.#context.story.measure?.length ?? 0)) one.evaluate();
-    return this.#measured.flatMap(({ result }) => result ?? []);
+    for (const one of this.measured.slice(this.context.story.measure?.length ?? 0)) one.evaluate();
+    return this.measured.flatMap(({ result }) => result ?? []);
   }
 
   #alwaysResult({ name, weight, violation, evaluations, firstTrue, seen }: WatchedClaim): ExpectationResult {
-    const { startMs, engine } = this.#context;
+    const { startMs, engine } = this.context;
     const result = { expected: name, weight, holds: true, atMs: engine.now() - startMs };
     if (violation !== undefined)
       return { ...result, holds: false, seen: violation.seen, atMs: violation.atMs - startMs };
@@ -131,7 +134,7 @@ export class ClaimChecker {
 
   /** The time counts from the end of the last fault at the earliest, since its effects may take a while to show. */
   #hasStayed({ trueSinceMs }: WatchedClaim): boolean {
-    const { faultPhases, engine } = this.#context;
+    const { faultPhases, engine } = this.context;
     return trueSinceMs !== undefined && engine.now() - Math.max(trueSinceMs, faultPhases.endedAt ?? 0) >= stableMs;
   }
 }

@@ -7,13 +7,13 @@ import type { ConditionContext } from '../run-context.ts';
 
 /** Watches one condition. */
 export class ConditionWatcher {
-  readonly #context: ConditionContext;
-  readonly #dependencies: ConditionDependencies;
-  readonly #phases: readonly Phase[];
-  readonly #evaluate: () => void;
-  #nextMs = 0;
-  #lastPhase: Phase = 'before';
-  #wasChanging = false;
+  private readonly context: ConditionContext;
+  private readonly dependencies: ConditionDependencies;
+  private readonly phases: readonly Phase[];
+  private readonly evaluate: () => void;
+  private nextMs = 0;
+  private lastPhase: Phase = 'before';
+  private wasChanging = false;
 
   /** `during` has the phases in which results count; all by default. */
   constructor(
@@ -22,41 +22,41 @@ export class ConditionWatcher {
     during: Phase | readonly Phase[] | undefined,
     evaluate: () => void,
   ) {
-    this.#context = context;
-    this.#dependencies = dependencies;
-    this.#phases = [during ?? []].flat();
-    this.#evaluate = evaluate;
+    this.context = context;
+    this.dependencies = dependencies;
+    this.phases = [during ?? []].flat();
+    this.evaluate = evaluate;
   }
 
   /** Whether a result counts in the current phase. */
   get counts(): boolean {
-    return this.#phases.length === 0 || this.#phases.includes(this.#phase) || this.#isChanging;
+    return this.phases.length === 0 || this.phases.includes(this.#phase) || this.#isChanging;
   }
 
   /** Evaluates the condition again if a write can change it. */
   handleWrite({ resource }: ObjectWrite): void {
-    if (this.#dependencies.concerns(resource)) this.#evaluate();
+    if (this.dependencies.concerns(resource)) this.evaluate();
   }
 
   /** Evaluates the condition again if enough time has passed, or a phase has begun in which nothing may be written. */
   update(): void {
-    const now = this.#context.engine.now();
+    const now = this.context.engine.now();
     const phase = this.#phase;
     const isChanging = this.#isChanging;
-    if (this.#nextMs > now && phase === this.#lastPhase && isChanging === this.#wasChanging) return;
-    this.#wasChanging = isChanging;
-    this.#lastPhase = phase;
-    this.#evaluate();
-    this.#nextMs = now + this.#dependencies.everyMs;
+    if (this.nextMs > now && phase === this.lastPhase && isChanging === this.wasChanging) return;
+    this.wasChanging = isChanging;
+    this.lastPhase = phase;
+    this.evaluate();
+    this.nextMs = now + this.dependencies.everyMs;
   }
 
   /** Whether results count during changes, and one is in progress. */
   get #isChanging(): boolean {
-    return this.#phases.includes('change') && this.#context.changePeriods.isInProgress;
+    return this.phases.includes('change') && this.context.changePeriods.isInProgress;
   }
 
   get #phase(): Phase {
-    const { faultAt, healedAt } = this.#context.faultPhases;
+    const { faultAt, healedAt } = this.context.faultPhases;
     if (faultAt === undefined) return 'before';
     return healedAt === undefined ? 'fault' : 'after';
   }

@@ -35,20 +35,20 @@ export class WatchedClaim {
   violation: TimedObservation | undefined;
   /** Since when it has held without a break, in ms since the epoch; undefined while it does not. */
   trueSinceMs: number | undefined;
-  #latest: ConditionResult = { holds: false, seen: 'not checked yet' };
-  readonly #context: ConditionContext;
-  readonly #condition: Condition;
-  #wasEverTrue = false;
+  private latest: ConditionResult = { holds: false, seen: 'not checked yet' };
+  private readonly context: ConditionContext;
+  private readonly condition: Condition;
+  private wasEverTrue = false;
 
-  readonly #warn: BrokenClaimListener | undefined;
+  private readonly warn: BrokenClaimListener | undefined;
 
   /** `warn` is called the first time that the claim stops holding. */
   constructor(context: ConditionContext, { say, during, weight = 1, ...condition }: Claim, warn?: BrokenClaimListener) {
-    this.#context = context;
-    this.#warn = warn;
+    this.context = context;
+    this.warn = warn;
     this.weight = weight;
     this.name = say ?? describeCondition(condition);
-    this.#condition = condition;
+    this.condition = condition;
     this.watcher = new ConditionWatcher(context, conditionDependencies(context, condition), during, () =>
       this.#evaluate(),
     );
@@ -56,29 +56,29 @@ export class WatchedClaim {
 
   /** What the last evaluation observed. */
   get seen(): string {
-    return this.#latest.seen;
+    return this.latest.seen;
   }
 
   #evaluate(): void {
-    const outlook = this.#context;
-    const condition = this.#condition;
+    const outlook = this.context;
+    const condition = this.condition;
     const atMs = outlook.engine.now();
     fetchResults(outlook, condition, 'claim');
-    this.#latest = evaluateCondition(outlook, condition, 0);
-    const { holds } = this.#latest;
+    this.latest = evaluateCondition(outlook, condition, 0);
+    const { holds } = this.latest;
     if (holds) this.trueSinceMs ??= atMs;
     else this.trueSinceMs = undefined;
     if (this.watcher.counts) this.#count(holds, atMs);
-    this.#wasEverTrue ||= holds;
+    this.wasEverTrue ||= holds;
   }
 
   /** A claim need not hold from the beginning: it is violated only after it has held once. */
   #count(holds: boolean, atMs: number): void {
     this.evaluations++;
     if (holds) this.firstTrue ??= { atMs, seen: this.seen };
-    else if (this.#wasEverTrue && this.violation === undefined) {
+    else if (this.wasEverTrue && this.violation === undefined) {
       this.violation = { atMs, seen: this.seen };
-      this.#warn?.(this.name, this.seen);
+      this.warn?.(this.name, this.seen);
     }
   }
 }

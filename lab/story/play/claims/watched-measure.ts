@@ -14,67 +14,67 @@ import { ConditionWatcher } from './condition-watcher.ts';
 /** Follows one measure. */
 export class WatchedMeasure {
   readonly watcher: ConditionWatcher;
-  readonly #context: ConditionContext;
-  readonly #measure: Measure;
-  readonly #aggregation: Aggregation;
-  readonly #expression: Expression | CheckCode;
-  #amount: Measurement | undefined;
-  #isTrue = false;
-  #lastMs: number;
+  private readonly context: ConditionContext;
+  private readonly measure: Measure;
+  private readonly aggregation: Aggregation;
+  private readonly expression: Expression | CheckCode;
+  private amount: Measurement | undefined;
+  private isTrue = false;
+  private lastMs: number;
 
   constructor(context: ConditionContext, measure: Measure) {
-    this.#context = context;
-    this.#measure = measure;
-    this.#aggregation = aggregations.find((one) => measure[one] !== undefined) ?? 'last';
-    this.#expression = expressionOf(
+    this.context = context;
+    this.measure = measure;
+    this.aggregation = aggregations.find((one) => measure[one] !== undefined) ?? 'last';
+    this.expression = expressionOf(
       context,
-      measure[this.#aggregation] ?? '',
-      this.#aggregation === 'time' ? 'truth' : 'number',
+      measure[this.aggregation] ?? '',
+      this.aggregation === 'time' ? 'truth' : 'number',
     );
-    this.watcher = new ConditionWatcher(context, dependenciesOf(this.#expression), measure.during, () =>
+    this.watcher = new ConditionWatcher(context, dependenciesOf(this.expression), measure.during, () =>
       this.evaluate(),
     );
-    this.#lastMs = context.engine.now();
+    this.lastMs = context.engine.now();
   }
 
   /** Adds the time that has passed if the expression is true. */
   addElapsedTime(): void {
-    const now = this.#context.engine.now();
-    if (this.#aggregation === 'time' && this.watcher.counts) {
-      const passedMs = this.#isTrue ? now - this.#lastMs : 0;
-      this.#amount = { value: (this.#amount?.value ?? 0) + passedMs, unit: 'duration' };
+    const now = this.context.engine.now();
+    if (this.aggregation === 'time' && this.watcher.counts) {
+      const passedMs = this.isTrue ? now - this.lastMs : 0;
+      this.amount = { value: (this.amount?.value ?? 0) + passedMs, unit: 'duration' };
     }
-    this.#lastMs = now;
+    this.lastMs = now;
   }
 
   /** The value until now; undefined where there was never anything to measure. */
   get result(): CustomMeasure | undefined {
-    const amount = this.#amount;
-    const aggregation = this.#aggregation;
-    const measure = this.#measure;
+    const amount = this.amount;
+    const aggregation = this.aggregation;
+    const measure = this.measure;
     return amount && { name: measure.say, ...amount, worst: aggregation === 'least' ? 'least' : 'most' };
   }
 
   /** Evaluates the expression now. */
   evaluate(): void {
-    const outlook = this.#context;
-    const expression = this.#expression;
-    const aggregation = this.#aggregation;
-    const measure = this.#measure;
+    const outlook = this.context;
+    const expression = this.expression;
+    const aggregation = this.aggregation;
+    const measure = this.measure;
     const fromMs = measure.over === undefined ? 0 : outlook.engine.now() - parseMs(measure.over);
     const activation = expressionInputs(outlook, fromMs);
-    if (aggregation === 'time') this.#isTrue = evaluateBoolean(expression, activation).holds;
+    if (aggregation === 'time') this.isTrue = evaluateBoolean(expression, activation).holds;
     else if (this.watcher.counts) this.#aggregate(evaluateNumber(expression, activation));
   }
 
   #aggregate(now: Measurement | undefined): void {
-    const amount = this.#amount;
-    const aggregation = this.#aggregation;
+    const amount = this.amount;
+    const aggregation = this.aggregation;
     if (now === undefined) return;
     const isTaken =
       amount === undefined ||
       aggregation === 'last' ||
       (aggregation === 'most' ? now.value > amount.value : now.value < amount.value);
-    if (isTaken) this.#amount = now;
+    if (isTaken) this.amount = now;
   }
 }

@@ -1,0 +1,56 @@
+/** Collects the outcome of a run at its end. */
+
+import type { Assumption } from '../../assumptions/assumption.ts';
+import type { CustomMeasure, EarlyStop, ExpectationResult, OutcomeOptions, RunOutcome } from '../outcome.ts';
+import { type PreparedStory, replayCommand } from '../prepared-story.ts';
+import { injectedFaults } from './actions/fault-effect.ts';
+import type { ClaimChecker } from './claims/claim-checker.ts';
+import { recoveryTime } from './fault-phases.ts';
+import { outageImpact } from './outage-impact.ts';
+import { summarizePods } from './pod-summaries.ts';
+import { elapsed, type RunContext } from './run-context.ts';
+import { strictResult } from './story-assumptions.ts';
+import { trafficRows } from './traffic-rows.ts';
+
+/** Returns the outcome of a `StoryRun`, given the results of its claims and why it stopped early, if it did. */
+export function outcomeOf(
+  run: { readonly context: RunContext; readonly claims: ClaimChecker; findAssumptions(): Assumption[] },
+  script: PreparedStory,
+  { expected, stop }: { expected: readonly ExpectationResult[]; stop: EarlyStop | undefined },
+  options: OutcomeOptions = {},
+): RunOutcome {
+  const { context, claims } = run;
+  const { engine } = context;
+  const measures = claims.measures();
+  const impact = script.story.outage && outageImpact(script.story, context.meter, measures);
+  const { hasAssumptions = true, hasEndpointGaps, hasPods } = options;
+  const assumptions = hasAssumptions || script.story.strict ? run.findAssumptions() : [];
+  const verdicts = script.story.strict ? [...expected, strictResult(assumptions, elapsed(context))] : expected;
+  return {
+    passed: stop === undefined && verdicts.every(({ holds }) => holds),
+    seed: engine.seed,
+    fingerprint: script.skipsFingerprint ? '' : engine.fingerprint(),
+    virtualMs: elapsed(context),
+    messages: engine.statistics.sent,
+    verdicts,
+    sometimes: claims.sometimesResults(),
+    measures: [...costOf(context), ...measures],
+    stop,
+    faults: injectedFaults(context),
+    traffic: trafficRows(context),
+    recoveryMs: recoveryTime(context),
+    ...(impact !== undefined && { impact }),
+    assumptions,
+    ...(hasEndpointGaps && { endpointGaps: context.addresses.gaps?.map((gap) => ({ ...gap })) ?? [] }),
+    ...(hasPods && { pods: summarizePods(context) }),
+    replay: replayCommand(script),
+  };
+}
+
+/** What the machines of node groups have cost, if they have prices. */
+export function costOf({ cluster }: RunContext): CustomMeasure[] {
+  const { spec } = cluster;
+  const cost = cluster.read('cloud', 'cost') as number | undefined;
+  const hasPrices = spec.nodeGroups?.some(({ price }) => price !== undefined);
+  return cost === undefined || !hasPrices ? [] : [{ name: 'cost', value: cost, unit: 'number', worst: 'most' }];
+}

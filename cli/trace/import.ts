@@ -6,6 +6,7 @@ import { plural } from '../../deploy/text/counts.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { describeRate } from '../../lab/story/traffic-rate.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { type Comparison, tolerances } from '../../replay/incident/agreement.ts';
 import type { IncidentFault } from '../../replay/incident/fault-steps.ts';
@@ -112,7 +113,7 @@ function contentRows({ incident, story, missing }: ImportedFile): [string, strin
       ['changes', `${count('create')} created, ${count('patch')} changed, ${count('delete') + podDeletions} deleted`],
       ...(script.story.traffic ?? []).map(({ name, rate, to }): [string, string] => [
         'traffic',
-        `${name}: ${rate} to ${to}`,
+        `${name}: ${describeRate(rate)} to ${to}`,
       ]),
       ...firstRows(faults.map(describeFault)).map((text): [string, string] => ['fault', text]),
       ['times', `as in the trace; in the story they are ${formatMs(leadMs)} later, after the cluster has started`],

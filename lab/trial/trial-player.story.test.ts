@@ -142,36 +142,29 @@ test.each([
   expect(findChanges(before)).toEqual([]);
 });
 
-test.each(Array.from({ length: Number(process.env.TROUPE_TEST_SEEDS ?? 3) }, (_, i) => i + 1))(
-  'random story %i is the same from its middle, and is restored whole',
-  (seed) => {
-    const world = loadBaseStory([defaultBaseStory()]);
-    const { story, manifests } = world.preparedStory;
-    const random = new RandomChoice(seed);
-    const generator = new ScheduleGenerator(
-      random,
-      new ActionGenerator(random, namePoolOf({ story, manifests }), story.cluster),
-    );
-    const { schedule } = generator.generate();
-    const script = scriptOf(world, schedule, 1);
-    const job = { script, isWatched: true, beginning: { key: '', untilMs: (schedule.at(-1)?.atMs ?? 0) + 1000 } };
+test('random stories are the same from their middle, and are restored whole', () => {
+  const world = loadBaseStory([defaultBaseStory()]);
+  const { preparedStory } = world;
+  const random = new RandomChoice(1);
+  const actions = new ActionGenerator(random, namePoolOf(preparedStory), preparedStory.story.cluster);
+  const generator = new ScheduleGenerator(random, actions);
+  expect.hasAssertions();
+  for (let i = 0; i < Number(process.env.TROUPE_TEST_SEEDS ?? 3); i++) {
+    const { schedule, seed } = generator.generate();
+    const beginning = { key: '', untilMs: (schedule.at(-1)?.atMs ?? 0) + 1000 };
+    const job = { script: scriptOf(world, schedule, seed), isWatched: true, beginning };
     const player = new TrialPlayer();
-    const trial = player.play(job, 1);
-    const moment = player.momentOf(job, 1);
-    console.log(
-      seed,
-      job.beginning.untilMs,
-      moment !== undefined,
-      trial.faults.map((f) => f.what.slice(0, 20)).join('|'),
-    );
-    if (moment === undefined) return;
+    const trial = player.play(job, seed);
+    const moment = player.momentOf(job, seed);
+    // A drain may be in progress then.
+    if (moment === undefined) continue;
     moment.restore();
     const before = contentsOf(moment);
-    expect(player.play(job, 1)).toEqual(trial);
+    expect(player.play(job, seed)).toEqual(trial);
     moment.restore();
     expect(findChanges(before)).toEqual([]);
-  },
-);
+  }
+});
 
 /**
  * The `#private` fields in a run. Each is a constant, a cache, a reference to something that is saved, restores itself, or

@@ -6,6 +6,7 @@ import type { Cluster } from '../../deploy/cluster/cluster.ts';
 import { findRecordedKind, ImportedRecording } from '../../lab/import/recording.ts';
 import { selectRecordedObjects } from '../../lab/import/select-objects.ts';
 import type { TrafficPlan } from '../../lab/story/format/story.ts';
+import { writtenRateOf } from '../../lab/story/traffic-rate.ts';
 import type { TrafficInput } from '../../protocol/messages/traffic.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
@@ -45,9 +46,10 @@ function asWritten(object: KubernetesObject): KubernetesObject {
   return { apiVersion, kind, metadata: kept, ...rest };
 }
 
-function planOf({ name, target, ratePerSecond, timeoutMs }: TrafficInput): TrafficPlan {
+function planOf(input: TrafficInput): TrafficPlan {
+  const { name, target, ratePerSecond, curve, timeoutMs } = input;
   const timeout = timeoutMs === undefined ? {} : { timeout: `${timeoutMs}ms` };
-  return { name, to: target, rate: `${ratePerSecond}/s`, ...timeout };
+  return { name, to: target, rate: curve ? writtenRateOf(input) : `${ratePerSecond}/s`, ...timeout };
 }
 
 /** Returns the requests that `troupe cluster traffic` sends to a cluster now. */

@@ -20,6 +20,8 @@ export interface TrafficInput {
    * 0 to send only on `traffic.ask`.
    */
   ratePerSecond: number;
+  /** The rate by the time of day, in ascending order; `ratePerSecond` is its highest. Absent: the rate is constant. */
+  curve?: readonly RatePoint[];
   steady?: boolean;
   /** Timeout of each try in ms; by default that of `client`, and without one 1,000. */
   timeoutMs?: number;
@@ -38,6 +40,9 @@ export interface TrafficInput {
   startAt: number;
   endAt?: number;
 }
+
+/** The requests per second at a time of day, in ms after midnight UTC. */
+export type RatePoint = readonly [atMs: number, ratePerSecond: number];
 
 /** A node that a generator can send to. */
 export interface TrafficNode {

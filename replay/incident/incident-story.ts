@@ -13,6 +13,7 @@ import type { ChangeLine } from '../../lab/story/changes/change-line.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
+import { writtenRateOf } from '../../lab/story/traffic-rate.ts';
 import { formatMs, parseMs } from '../../lab/story/value-formats.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
@@ -166,7 +167,7 @@ export function commentOf(caveats: readonly Caveat[]): string[] {
 function trafficOf({ flows }: Incident, at: (atMs: number) => string): TrafficPlan[] {
   const names = flowNames(flows);
   return flows.map(({ input, fromMs, toMs }, i) => {
-    const { target, ratePerSecond, timeoutMs, steady, client, clients, host, node } = input;
+    const { target, timeoutMs, steady, client, clients, host, node } = input;
     const optional = {
       until: toMs && at(toMs),
       timeout: timeoutMs && formatMs(timeoutMs),
@@ -179,7 +180,7 @@ function trafficOf({ flows }: Incident, at: (atMs: number) => string): TrafficPl
     return {
       name: names[i] ?? '',
       to: target,
-      rate: `${Number(ratePerSecond.toFixed(6))}/s`,
+      rate: writtenRateOf(input),
       from: at(Math.max(0, fromMs)),
       ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),
     };

@@ -10,6 +10,7 @@ import type {
   TrafficReported,
 } from '../../../protocol/messages/traffic.ts';
 import { clusterOf, machinesSubject } from '../../../protocol/subjects.ts';
+import { timeForRequests } from './daily-rate.ts';
 import { nextDueMs } from './deadlines.ts';
 import { machine } from './machine.ts';
 import { countWait } from './measurements.ts';
@@ -49,7 +50,10 @@ export const traffic = defineActor({
         state.nodes = body.nodes;
       },
       startSending: (self) => {
-        self.state.nextSendMs = self.state.input.ratePerSecond > 0 ? self.monotonic() : Number.POSITIVE_INFINITY;
+        const { state } = self;
+        state.nextSendMs = state.input.ratePerSecond > 0 ? self.monotonic() : Number.POSITIVE_INFINITY;
+        // The rate of a curve may be 0 now.
+        if (state.input.curve && state.input.ratePerSecond > 0) planNextSend(self);
         self.raise({ type: 'clock.set' });
       },
       stopSending: (self) => {
@@ -78,9 +82,18 @@ function sendDue(self: TrafficSelf): void {
   const { input, destination } = state;
   const now = self.monotonic();
   while (state.nextSendMs <= now) {
-    state.nextSendMs += (input.steady ? 1 : -Math.log(1 - self.random())) * (1000 / input.ratePerSecond);
+    planNextSend(self);
     if (destination !== undefined) exchanges.startRequest(self, destination, input.node);
   }
+}
+
+function planNextSend(self: TrafficSelf): void {
+  const { state } = self;
+  const { steady, curve, ratePerSecond } = state.input;
+  const count = steady ? 1 : -Math.log(1 - self.random());
+  state.nextSendMs += curve
+    ? timeForRequests(curve, self.now() + (state.nextSendMs - self.monotonic()), count)
+    : count * (1000 / ratePerSecond);
 }
 
 function handleAsk(self: TrafficSelf, request: TrafficAsk): void {

@@ -43,8 +43,7 @@ export function expressionInputs(context: ConditionContext, fromMs: number): Act
     now: () => engine.now(),
     cost: () => Number(cluster.read('cloud', 'cost') ?? 0),
     flow: (name) => {
-      meter.pollReports();
-      const measured = meter.measured(name, undefined, context, fromMs);
+      const measured = meter.total(name, fromMs);
       const { ok, failed } = measured;
       return { requests: ok + failed, failed, latencyMs: (share) => latencyOf(measured, share) };
     },

@@ -124,7 +124,8 @@ export interface StoryNodeGroup {
 export interface TrafficPlan {
   name: string;
   to: string;
-  rate: string;
+  /** One rate, or rates by the time of day: `{ '03:00': '6/m', '18:00': '2/s' }`. */
+  rate: string | Readonly<Record<string, string>>;
   /** Whether requests come at equal intervals instead of random ones. */
   steady?: boolean;
   from?: DurationText;

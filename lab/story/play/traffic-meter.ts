@@ -5,6 +5,7 @@ import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
+import { getOrCreate } from '../../../protocol/memoize.ts';
 import type {
   FailureKind,
   TrafficInput,
@@ -18,7 +19,8 @@ import { controlPlaneGroup } from '../../../protocol/subjects.ts';
 import type { FaultPhase, Phase } from '../format/condition.ts';
 import type { TrafficPlan } from '../format/story.ts';
 import type { TrafficResult } from '../outcome.ts';
-import { parseMs, parseRate } from '../value-formats.ts';
+import { inputRateOf } from '../traffic-rate.ts';
+import { parseMs } from '../value-formats.ts';
 import { addCauses, type CauseCounts } from './causes/cause-counts.ts';
 import { FailureCauses } from './causes/failure-causes.ts';
 import { type ChangePosition, positionFinder } from './change-periods.ts';
@@ -43,6 +45,8 @@ export class TrafficMeter {
   private readonly externalActor: ExternalActor;
   private readonly causes: Pick<FailureCauses, 'countsOf'>;
   private readonly started = new Map<string, TrafficPlan>();
+  /** The sums of the first seconds of each flow, in which no request is pending any more. */
+  private readonly settled = new Map<readonly TrafficSecond[], { count: number; sum: TrafficResult }>();
   private reports = new Map<string, TrafficReported['body']>();
 
   /** Without `causes`, it finds the causes of failed requests itself. */
@@ -66,7 +70,7 @@ export class TrafficMeter {
     const input: TrafficInput = {
       name: plan.name,
       target: plan.to,
-      ratePerSecond: parseRate(plan.rate),
+      ...inputRateOf(plan.rate),
       nodes: this.#nodes,
       dns: controlPlaneGroup(spec.name, 'dns'),
       startAt: engine.now(),
@@ -110,6 +114,24 @@ export class TrafficMeter {
     }
   }
 
+  /**
+   * Returns the current results of a flow since a time, without their causes. Expressions ask for them every second, so
+   * this must not take longer in a long run.
+   */
+  total(name: string, fromMs: number): TrafficResult {
+    const { engine } = this.#cluster;
+    if (!this.started.has(name)) return sumOf([]);
+    const { measurements, pending, pauses } = engine.selfOf(this.#address(name)).state as TrafficState;
+    const { seconds } = measurements;
+    if (fromMs > 0) return secondsFrom(seconds, fromMs).reduce(add, sumOf([]));
+    const openMs = [...pending.values(), ...pauses].reduce((ms, { sentAt }) => Math.min(ms, sentAt), engine.now());
+    const settled = getOrCreate(this.settled, seconds, () => ({ count: 0, sum: sumOf([]) }));
+    while ((seconds[settled.count]?.at ?? openMs) + 1000 < openMs)
+      add(settled.sum, seconds[settled.count++] as TrafficSecond);
+    const { sum, count } = settled;
+    return seconds.slice(count).reduce(add, { ...sum, failures: { ...sum.failures }, latency: { ...sum.latency } });
+  }
+
   /** Returns results as last read: of all flows or one, of one phase, and since a time. */
   measured(of: string | undefined, phase: Phase | undefined, phases: RunPhases, fromMs = 0): TrafficResult {
     const isMeant = (one: PlacedSecond) =>
@@ -122,14 +144,12 @@ export class TrafficMeter {
   placedSeconds(name: string, { faultPhases, changePeriods }: RunPhases, fromMs = 0): PlacedSecond[] {
     const timeoutMs = this.#timeoutOf(name);
     const positionOf = positionFinder(changePeriods.all, timeoutMs);
-    return this.secondsOfFlow(name)
-      .filter(({ at }) => at >= fromMs)
-      .map((second) => ({
-        second,
-        causes: this.causes.countsOf(name, second.at),
-        phase: phaseOf(second.at, faultPhases, timeoutMs),
-        ...positionOf(second.at),
-      }));
+    return secondsFrom(this.secondsOfFlow(name), fromMs).map((second) => ({
+      second,
+      causes: this.causes.countsOf(name, second.at),
+      phase: phaseOf(second.at, faultPhases, timeoutMs),
+      ...positionOf(second.at),
+    }));
   }
 
   /** Returns the results of a flow as last read, second by second. */
@@ -185,7 +205,12 @@ export function sumOf(seconds: readonly Pick<PlacedSecond, 'second' | 'causes'>[
   return sum;
 }
 
-function add(sum: TrafficResult, second: TrafficSecond): void {
+/** Returns the seconds from a time on. It searches from the end. */
+function secondsFrom(seconds: readonly TrafficSecond[], fromMs: number): readonly TrafficSecond[] {
+  return seconds.slice(seconds.findLastIndex(({ at }) => at < fromMs) + 1);
+}
+
+function add(sum: TrafficResult, second: TrafficSecond): TrafficResult {
   const { from, to } = sum.span ?? { from: second.at, to: second.at };
   sum.span = { from: Math.min(from, second.at), to: Math.max(to, second.at) };
   sum.ok += second.ok;
@@ -197,4 +222,5 @@ function add(sum: TrafficResult, second: TrafficSecond): void {
   for (const [bucket, count] of Object.entries(second.latency)) {
     sum.latency[Number(bucket)] = (sum.latency[Number(bucket)] ?? 0) + count;
   }
+  return sum;
 }

@@ -198,7 +198,14 @@ export const trafficPlan = objectSchema(
       'The Host header, if the target is an ingress controller; by default the name in `to`.',
       'shop.example.com',
     ),
-    rate: rate('The request rate, with exponentially distributed intervals unless `steady` is set.'),
+    rate: {
+      ...rate(
+        'The request rate, with exponentially distributed intervals unless `steady` is set. Or rates by the time of day in UTC, such as `{ 03:00: 6/m, 18:00: 2/s }`: linear in between, and the same every day.',
+      ),
+      type: ['string', 'object'],
+      additionalProperties: rate('The rate at this time of day.'),
+      minProperties: 1,
+    },
     steady: { type: 'boolean', description: 'Whether requests are sent at equal intervals.' },
     from: duration('When it begins; by default as soon as everything in `manifests` is ready.'),
     until: duration('When it ends; never by default.'),

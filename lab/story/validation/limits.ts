@@ -11,6 +11,7 @@ import type { Story } from '../format/story.ts';
 import { maxNodes } from '../schema/cluster.ts';
 import { visitStory } from '../schema/validator.ts';
 import { alternativeActions } from '../story-actions.ts';
+import { peakOf } from '../traffic-rate.ts';
 import { formatMs, maxStoryMs, parseMs, parseRate, valuePatterns } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
@@ -35,9 +36,9 @@ export function findExcesses(source: YamlSource, story: Story): Mistake[] {
     if (intervalMs(value) > mostMs) refuse(path, `${value} is too long`, `write at most ${formatMs(mostMs)}`);
   });
   for (const [i, { rate }] of (story.traffic ?? []).entries()) {
-    if (parseRate(rate) <= maxRequestsPerSecond) continue;
+    if (parseRate(peakOf(rate)) <= maxRequestsPerSecond) continue;
     const fix = `write at most ${maxRequestsPerSecond}/s, and scale the servers down to match`;
-    refuse(['traffic', i, 'rate'], `${rate} is too many requests to simulate`, fix);
+    refuse(['traffic', i, 'rate'], `${peakOf(rate)} is too many requests to simulate`, fix);
   }
   for (const [i, { interruptions = '0/s', repair = '1s' }] of (story.cluster?.nodeGroups ?? []).entries()) {
     const path = ['cluster', 'nodeGroups', i];

@@ -5,6 +5,7 @@ import { checkCondition, conditionParts } from '../conditions/conditions.ts';
 import { aggregations } from '../format/condition.ts';
 import type { Story } from '../format/story.ts';
 import { conditionFields } from '../story-conditions.ts';
+import { timeOfDayPattern } from '../traffic-rate.ts';
 import { checkVariantNames } from '../variants.ts';
 import type { YamlSource } from '../yaml-source.ts';
 import { checkCluster } from './cluster.ts';
@@ -42,6 +43,9 @@ function checkTraffic(validator: StoryValidator): void {
         'give each flow a unique name',
       );
     seen.add(plan.name);
+    for (const time of typeof plan.rate === 'string' ? [] : Object.keys(plan.rate))
+      if (!timeOfDayPattern.test(time))
+        validator.refuse([...path, 'rate', time], 'is not a time of day', 'write one from 00:00 to 23:59', 'key');
     validator.expectRequestTarget([...path, 'to'], plan.to);
     if (plan.node !== undefined) validator.expectNode([...path, 'node'], plan.node);
   }

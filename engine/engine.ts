@@ -13,6 +13,7 @@ import type { ActorSlot } from './core/actor-slot.ts';
 import { EngineCore, type RunStatistics } from './core/engine-core.ts';
 import type { RecordedInput } from './core/engine-input.ts';
 import { envelopeFromWire } from './core/envelope.ts';
+import type { DisturbanceRule } from './core/fast-forward-hooks.ts';
 import { combineHashes } from './core/fingerprint.ts';
 import type { DiskSettings, MachineSite } from './core/machines.ts';
 import { combineRecorders, type Recorder } from './core/recorder.ts';
@@ -21,6 +22,7 @@ import { endActor } from './event-loop/actor-end.ts';
 import { spawnProcess } from './event-loop/actor-self.ts';
 import type { BeforeEventHook } from './event-loop/before-event-hooks.ts';
 import { EventLoop } from './event-loop/event-loop.ts';
+import { FastForward } from './event-loop/fast-forward.ts';
 import { WallClock } from './event-loop/wall-clock.ts';
 import { type ExternalActor, type ExternalActorHandler, ExternalActors } from './external-actor.ts';
 import { FaultInjector } from './fault-injector.ts';
@@ -213,6 +215,17 @@ export class Engine extends FaultInjector {
       { fire: () => core.runSetUp(task) },
       slot,
     );
+  }
+
+  /**
+   * Lets the run leave out what only repeats, and log at an address when it does. This is a part of the run's set-up.
+   *
+   * @throws Error along the wall clock, and with other hosts
+   */
+  enableFastForward(address: string, rule: DisturbanceRule): void {
+    if (this.wallClock !== undefined || this.core.settings.transport !== undefined)
+      throw new Error('fastForward works only in virtual time');
+    this.core.fastForward = new FastForward(this.core, address, rule);
   }
 
   /** Adds a hook that is called right before each event and may act there. Returns a function that removes it. */

@@ -2,6 +2,7 @@
 
 import type { AnyStateMachine, ContextFrom, EventFromLogic } from 'xstate';
 import { isUnbound } from './declare-names.ts';
+import type { Repetitions } from './fast-forward.ts';
 import type { Message, SendOptions } from './message.ts';
 import type { Implementing, NotesOf } from './setup.ts';
 
@@ -318,6 +319,8 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
   readonly activities?: (state: Memory) => readonly Activity[];
   /** The stages of its activities, by the name of their table. No other actor has a table of the same name. */
   readonly stages?: Readonly<Record<string, StageOutline>>;
+  /** What a run with `fastForward` may leave out. */
+  readonly fastForward?: Repetitions<Memory> | undefined;
   /** What others may read of its state, by name: plain data. A reading must not change or send anything. */
   readonly readings?: Readonly<Record<string, (self: Self<Memory, Context>, nowMs: number) => unknown>>;
 }

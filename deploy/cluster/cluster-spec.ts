@@ -36,6 +36,8 @@ export interface ClusterSpec {
   certificates?: CertificateEnds;
   /** Whether metrics-server polls all kubelets from the start; by default it begins at the first request to it. */
   metricsServer?: boolean;
+  /** Whether messages that only repeat are left out while nothing disturbs the cluster. */
+  fastForward?: boolean;
   /** The user's modules with add-ons. */
   addons?: readonly AddonModule[];
 }

@@ -28,6 +28,7 @@ import {
 import type { ClusterSpec, ControlPlane } from './cluster-spec.ts';
 import { type ComponentConfigs, type Components, componentsOf, parseSettings } from './components.ts';
 import { markControlPlane } from './control-plane-marks.ts';
+import { findDisturbance } from './fast-forward.ts';
 import { startHypervisor } from './hypervisor.ts';
 import { versionAt } from './upgrades.ts';
 
@@ -129,6 +130,7 @@ export class Cluster {
     const guard = new CertificateGuard(this.engine, this.spec.certificates);
     this.engine.setGuard(guard, guard.firstEndMs());
     this.engine.keepConnections(new ApiServers(this.spec, this.#replicas('apiserver')));
+    if (this.spec.fastForward) this.engine.enableFastForward(this.outsideAddress('fast-forward'), findDisturbance);
     this.engine.placeMachine(externalMachine, {});
     const replicas = Math.max(
       ...Object.values(this.spec.controlPlane),

@@ -41,6 +41,13 @@ function scheduleCheck(core: EngineCore, slot: ActorSlot, clientStream: ClientSt
   core.schedule(clientStream, clientStream.lastReceivedUs + timeoutOf(clientStream), slot);
 }
 
+/** Continues the checks of a stream that were left out, unless it has ended. */
+export function resumeCheck(core: EngineCore, instance: ActorInstance, clientStream: ClientStream): void {
+  if (!instance.clientStreams?.has(clientStream.stream)) return;
+  const dueUs = clientStream.lastReceivedUs + timeoutOf(clientStream);
+  core.schedule(clientStream, Math.max(dueUs, core.nowUs), instance.slot);
+}
+
 /** Gives up a server that has been silent for too long. */
 export function checkServer(core: EngineCore, instance: ActorInstance, clientStream: ClientStream): void {
   clientStream.handle = -1;

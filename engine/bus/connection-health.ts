@@ -41,13 +41,15 @@ export function recordRead(
     leaveOtherServer(core, instance, connection, read);
     return;
   }
-  connection.lastSignUs = core.nowUs;
-  if (type !== streamKeepAlive) connection.lastReadUs = core.nowUs;
-  else {
-    // The server is reachable, so it would have answered the pings of an idle connection.
-    const quietUs = core.nowUs - connection.lastReadUs;
-    connection.lastReadUs += quietUs - (quietUs % (connection.rules.pingAfterMs * 1000));
-  }
+  if (type === streamKeepAlive) recordKeepAlive(connection, core.nowUs);
+  else connection.lastSignUs = connection.lastReadUs = core.nowUs;
+}
+
+/** Records a keep-alive. The server is reachable, so it would have answered the pings of an idle connection. */
+export function recordKeepAlive(connection: KeptConnection, atUs: number): void {
+  connection.lastSignUs = Math.max(connection.lastSignUs, atUs);
+  const quietUs = Math.max(0, atUs - connection.lastReadUs);
+  connection.lastReadUs += quietUs - (quietUs % (connection.rules.pingAfterMs * 1000));
 }
 
 /** Returns whether a server on another host has ended. One on this host is looked at before each message. */

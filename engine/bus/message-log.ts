@@ -12,6 +12,7 @@ export function logSent(core: EngineCore, slot: ActorSlot, envelope: Envelope, l
   if (core.settings.isFingerprinting) hashSent(slot, envelope, link, core.nowUs);
   if (envelope.role !== CONTROL) core.recentMessages.add(slot.address, true, envelope, core.nowMs);
   core.recorder?.sent?.(envelope, core.nowMs);
+  core.fastForward?.handleSent(envelope, slot.instance);
 }
 
 /** Records a message right before its receiver is stepped with it. */

@@ -84,10 +84,25 @@ export function keepAlive(core: EngineCore, instance: ActorInstance, serverStrea
     const { client, stream, place } = serverStream;
     serverStream.lastKeepAliveUs = core.nowUs;
     serverStream.hasUnconfirmed = false;
+    serverStream.hasKeptAlive = true;
     expectLink(core, slot, serverStream);
     sendControl(core, slot, client, streamKeepAlive, stream, place, undefined);
   }
   scheduleKeepAlive(core, slot, serverStream);
+}
+
+/** Continues keep-alives that were left out, as if all had been answered. Returns false if the stream has ended. */
+export function resumeKeepAlives(core: EngineCore, instance: ActorInstance, serverStream: ServerStream): boolean {
+  if (findServerStream(instance, { from: serverStream.client, stream: serverStream.stream }) === undefined)
+    return false;
+  if (serverStream.hasUnconfirmed && serverStream.lastSentUs + tailCheckUs <= core.nowUs) {
+    serverStream.lastKeepAliveUs = serverStream.lastSentUs + tailCheckUs;
+    serverStream.hasUnconfirmed = false;
+  }
+  serverStream.lastKeepAliveUs = core.nowUs - ((core.nowUs - serverStream.lastKeepAliveUs) % keepAliveUs);
+  serverStream.lastReceivedUs = Math.max(serverStream.lastReceivedUs, serverStream.lastKeepAliveUs);
+  scheduleKeepAlive(core, instance.slot, serverStream);
+  return true;
 }
 
 /** Ends a stream from the server's side. */

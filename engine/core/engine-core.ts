@@ -11,6 +11,7 @@ import { type ConnectionGuard, connectionOf } from './connections.ts';
 import type { EngineInput, HandlerPosition } from './engine-input.ts';
 import type { Envelope } from './envelope.ts';
 import { EventQueue } from './event-queue.ts';
+import type { FastForwardHooks } from './fast-forward-hooks.ts';
 import { FaultTable } from './faults.ts';
 import type { ServerGroup } from './kept-connection.ts';
 import type { LatencyModel } from './latency.ts';
@@ -110,6 +111,8 @@ export class EngineCore {
   servers: ServerGroup | undefined;
   /** Whether a process was ever paused in this run; it may still be. */
   hasPaused = false;
+  /** Undefined unless the run may leave out what only repeats. */
+  fastForward: FastForwardHooks | undefined;
 
   recorder: Recorder | undefined;
   readonly statistics: RunStatistics = { sent: 0, messages: 0, steps: 0, timers: 0, dropped: 0 };
@@ -199,9 +202,11 @@ export class EngineCore {
   /** Processes what is due before an input from outside takes effect, and records the input. */
   recordInput(input: EngineInput): void {
     this.pacer?.catchUp();
-    if (this.recorder?.input === undefined || this.isSettingUp) return;
-    const recorded = { atUs: this.nowUs, events: this.eventCount, deed: input };
-    this.recorder.input(this.currentHandler === undefined ? recorded : { ...recorded, during: this.currentHandler });
+    if (this.recorder?.input !== undefined && !this.isSettingUp) {
+      const recorded = { atUs: this.nowUs, events: this.eventCount, deed: input };
+      this.recorder.input(this.currentHandler === undefined ? recorded : { ...recorded, during: this.currentHandler });
+    }
+    this.fastForward?.handleInput(input);
   }
 
   /** Runs a task as the run's own set-up, which is not recorded as an input. */

@@ -62,6 +62,8 @@ export class ServerStream {
    * server.
    */
   hasUnconfirmed = true;
+  /** Whether any keep-alive was sent. */
+  hasKeptAlive = false;
   /** Its handle in the event queue, for the next keep-alive or check of the client, and when that is due. */
   handle = -1;
   dueUs = 0;

@@ -74,6 +74,7 @@ export function endActor(core: EngineCore, instance: ActorInstance, options: End
   for (const { address, definition, parent } of all) {
     core.recorder?.ended?.({ address, kind: definition.kind, parent, reason, error }, core.nowMs);
   }
+  for (const member of all) core.fastForward?.handleLife(member, member.parent === '');
 }
 
 function cleanUp(core: EngineCore, instance: ActorInstance, isSeen: boolean): void {

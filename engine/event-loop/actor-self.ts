@@ -287,6 +287,7 @@ export function spawnActor(
   const { causeFrom, causeSeq } = core;
   core.enqueueLocal({ instance, input, causeFrom, causeSeq }, slot);
   recordSpawn(core, slot);
+  core.fastForward?.handleLife(instance, spec.isRoot);
   return instance;
 }
 

@@ -39,6 +39,7 @@ export function fireTimer(core: EngineCore, instance: ActorInstance, timer: Time
 
 /** Steps an actor with an event. Returns false when its chart ignores the event. */
 export function stepActor(core: EngineCore, instance: ActorInstance, event: { type: string }): boolean {
+  core.fastForward?.beforeStep(instance);
   core.stepping = instance;
   let isAnswered = false;
   try {

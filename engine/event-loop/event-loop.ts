@@ -138,6 +138,7 @@ export class EventLoop {
 function processDue(core: EngineCore, event: Exclude<QueuedEvent, Envelope>, slot: ActorSlot): void {
   // What an actor has scheduled is cancelled when it ends, so the actor still lives.
   const instance = slot.instance as ActorInstance;
+  if (core.fastForward?.leavesOut(event, instance)) return;
   if (event instanceof Timer) fireTimer(core, instance, event);
   else if (event instanceof PendingRequest) {
     checkAfterRequest(core, instance, event);

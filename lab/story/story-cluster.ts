@@ -16,6 +16,7 @@ import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import { readVersion } from '../../protocol/versions.ts';
+import { whyNoFastForward } from './fast-forward.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import { allActions } from './story-actions.ts';
 import { parseMs, parseRate } from './value-formats.ts';
@@ -117,6 +118,7 @@ export function clusterSpecOf(story: Story): ClusterSpec {
     images: cluster?.images ?? [],
     ...(version !== undefined && { version }),
     ...(cluster?.addons?.[0] !== undefined && { addons: cluster.addons }),
+    ...(cluster?.fastForward && whyNoFastForward(story) === undefined && { fastForward: true }),
     ...(cluster?.zones !== undefined && { masterZones: cluster.zones }),
     ...(cluster?.nodeGroups !== undefined && { nodeGroups: cloudGroupsOf(cluster) }),
     ...(cluster?.certificates !== undefined && {

@@ -47,6 +47,9 @@ export type WorkDone = Message<'work.done', undefined>;
 /** The result of `self.processor.measure`: the CPU usage and pressure of a cgroup. */
 export type ProcessorMeasured = Message<'processor.measured', ProcessorUsage>;
 
+/** Heartbeats stand still from now on, or continue after `skippedMs`. Only in a run with `fastForward`. */
+export type FastForwardSwitched = Message<'fast-forward.switched', { isOn: boolean; skippedMs: number }>;
+
 /** Any message from the engine to an actor. */
 export type SystemMessage =
   | RequestExpired
@@ -57,4 +60,5 @@ export type SystemMessage =
   | DiskSynced
   | DiskFailed
   | WorkDone
-  | ProcessorMeasured;
+  | ProcessorMeasured
+  | FastForwardSwitched;

@@ -43,6 +43,10 @@ export const leaderElection = defineActor({
     waitMs: 0,
     recorder: makeEventRecorder(input.component ?? input.name),
   }),
+  fastForward: {
+    stops: ['retryPeriod', 'jitteredRetryPeriod', 'leaseDuration'],
+    isIdle: ({ state }) => state.observed?.spec?.holderIdentity === state.input.identity || !state.isLapsed,
+  },
   implementations: {
     actions: {
       begin: (self) => {

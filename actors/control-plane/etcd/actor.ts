@@ -33,6 +33,7 @@ import {
   handleTimeoutNow,
   handleVoteRequest,
   hasHeardFromLeader,
+  keepElectionTimer,
   resetElectionTimer,
   sendHeartbeats,
   startElection,
@@ -71,9 +72,11 @@ export const etcd = defineActor({
   kind: 'etcd',
   machine,
   initialState,
+  fastForward: { stops: ['heartbeatInterval', 'quorumInterval', 'untilImpatient'], isTold: true },
   implementations: {
     actions: {
       readDisk,
+      keepElectionTimer,
       finishRecovery,
       beginServing,
       queueUntilReady,

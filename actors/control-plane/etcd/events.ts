@@ -3,7 +3,13 @@
 import type { WithNote } from '../../../protocol/message.ts';
 import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type * as raft from '../../../protocol/messages/raft.ts';
-import type { DiskFailed, DiskSynced, RequestExpired, StreamClosed } from '../../../protocol/messages/system.ts';
+import type {
+  DiskFailed,
+  DiskSynced,
+  FastForwardSwitched,
+  RequestExpired,
+  StreamClosed,
+} from '../../../protocol/messages/system.ts';
 import type { SyncPoint } from './wal.ts';
 
 type ClientRequest =
@@ -58,6 +64,7 @@ export type EtcdEvent =
   | PeerMessage
   | RequestExpired
   | StreamClosed
+  | FastForwardSwitched
   | WithNote<DiskSynced, SyncPoint>
   | DiskFailed
   | InternalEvent;

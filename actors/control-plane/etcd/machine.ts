@@ -38,6 +38,7 @@ export const machine = setup({
     ...actions('startWatch', 'stopWatch', 'answerProgress', 'syncWatchers', 'notifyProgress', 'endWatches'),
     ...actions(
       'resetElectionTimer',
+      'keepElectionTimer',
       'forgetLeader',
       'startPreVote',
       'startElection',

@@ -1,6 +1,7 @@
 /** The actions of a member's role: follower, candidate or leader (Raft §5.2). */
 
 import type { RaftTimeoutNow, RaftVote, RaftVoted } from '../../../protocol/messages/raft.ts';
+import type { FastForwardSwitched } from '../../../protocol/messages/system.ts';
 import { resumeQueued } from './leader-wait.ts';
 import { emptyLeaseExpiry } from './lease-expiry.ts';
 import { replyToTransfers } from './membership.ts';
@@ -24,6 +25,12 @@ export function resetElectionTimer(self: EtcdSelf): void {
   if (raft.leader === '') raft.quietSince = self.monotonic();
   // As etcd's `--initial-election-tick-advance`: a member that has just started waits less the first time.
   raft.patienceMs = isFirst ? heartbeatMs + self.random() * electionMs : (1 + self.random()) * electionMs;
+}
+
+/** Lets the election timeout stand still while fast-forwarding leaves out the heartbeats. */
+export function keepElectionTimer({ state: { raft } }: EtcdSelf, { body }: FastForwardSwitched): void {
+  if (body.isOn) raft.stoppedQuietSince = raft.quietSince;
+  else raft.quietSince = (raft.stoppedQuietSince ?? raft.quietSince) + body.skippedMs;
 }
 
 /** Forgets the leader; a member that does not vote can do nothing else. */

@@ -37,6 +37,7 @@ export const kubelet = defineActor({
   machine,
   initialState: initialState,
   readings: { shutdown: shutdown.readShutdown },
+  fastForward: { stops: ['renewInterval'], skips: { statusFrequency: writer.findIdleUpdates } },
   implementations: {
     actions: {
       // The API server authenticates the client, and answers it.
@@ -149,8 +150,7 @@ export const kubelet = defineActor({
       renewInterval: (self) =>
         renewIntervalMs(self.state.input.config['node-lease-duration-seconds']) * (1 + 0.04 * self.state.jitter),
       leaseBackOff: ({ state }) => leaseBackOffMs(state.leaseTries),
-      // As the kubelet's status loop, with the same jitter.
-      statusFrequency: ({ state }) => state.input.config['node-status-update-frequency'] * (1 + 0.04 * state.jitter),
+      statusFrequency: writer.statusPeriodMs,
       nextLook: eviction.msUntilNextLook,
       // As the eviction manager's podCleanupPollFreq.
       cleanupPoll: () => 1000,

@@ -4,6 +4,7 @@ import { describeProgram } from '../../../actors/outside/registry/actor.ts';
 import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { type ClusterSpec, type ControlPlane, nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
 import { componentsOf, parseSettings } from '../../../deploy/cluster/components.ts';
+import { fastForwardIsVirtual } from '../../../deploy/cluster/fast-forward.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
 import { plural } from '../../../deploy/text/counts.ts';
 import { listNames } from '../../../deploy/text/lists.ts';
@@ -54,6 +55,7 @@ export function findMisfits(story: Story, found: FoundCluster): Misfit[] {
   if (story.date !== undefined) refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
   if (story.cluster?.servers !== undefined)
     refuse('cluster.servers', 'a live cluster calls real servers, not functions of a story', inVirtualTime);
+  if (story.cluster?.fastForward) refuse('cluster.fastForward', fastForwardIsVirtual, inVirtualTime);
   if (hosts.some(({ speed }) => speed === 'max'))
     refuse('story', 'no runner can follow a cluster at speed max', 'set a number: troupe cluster speed 10');
   const version = wanted.version ?? newestVersion;

@@ -86,6 +86,8 @@ export interface StoryCluster {
   images?: readonly RegistryImage[];
   /** When certificates end, counted from the start of the cluster. */
   certificates?: Partial<Record<CertificateName, DurationText>>;
+  /** Whether probes and heartbeats that only repeat are left out while nothing disturbs the cluster. */
+  fastForward?: boolean;
   /** Functions that answer the requests to servers outside the cluster, such as webhooks: `hooks.ts#check`. */
   servers?: Readonly<Record<string, string>>;
 }

@@ -147,6 +147,10 @@ export const cluster = objectSchema('The cluster of the story.', {
     enum: ['built-in', 'pods'],
     description: 'The cluster DNS: a server in the control plane, or two CoreDNS pods as kubeadm installs them.',
   },
+  fastForward: {
+    type: 'boolean',
+    description: 'Leaves out probes and heartbeats that only repeat while nothing disturbs the cluster.',
+  },
   controlPlane: objectSchema('How many replicas of each component run.', {
     ...Object.fromEntries(
       Object.keys(controlPlaneComponents).map((name) => [

@@ -6,7 +6,7 @@ import { type ActorDefinition, defineActor } from '../../../../protocol/actor.ts
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { InformerChanged, InformerSubscribe, InformerSynced } from '../../../../protocol/messages/informer.ts';
-import type { RequestExpired } from '../../../../protocol/messages/system.ts';
+import type { FastForwardSwitched, RequestExpired } from '../../../../protocol/messages/system.ts';
 import { makeEventRecorder } from '../../../client-go/event-recorder.ts';
 import {
   addAfter,
@@ -52,6 +52,7 @@ export function defineController<Cache>(
         source: sync,
       })),
     stages: { [reconciler.kind]: reconciler.stages },
+    fastForward: reconciler.fastForward && { isIdle: reconciler.fastForward.isIdle, isTold: true },
     implementations: {
       actions: {
         subscribeToRequired: (self) => {
@@ -73,6 +74,7 @@ export function defineController<Cache>(
         queueInitialKeys: (self) => reconciler.onSynced?.(self),
         handleReply: (self, event) => handleReply(self, reconciler, event),
         handleLostMessage: (self, event) => reconciler.onLostMessage?.(self, event),
+        handleFastForward: (self, { body }: FastForwardSwitched) => reconciler.fastForward?.onSwitch(self, body),
         releaseDue: (self) => {
           self.state.armedFor = undefined;
           moveDue(self.state.queue, self.monotonic());

@@ -15,7 +15,7 @@ import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { InformerChanged, InformerSynced } from '../../../../protocol/messages/informer.ts';
-import type { RequestExpired, SendFailed } from '../../../../protocol/messages/system.ts';
+import type { FastForwardSwitched, RequestExpired, SendFailed } from '../../../../protocol/messages/system.ts';
 import { setup } from '../../../../protocol/setup.ts';
 import type { CallNote } from './client.ts';
 
@@ -29,6 +29,7 @@ export const machine = setup({
       | InformerChanged
       | InformerSynced
       | SendFailed
+      | FastForwardSwitched
       | WithNote<RequestSucceeded | RequestRefused | RequestExpired, CallNote>
       | TimerMoved,
   },
@@ -40,6 +41,7 @@ export const machine = setup({
     'queueInitialKeys',
     'handleReply',
     'handleLostMessage',
+    'handleFastForward',
     'releaseDue',
     'startSyncs',
   ),
@@ -75,6 +77,7 @@ export const machine = setup({
         'request.refused': { actions: ['handleReply', 'startSyncs'] },
         'request.expired': { actions: ['handleReply', 'startSyncs'] },
         'send.failed': { actions: ['handleLostMessage', 'startSyncs'] },
+        'fast-forward.switched': { actions: ['handleFastForward', 'startSyncs'] },
         'timer.moved': [{ guard: 'isAnythingDue', target: '.waiting' }, '.idle'],
       },
       states: {

@@ -2,7 +2,7 @@
 
 import type { Self } from '../../../../protocol/actor.ts';
 import type { ChangeFilter, ObjectDelta } from '../../../../protocol/messages/informer.ts';
-import type { SendFailed } from '../../../../protocol/messages/system.ts';
+import type { FastForwardSwitched, SendFailed } from '../../../../protocol/messages/system.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { type EventDetails, type EventRecorder, referenceTo } from '../../../client-go/event-recorder.ts';
 import type { WorkQueue } from '../../../client-go/work-queue.ts';
@@ -88,6 +88,11 @@ export interface Reconciler<Cache, OwnFlags extends object = object> {
   onSynced?(self: ControllerSelf<Cache>): void;
   /** Handles that a message to another program could not be delivered. */
   onLostMessage?(self: ControllerSelf<Cache>, event: SendFailed): void;
+  /** Of a controller that waits for heartbeats: whether a run with `fastForward` may stop them, and what it does then. */
+  readonly fastForward?: {
+    isIdle(self: Self<ControllerState<Cache>>, calmMs: number): boolean;
+    onSwitch(self: ControllerSelf<Cache>, change: FastForwardSwitched['body']): void;
+  };
   /** The stages of a sync. It starts at `begin`. */
   readonly stages: Readonly<Record<string, Stage<Cache>>>;
   /** Returns the present name of a stage in a state that an older version has saved, where names have changed. */

@@ -12,6 +12,7 @@ import { type StageTable, stagesOf } from '../controller/stages.ts';
 import { endSync, failSync, failureOf, finishSync } from '../controller/sync.ts';
 import { handleChange, healthKey, makeCache, type NodeCache, type NodeController, readKey } from './cache.ts';
 import { beginEvictions, type EvictionStages, evictionStages } from './evictions.ts';
+import { handleSwitch, isIdle } from './fast-forward.ts';
 import { labelsToSet } from './labels.ts';
 import { handleMarkResult, markCall, podsToMark } from './mark-pods-not-ready.ts';
 import { beginHealthCheck, type HealthStages, healthStages } from './monitor-node-health.ts';
@@ -112,6 +113,7 @@ export const nodeLifecycleReconciler: Reconciler<NodeCache, typeof flags> = {
   initialCache: makeCache,
   onChange: handleChange,
   onSynced: ({ state }) => add(state.queue, healthKey),
+  fastForward: { isIdle, onSwitch: handleSwitch },
   stages,
   // The older names of the stages are the same for all kinds of keys.
   presentStage: (key, name) => {

@@ -19,6 +19,7 @@ export const raftStates = {
     'raft.append': { actions: 'handleAppend' },
     'raft.heartbeat': { actions: 'handleHeartbeat' },
     'raft.snapshot': { actions: 'installSnapshot' },
+    'fast-forward.switched': { actions: 'keepElectionTimer' },
     'term.passed': { target: '.follower' },
   },
   states: {

@@ -31,6 +31,8 @@ export interface RaftState {
   leader: string;
   /** When it last heard from a leader, in ms since boot, and the election timeout, which is drawn anew each time. */
   quietSince: number;
+  /** `quietSince` when fast-forwarding began. */
+  stoppedQuietSince?: number;
   patienceMs: number;
   /** When this incarnation started, and when it learned of the current leader, in ms since boot. */
   bornAt: number;

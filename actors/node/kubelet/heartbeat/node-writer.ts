@@ -1,5 +1,7 @@
 /** The kubelet's reports of its node's status to the API server. */
 
+import type { Self } from '../../../../protocol/actor.ts';
+import type { Repetition } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
 import type { Node, NodeCondition } from '../../../../protocol/objects.ts';
@@ -112,6 +114,25 @@ export function isReportDue(self: KubeletSelf): boolean {
   if (state.node === undefined) return false;
   if (!state.isPosted || areVolumesOutdated(self) || areDevicesOutdated(self)) return true;
   return self.monotonic() - state.postedAt >= state.input.config['node-status-report-frequency'];
+}
+
+/** Returns the time between two status updates. As the kubelet's status loop, with a jitter of up to 4 %. */
+export function statusPeriodMs({ state }: KubeletSelf): number {
+  return state.input.config['node-status-update-frequency'] * (1 + 0.04 * state.jitter);
+}
+
+/** Returns for how long status updates find nothing to do, unless something happens to the kubelet. */
+export function findIdleUpdates(reader: Self<KubeletState>): Repetition | undefined {
+  const self = reader as KubeletSelf;
+  const { node, lostAt, areImagesKnown, bootID, runtime, eviction, postedAt, input } = self.state;
+  if (lostAt !== undefined || !areImagesKnown || node?.status?.nodeInfo?.bootID !== bootID) return undefined;
+  const before = conditionsBefore(self.state);
+  const conditions = findNodeConditions(runtime, eviction.pressure.pressures);
+  if (isReportDue(self) || conditions.some((condition) => hasChanged(condition, before))) return undefined;
+  return {
+    everyMs: statusPeriodMs(self),
+    forMs: postedAt + input.config['node-status-report-frequency'] - self.monotonic(),
+  };
 }
 
 /** Posts the status. */

@@ -1,0 +1,81 @@
+/** The messages that end fast-forwarding in a cluster. A write does, unless it is known not to affect heartbeats. */
+
+import type { Disturbance, DisturbanceRule } from '../../engine/core/fast-forward-hooks.ts';
+import { externalActorKind } from '../../engine/external-actor.ts';
+import type { Message } from '../../protocol/message.ts';
+import type { RequestRefused, RequestTarget } from '../../protocol/messages/api.ts';
+import type { Node } from '../../protocol/objects.ts';
+
+/** Why a live cluster refuses the setting. */
+export const fastForwardIsVirtual =
+  'fastForward works only in virtual time, since the clients and hosts of a live cluster can act at any moment';
+
+const leases = 'leases.coordination.k8s.io';
+
+/** The resources of workloads, without their groups. No heartbeat depends on them. */
+const routineResources = new Set(
+  `pods events services endpoints endpointslices configmaps secrets serviceaccounts resourcequotas
+  replicationcontrollers replicasets deployments statefulsets daemonsets controllerrevisions jobs cronjobs
+  horizontalpodautoscalers poddisruptionbudgets persistentvolumeclaims persistentvolumes volumeattachments
+  resourceclaims tokenreviews subjectaccessreviews`.split(/\s+/),
+);
+
+/** Returns why a message could change the outcome of a heartbeat. */
+export const findDisturbance: DisturbanceRule = (message, sender) => {
+  switch (message.type) {
+    case 'object.get':
+    case 'object.list':
+    case 'object.watch':
+      return targetOf(message).resource === leases ? checkLeaseRequest(message, sender) : undefined;
+    case 'object.create':
+    case 'object.replace':
+    case 'object.patch':
+    case 'object.delete':
+    case 'object.delete-collection':
+      return targetOf(message).resource === leases ? checkLeaseRequest(message, sender) : checkWrite(message, sender);
+    case 'request.refused': {
+      const { code = 0 } = (message as RequestRefused).body.status;
+      return code === 429 || code >= 500 ? { why: `an API server answers ${code}` } : undefined;
+    }
+    case 'raft.vote':
+    case 'leadership.acquired':
+    case 'leadership.lost':
+      return { why: 'a leader changes' };
+    default:
+      return undefined;
+  }
+};
+
+type Sender = Parameters<DisturbanceRule>[1];
+
+function targetOf({ body }: Message): RequestTarget {
+  return body as RequestTarget;
+}
+
+/** Whoever else follows the Leases of nodes and leaders would take them for dead. */
+function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturbance | undefined {
+  if (kind === 'kubelet' || kind === 'leader-election') return undefined;
+  const { namespace } = targetOf(message);
+  if (namespace && namespace !== 'kube-node-lease' && namespace !== 'kube-system') return undefined;
+  const isWatch = message.type === 'object.watch';
+  if (process === 'kube-controller-manager') return kind === 'informer' ? undefined : { why: 'a Lease is changed' };
+  return {
+    why: `${message.from} uses the Leases of nodes or leaders`,
+    isLasting: isWatch || kind !== externalActorKind,
+  };
+}
+
+function checkWrite(message: Message, { kind }: Sender): Disturbance | undefined {
+  const { resource, subresource } = targetOf(message);
+  if (routineResources.has(resource.split('.', 1)[0] as string)) return undefined;
+  if (kind === 'kubelet' && subresource === 'status' && reportsReady(message)) return undefined;
+  if (!resource.endsWith('.admissionregistration.k8s.io')) return { why: `${resource} are written` };
+  // Each renewal would call the webhook, whose pods can fail. A patch may be a text with escaped quotes.
+  const isLasting = /leases|resources\\?":\[[^\]]{0,500}\*/.test(JSON.stringify(message.body));
+  return { why: `${resource} ${isLasting ? 'may apply to Leases' : 'are written'}`, isLasting };
+}
+
+function reportsReady({ body }: Message): boolean {
+  const { conditions = [] } = (body as { patch?: Partial<Node> }).patch?.status ?? {};
+  return conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+}

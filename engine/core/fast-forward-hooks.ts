@@ -1,0 +1,27 @@
+/** What the rest of the engine knows of fast-forwarding, and the rules that a run's set-up gives it. */
+
+import type { Message } from '../../protocol/message.ts';
+import type { ActorInstance } from './actor-slot.ts';
+import type { EngineInput } from './engine-input.ts';
+import type { QueuedEvent } from './queued-event.ts';
+
+/** Why fast-forwarding has to end. With `isLasting` it never begins again. */
+export interface Disturbance {
+  readonly why: string;
+  readonly isLasting?: boolean;
+}
+
+/** Returns why a message could change the outcome of a heartbeat; undefined if it cannot. */
+export type DisturbanceRule = (message: Message, sender: { kind: string; process: string }) => Disturbance | undefined;
+
+/** The points at which the engine consults fast-forwarding; `event-loop/fast-forward.ts` implements them. */
+export interface FastForwardHooks {
+  /** Called before an input takes effect. */
+  handleInput(input: EngineInput): void;
+  handleSent(message: Message, sender: ActorInstance | undefined): void;
+  /** Called when an actor has been spawned, or has ended. */
+  handleLife(instance: ActorInstance, isRoot: boolean): void;
+  beforeStep(instance: ActorInstance): void;
+  /** Returns whether something that has come due is left out. */
+  leavesOut(event: QueuedEvent, instance: ActorInstance): boolean;
+}

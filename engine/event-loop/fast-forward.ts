@@ -1,0 +1,158 @@
+/**
+ * Fast-forwarding: while nothing disturbs a run, what only repeats is left out.
+ *
+ *   off ── calm for five minutes, no fault lasts, all actors are idle ──► on
+ *    ▲                                                                     │
+ *    └───── any input, a process of a machine starts or ends, a message that the rule names, or an hour has passed
+ *
+ * It ends before the disturbance takes effect, and never looks ahead: it is the same whatever a story does later.
+ */
+
+import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import type { Message } from '../../protocol/message.ts';
+import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
+import type { ActorInstance } from '../core/actor-slot.ts';
+import type { EngineCore } from '../core/engine-core.ts';
+import type { EngineInput } from '../core/engine-input.ts';
+import { makeSystemEnvelope } from '../core/envelope.ts';
+import type { DisturbanceRule, FastForwardHooks } from '../core/fast-forward-hooks.ts';
+import { healthyDisk } from '../core/machines.ts';
+import type { CancellableTask, QueuedEvent } from '../core/queued-event.ts';
+import { type Random, splitRandom } from '../hash/random.ts';
+import { deliver } from './delivery.ts';
+import { LeftOutEvents } from './left-out-events.ts';
+
+/** µs after a disturbance. By then back-offs are over, and nodes that started together renew at different times. */
+const settleUs = 300_000_000;
+/** µs after which heartbeats return by themselves, so that no Lease gets older, and for how long. */
+const longestUs = 3_600_000_000;
+const refreshUs = 30_000_000;
+/** It begins at a random time within this many µs, so that the heartbeats stop at any phase. */
+const spreadUs = 10_000_000;
+
+/** The switch. As a task it turns itself on, or off after the longest time. */
+export class FastForward implements FastForwardHooks, CancellableTask {
+  handle = -1;
+  private readonly core: EngineCore;
+  private readonly address: string;
+  private readonly rule: DisturbanceRule;
+  private readonly random: Random;
+  /** Undefined while it is off. */
+  private leftOut: LeftOutEvents | undefined;
+  /** The actors that were told that it began. */
+  private told: ActorInstance[] = [];
+  private calmSinceUs = 0;
+  private notBeforeUs = settleUs;
+  private readonly lastingFaults = new Set<unknown>();
+
+  /** `address` is that of its log lines. */
+  constructor(core: EngineCore, address: string, rule: DisturbanceRule) {
+    this.core = core;
+    this.address = address;
+    this.rule = rule;
+    const { low, high } = core.slotOf(address);
+    this.random = splitRandom(core.seed, low, high, 0);
+    this.#plan();
+  }
+
+  handleInput(input: EngineInput): void {
+    if ('do' in input && input.do === 'tellFault') {
+      const [, { id, is }] = input.args;
+      if (is === 'begin') this.lastingFaults.add(id);
+      else this.lastingFaults.delete(id);
+    }
+    this.#disturb('a step or a fault');
+  }
+
+  handleSent(message: Message, sender: ActorInstance | undefined): void {
+    if (sender === undefined || this.notBeforeUs === Number.POSITIVE_INFINITY) return;
+    const found = this.rule(message, { kind: sender.slot.kind, process: sender.root.slot.kind });
+    if (found === undefined) return;
+    this.#disturb(found.why);
+    if (!found.isLasting) return;
+    this.notBeforeUs = Number.POSITIVE_INFINITY;
+    this.#log(fastForwardLogs.refused, { why: found.why });
+  }
+
+  handleLife({ address, definition: { fastForward } }: ActorInstance, isRoot: boolean): void {
+    if (isRoot || fastForward?.stops !== undefined || fastForward?.isTold) this.#disturb(`${address} starts or ends`);
+  }
+
+  beforeStep(instance: ActorInstance): void {
+    this.leftOut?.bringBackSkipped(instance);
+  }
+
+  leavesOut(event: QueuedEvent, instance: ActorInstance): boolean {
+    return this.leftOut?.add(event, instance) === true;
+  }
+
+  fire(): void {
+    const { core } = this;
+    this.handle = -1;
+    if (this.leftOut !== undefined) this.#disturb('the leases are renewed', refreshUs);
+    else if (core.nowUs < this.notBeforeUs || !this.#isCalm()) this.#plan();
+    else this.#begin();
+  }
+
+  /** Plans the next attempt to begin. */
+  #plan(): void {
+    const { core } = this;
+    core.cancel(this);
+    const atUs = Math.max(this.notBeforeUs, core.nowUs + spreadUs) + Math.floor(this.random.next() * spreadUs);
+    // Certificates are checked with each message, from the time at which the first one ends or a clock is set.
+    if (atUs < core.guardedFromUs) core.schedule(this, atUs, core.slotOf(this.address));
+  }
+
+  #isCalm(): boolean {
+    const { faults, machines, slots, nowUs, guardedFromUs } = this.core;
+    if (faults.isActive || this.lastingFaults.size > 0 || nowUs >= guardedFromUs - settleUs) return false;
+    for (const { isUp, disk } of machines.values())
+      if (!isUp || disk.failure !== undefined || disk.fsyncMs !== healthyDisk.fsyncMs) return false;
+    const calmMs = (nowUs - this.calmSinceUs) / 1000;
+    for (const { instance, isRoot } of slots.values()) {
+      if (instance === undefined ? isRoot : instance.pausedUntilUs > nowUs) return false;
+      if (instance?.definition.fastForward?.isIdle?.(instance.self, calmMs) === false) return false;
+    }
+    return true;
+  }
+
+  #begin(): void {
+    const { core } = this;
+    const repeating = [...core.slots.values()].flatMap(({ instance }) =>
+      instance?.definition.fastForward === undefined ? [] : instance,
+    );
+    this.#log(fastForwardLogs.began, undefined);
+    this.leftOut = new LeftOutEvents(core, repeating);
+    core.schedule(this, Math.min(core.nowUs + longestUs, core.guardedFromUs - settleUs), core.slotOf(this.address));
+    this.told = repeating.filter(({ definition }) => definition.fastForward?.isTold);
+    this.#tell({ isOn: true, skippedMs: 0 });
+  }
+
+  #disturb(why: string, forUs = settleUs): void {
+    const { core, leftOut } = this;
+    this.calmSinceUs = core.nowUs;
+    this.notBeforeUs = Math.max(this.notBeforeUs, core.nowUs + forUs);
+    if (leftOut === undefined) return;
+    this.leftOut = undefined;
+    const skippedMs = (core.nowUs - leftOut.sinceUs) / 1000;
+    this.#log(fastForwardLogs.ended, { skippedMs, why });
+    leftOut.bringBackAll();
+    this.#plan();
+    core.betweenSteps(() => this.#tell({ isOn: false, skippedMs }));
+  }
+
+  /** Delivers at once: the fault that follows may end the receiver, or start another one at its address. */
+  #tell(body: FastForwardSwitched['body']): void {
+    const { core } = this;
+    const { causeFrom, causeSeq, nowMs } = core;
+    for (const { isLiving, address, slot } of this.told) {
+      const notice = { type: 'fast-forward.switched', body, from: address, to: address, causeFrom, causeSeq };
+      if (isLiving) deliver(core, makeSystemEnvelope({ atMs: nowMs, ...notice }), slot);
+    }
+    core.setCause(causeFrom, causeSeq);
+  }
+
+  #log(message: string, fields: Record<string, unknown> | undefined): void {
+    this.core.recorder?.logged?.(this.address, 'info', message, fields, this.core.nowMs);
+  }
+}

@@ -1,0 +1,130 @@
+/** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
+
+import { getOrCreate } from '../../protocol/memoize.ts';
+import { resumeCheck } from '../bus/client-stream.ts';
+import { recordKeepAlive } from '../bus/connection-health.ts';
+import { resumeKeepAlives } from '../bus/server-stream.ts';
+import type { ActorInstance } from '../core/actor-slot.ts';
+import type { EngineCore } from '../core/engine-core.ts';
+import type { KeptConnection } from '../core/kept-connection.ts';
+import { ClientStream, ServerStream } from '../core/open-streams.ts';
+import { type QueuedEvent, Timer } from '../core/queued-event.ts';
+
+/** A timer that is left out is put off by this long. It stays in the queue, so that its actor can cancel it as usual. */
+const farUs = 2 ** 50;
+
+/** A skipped timer, and its phase. */
+interface SkippedTimer {
+  readonly timer: Timer;
+  readonly dueUs: number;
+  readonly everyUs: number;
+}
+
+/** What is left out since a time. */
+export class LeftOutEvents {
+  readonly sinceUs: number;
+  private readonly core: EngineCore;
+  /** The actors with timers that stand still. */
+  private readonly stopped: readonly ActorInstance[];
+  /** The connections that carry their heartbeats, with the time of the last read. */
+  private readonly lastReads = new Map<KeptConnection, number>();
+  private readonly skipped = new Map<ActorInstance, SkippedTimer[]>();
+  private readonly serverStreams = new Map<ServerStream, ActorInstance>();
+  private readonly clientStreams = new Map<ClientStream, ActorInstance>();
+
+  /** `repeating` are the actors that declare repetitions. */
+  constructor(core: EngineCore, repeating: readonly ActorInstance[]) {
+    this.core = core;
+    this.sinceUs = core.nowUs;
+    this.stopped = repeating.filter(({ definition }) => definition.fastForward?.stops !== undefined);
+    for (const { root } of this.stopped)
+      if (root.connection !== undefined) this.lastReads.set(root.connection, root.connection.lastReadUs);
+  }
+
+  /** Leaves out something that has come due, if it only repeats. Returns whether it does. */
+  add(event: QueuedEvent, instance: ActorInstance): boolean {
+    if (event instanceof Timer) return this.#addTimer(event, instance);
+    // The first keep-alive tells the client who its server is.
+    if (event instanceof ServerStream && event.hasKeptAlive) this.serverStreams.set(event, instance);
+    else if (event instanceof ClientStream && event.server !== '') this.clientStreams.set(event, instance);
+    else return false;
+    event.handle = -1;
+    return true;
+  }
+
+  #addTimer(timer: Timer, instance: ActorInstance): boolean {
+    const { core } = this;
+    const repetitions = instance.definition.fastForward;
+    if (repetitions === undefined) return false;
+    const delay = delayOf(timer);
+    if (repetitions.stops?.includes(delay)) {
+      core.schedule(timer, core.nowUs + farUs, instance.slot);
+      return true;
+    }
+    const others = this.skipped.get(instance)?.filter((one) => one.timer !== timer);
+    if (others !== undefined) this.skipped.set(instance, others);
+    const repetition = repetitions.skips?.[delay]?.(instance.self);
+    if (repetition === undefined) return false;
+    const everyUs = Math.ceil(repetition.everyMs * 1000);
+    const periods = Math.ceil(Math.min((repetition.forMs ?? farUs) * 1000, farUs) / everyUs);
+    if (!(periods > 0 && everyUs > 0)) return false;
+    getOrCreate(this.skipped, instance, () => []).push({ timer, dueUs: core.nowUs, everyUs });
+    core.schedule(timer, core.nowUs + periods * everyUs, instance.slot);
+    return true;
+  }
+
+  /** Brings back the skipped timers of an actor, each for the next time at which it would have fired. */
+  bringBackSkipped(instance: ActorInstance): void {
+    const timers = this.skipped.get(instance);
+    if (timers === undefined) return;
+    this.skipped.delete(instance);
+    const { nowUs, queue } = this.core;
+    for (const { timer, dueUs, everyUs } of timers) {
+      const nextUs = nowUs + everyUs - ((nowUs - dueUs) % everyUs);
+      if (timer.handle >= 0 && nextUs < queue.timeOf(timer.handle)) this.#move(timer, nextUs, instance);
+    }
+  }
+
+  /** Brings back everything. */
+  bringBackAll(): void {
+    const { core } = this;
+    const skippedUs = core.nowUs - this.sinceUs;
+    for (const instance of this.skipped.keys()) this.bringBackSkipped(instance);
+    for (const instance of this.stopped) {
+      for (const timer of instance.timers?.values() ?? []) {
+        if (timer.handle < 0 || !instance.definition.fastForward?.stops?.includes(delayOf(timer))) continue;
+        this.#move(timer, (core.queue.timeOf(timer.handle) % farUs) + skippedUs, instance);
+      }
+    }
+    for (const [connection, lastReadUs] of this.lastReads) {
+      connection.lastReadUs = Math.max(connection.lastReadUs, lastReadUs + skippedUs);
+      connection.lastSignUs = Math.max(connection.lastSignUs, connection.lastReadUs);
+    }
+    for (const [stream, server] of this.serverStreams) this.#bringBackStream(stream, server);
+    for (const [stream, client] of this.clientStreams) resumeCheck(core, client, stream);
+  }
+
+  /** Brings both ends of a stream to where its last keep-alive would have left them. */
+  #bringBackStream(stream: ServerStream, server: ActorInstance): void {
+    const { core } = this;
+    if (!resumeKeepAlives(core, server, stream)) return;
+    const client = core.slotOf(stream.client).instance;
+    const clientStream = client?.clientStreams?.get(stream.stream);
+    if (client === undefined || clientStream === undefined) return;
+    clientStream.lastReceivedUs = Math.max(clientStream.lastReceivedUs, stream.lastKeepAliveUs);
+    const { connection } = client.root;
+    if (connection?.server === server.address) recordKeepAlive(connection, stream.lastKeepAliveUs);
+  }
+
+  #move(timer: Timer, dueUs: number, { slot }: ActorInstance): void {
+    this.core.cancel(timer);
+    this.core.schedule(timer, dueUs, slot);
+  }
+}
+
+const delays = new Map<string, string>();
+
+/** Returns the name of a timer's delay. XState names the timer `xstate.after.<delay>.<state>`. */
+function delayOf({ name }: Timer): string {
+  return getOrCreate(delays, name, () => name.split('.')[2] ?? '');
+}

@@ -1,0 +1,36 @@
+/** What an actor declares so that a run with `fastForward` can leave out its repetitions, and how such a run logs it. */
+
+import type { Self } from './actor.ts';
+
+/** A timer that repeats without changing anything. */
+export interface Repetition {
+  /** Its period. */
+  readonly everyMs: number;
+  /** For how long it changes nothing; by default until something else happens to the actor. */
+  readonly forMs?: number | undefined;
+}
+
+/** The repetitions of an actor. Timers are named by their delays. No function may change or send anything. */
+export interface Repetitions<Memory> {
+  /**
+   * Heartbeats, and the timeouts that wait for them. All of them stand still together, and then continue with the time
+   * that they had left. So a failure is detected after as long as it is otherwise.
+   */
+  readonly stops?: readonly string[];
+  /**
+   * Timers that nobody waits for. Each function is asked when its timer is due; undefined lets it fire. A timer that is
+   * left out returns at its own phase, as soon as the actor gets any other event or fast-forwarding ends.
+   */
+  readonly skips?: Readonly<Record<string, (self: Self<Memory>) => Repetition | undefined>>;
+  /** Returns whether fast-forwarding may begin. `calmMs` is the time since the last disturbance. */
+  readonly isIdle?: (self: Self<Memory>, calmMs: number) => boolean;
+  /** Whether the actor gets `fast-forward.switched`, because its state has times of heartbeats. */
+  readonly isTold?: boolean;
+}
+
+/** The messages of the log lines. `ended` has the fields `skippedMs` and `why`, and `refused` has `why`. */
+export const fastForwardLogs = {
+  began: 'fast-forward began: messages that only repeat are left out',
+  ended: 'fast-forward ended',
+  refused: 'fast-forward stays off',
+} as const;

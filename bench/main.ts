@@ -7,6 +7,7 @@ import { heapOptions, stopPretenuring } from '../deploy/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { printScaleOut } from './nats/scale-out.ts';
+import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { type Figures, measure } from './shared/measure.ts';
 import { soak } from './soak/main.ts';
@@ -250,13 +251,15 @@ if (requestedRow === 'growth') {
     console.log(name, JSON.stringify(await measureFlightRecorder(name, seconds)));
 } else if (requestedRow === 'pull-requests') {
   process.exitCode = await judgePullRequests(requestedSize);
+} else if (requestedRow === 'peer') {
+  process.exitCode = await printPeer(process.argv.slice(3));
 } else if (requestedRow === 'soak') {
   process.exitCode = await soak(process.argv.slice(3));
 } else if (requestedRow !== undefined && requestedRow in benchmarks) {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'pull-requests', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

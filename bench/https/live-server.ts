@@ -20,6 +20,7 @@ export interface ServerAccess {
 /** A running server. */
 export interface LiveServer {
   readonly access: ServerAccess;
+  readonly pid: number;
   /** Seconds of real time from the start of the process until all nodes were Ready. */
   readonly readySeconds: number;
   stop(): Promise<void>;
@@ -29,7 +30,8 @@ export interface LiveServer {
 export async function startServer(nodes: number, more: readonly string[] = []): Promise<LiveServer> {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   const kubeconfig = join(folder, 'kubeconfig');
-  const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
+  // The variable names the `cli/main.js` of another version, to compare with.
+  const program = process.env.TROUPE_BENCH_PROGRAM ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
   const startedAt = performance.now();
   const args = ['up', '--nodes', String(nodes), '--port', '0', '--kubeconfig', kubeconfig, ...more];
   const child = spawn(process.execPath, [...heapOptions(), program, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -42,6 +44,7 @@ export async function startServer(nodes: number, more: readonly string[] = []): 
   if (!output.includes('Ctrl-C ends it')) throw new Error(`troupe up ended before it was ready: ${output}`);
   return {
     access: readAccess(kubeconfig),
+    pid: child.pid ?? 0,
     readySeconds: (performance.now() - startedAt) / 1000,
     async stop() {
       child.kill('SIGTERM');

@@ -57,7 +57,8 @@ export async function startNats(store?: string): Promise<BenchServer> {
   };
 }
 
-async function freePort(): Promise<number> {
+/** Returns a loopback port that is free now. */
+export async function freePort(): Promise<number> {
   const probe = createServer().listen(0, '127.0.0.1');
   await once(probe, 'listening');
   const address = probe.address();

@@ -11,7 +11,7 @@ spec:
         - name: app
           image: example.com/reports
           ports: [{ containerPort: 8080 }]
-          readinessProbe: { httpGet: { path: /, port: 8080 } }
+          readinessProbe: { tcpSocket: { port: 8080 } }
           resources: { requests: { cpu: 900m } }
           lifecycle: { preStop: { sleep: { seconds: 10 } } }
 ---

@@ -1,0 +1,49 @@
+/** `npm run bench peer FOLDER...`: the same client on `troupe up`, and on a real control plane with KWOK. */
+
+import { startServer } from '../https/live-server.ts';
+import { findPrograms, startKwokCluster } from './kwok-cluster.ts';
+import { type MeasuredCluster, type PhaseCost, runWorkload } from './workload.ts';
+
+/**
+ * Prints the costs as a table. `folders` have etcd, kube-apiserver, kube-controller-manager, kube-scheduler and kwok;
+ * without any, only Troupe is measured. Returns the exit code.
+ */
+export async function printPeer(folders: readonly string[]): Promise<number> {
+  try {
+    const programs = folders.length === 0 ? undefined : findPrograms(folders);
+    const ours = await measureOn('Troupe', async () => {
+      const server = await startServer(0);
+      return { ...server, pids: [server.pid] };
+    });
+    const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
+    const titles = ['phase', 'CPU time: KWOK ÷ Troupe', 'Troupe: CPU, wall time, memory', 'KWOK: the same'];
+    const rows = ours.map((one, i) => {
+      const other = theirs?.[i];
+      const ratio = other && `${(other.processorSeconds / one.processorSeconds).toFixed(1)} ×`;
+      return [one.name, ratio ?? '-', describe(one), other ? describe(other) : '-'];
+    });
+    for (const cells of [titles, titles.map(() => '---'), ...rows]) console.log(`| ${cells.join(' | ')} |`);
+    return 0;
+  } catch (error) {
+    process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
+    return 1;
+  }
+}
+
+/** Returns the cost of each phase, and last that of all, with the most memory. */
+async function measureOn(title: string, start: () => Promise<MeasuredCluster>): Promise<PhaseCost[]> {
+  process.stderr.write(`measuring ${title} ...\n`);
+  const cluster = await start();
+  const costs = await runWorkload(cluster).finally(cluster.stop);
+  const all = costs.reduce((a, b) => ({
+    name: 'all',
+    processorSeconds: a.processorSeconds + b.processorSeconds,
+    wallSeconds: a.wallSeconds + b.wallSeconds,
+    memoryMiB: Math.max(a.memoryMiB, b.memoryMiB),
+  }));
+  return [...costs, all];
+}
+
+function describe({ processorSeconds, wallSeconds, memoryMiB }: PhaseCost): string {
+  return `${processorSeconds.toFixed(1)} s, ${wallSeconds.toFixed(0)} s, ${memoryMiB.toFixed(0)} MiB`;
+}

@@ -318,6 +318,11 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
   readonly activities?: (state: Memory) => readonly Activity[];
   /** The stages of its activities, by the name of their table. No other actor has a table of the same name. */
   readonly stages?: Readonly<Record<string, StageOutline>>;
+  /**
+   * Returns the address on this machine to which an actor with this state would pass a message with `skipsHops`,
+   * unchanged and without another effect. The message then skips the actor. It must not change anything.
+   */
+  readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
   /** What others may read of its state, by name: plain data. A reading must not change or send anything. */
   readonly readings?: Readonly<Record<string, (self: Self<Memory, Context>, nowMs: number) => unknown>>;
 }

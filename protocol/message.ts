@@ -22,6 +22,11 @@ export interface SendOptions {
    * connection, messages do not wait for each other.
    */
   connection?: string;
+  /**
+   * It skips the actors of the sender's machine that would only pass it on (`nextHop` of their definitions), and arrives
+   * as one event. While a fault on messages is active, it goes from hop to hop.
+   */
+  skipsHops?: true;
 }
 
 /**

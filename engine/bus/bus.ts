@@ -20,6 +20,7 @@ import { serverFor } from './connection-routing.ts';
 import { drawLatency, isWithinProcess, linkTo, queueInOrder } from './links.ts';
 import { logDropped, logSent } from './message-log.ts';
 import { chooseSubscriber, pickMember, resolveReceiver } from './queue-groups.ts';
+import { skipHops } from './skipped-hops.ts';
 import { streamEnd } from './stream-control.ts';
 import { isWayFree, Transmission } from './transmission.ts';
 
@@ -184,6 +185,7 @@ function transmit(core: EngineCore, slot: ActorSlot, link: AddressLink, envelope
     core.enqueueLocal(envelope, to);
     return;
   }
+  if (options?.skipsHops && skipHops(core, slot, link, envelope)) return;
   const isFree = !core.faults.isActive && (options === undefined || isWayFree(core, slot, link, envelope));
   // The real network adds its own latency. Messages that a fault has delayed go first.
   if (isFree && to.isRemote && link.lastArrivalUs < core.nowUs) {

@@ -25,6 +25,7 @@ import { findChainInUse, noteChains } from './leftover-chains.ts';
 import { forwardLookup } from './lookups.ts';
 import { machine } from './machine.ts';
 import { handlePolicyChanges, watchPolicies } from './policy/watch-policies.ts';
+import { nextHop } from './probe-hops.ts';
 import { handleReflectors, reflectorInformer, watchReflectors } from './route-reflectors.ts';
 import { makeRoutes } from './routes.ts';
 import { applyRules } from './services.ts';
@@ -41,6 +42,7 @@ export const network = defineActor({
   kind: 'network',
   machine,
   initialState: initialState,
+  nextHop,
   implementations: {
     actions: {
       restore: (self) => {

@@ -81,12 +81,16 @@ function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }
 /** Answers a request: straight back on its connection, or from hop to hop. */
 export function answer(self: AppContainerSelf, packet: Packet, payload: Payload): void {
   const { connection, origin } = packet;
-  if (connection === undefined) sendPacket(self, replyTo(packet, payload));
-  else {
+  const { pause } = self.state.input;
+  if (connection !== undefined) {
     const options = { via: connection.wayBack, resends: 'data' } as const;
     self.send<PacketForward>(origin, 'packet.forward', answerTo(packet, payload), options);
-  }
+  } else if (isFromKubelet(pause, packet))
+    self.send<PacketForward>(pause, 'packet.forward', replyTo(packet, payload), toKubelet);
+  else sendPacket(self, replyTo(packet, payload));
 }
+
+const toKubelet = { resends: 'data', skipsHops: true } as const;
 
 /** Starts requests that have waited, or queues them. */
 export function startAll(kernel: Kernel, requests: readonly ServedRequest[]): void {

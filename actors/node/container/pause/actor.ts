@@ -63,6 +63,7 @@ export const pause = defineActor({
     startedAt: 0,
     question: undefined,
   }),
+  nextHop,
   implementations: {
     actions: {
       readVolumes: ({ state, disk }) => {
@@ -197,6 +198,14 @@ function closePorts(self: PauseContainerSelf, event: PortClose): void {
 
 function podOf({ address }: PauseContainerSelf): string {
   return address.slice(0, -'.pause'.length);
+}
+
+/** Returns where a probe or its response goes next, unless the pod refuses it or has sockets that may. */
+function nextHop({ input, listeners, sockets, startedAt }: PauseContainerState, { body }: PacketForward) {
+  if (startedAt === 0 || (sockets !== undefined && isToServer(body))) return undefined;
+  const destination = routePacket(input, listeners, body);
+  if (destination !== leavesPod) return destination === connectionRefused ? undefined : destination;
+  return isToServer(body) ? undefined : input.network;
 }
 
 function sendPacket(self: PauseContainerSelf, packet: Packet): void {

@@ -40,6 +40,9 @@ import {
 /** The timeout of a postStart hook, long enough for any. */
 const hookTimeoutMs = 86_400_000;
 
+const withinNode = { skipsHops: true } as const;
+
+type HandlerRun = { flow: string; call?: ProbeCall; request?: number };
 type ProbeParams = { kind: ProbeKind };
 
 /** Starts to watch a running container. If it started under an earlier worker, it keeps its readiness. */
@@ -78,11 +81,10 @@ function runHandler(
   handler: ProbeHandler,
   timeoutMs: number,
   isHook = false,
-): { flow: string; call?: ProbeCall; request?: number } {
+): HandlerRun {
   const { state } = self;
   const { place } = state.input;
-  state.flows += 1;
-  const flow = `${self.address}#${self.incarnation}.${state.flows}`;
+  const flow = nextFlow(self);
   const exec = execOf(handler, state.latest?.containerId ?? '', Math.ceil(timeoutMs / 1000));
   if (exec !== undefined) {
     const options = { deadlineMs: timeoutMs + 1000, note: { flow } };
@@ -93,12 +95,17 @@ function runHandler(
   return call === undefined ? { flow } : sendCall(self, call, flow);
 }
 
-function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string): { flow: string; call: ProbeCall } {
+function nextFlow(self: ContainerWorkerSelf): string {
+  return `${self.address}#${self.incarnation}.${++self.state.flows}`;
+}
+
+function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string): HandlerRun {
   const { state } = self;
   const { place } = state.input;
   // Ports above 32768 are for connections that a node opens itself.
   const srcPort = 32_768 + (state.flows % 28_000);
-  self.send<PacketForward>(place.network, 'packet.forward', packetOf(call, flow, self.address, place.nodeIP, srcPort));
+  const packet = packetOf(call, flow, self.address, place.nodeIP, srcPort);
+  self.send<PacketForward>(place.network, 'packet.forward', packet, withinNode);
   return { flow, call };
 }
 
@@ -131,13 +138,12 @@ export function tryProbe(self: ContainerWorkerSelf, _event: unknown, { kind }: P
   const probe = probeOf(specOf(state), kind);
   if (probe === undefined) return;
   const before = state.probes[kind];
-  const attempt = runHandler(self, probe, probeTimes(probe).timeoutMs);
-  state.probes[kind] = {
-    verdict: 'undecided',
-    triedAt: self.monotonic(),
-    ...attempt,
-    ...(before?.run === undefined ? {} : { run: before.run }),
-  };
+  // While a container runs, its probes and its address stay the same.
+  const { flow, call, request } =
+    before?.call === undefined || before.call.redirects !== undefined
+      ? runHandler(self, probe, probeTimes(probe).timeoutMs)
+      : sendCall(self, before.call, nextFlow(self));
+  state.probes[kind] = { verdict: 'undecided', triedAt: self.monotonic(), flow, call, request, run: before?.run };
 }
 
 function nextCall({ state }: ContainerWorkerSelf, { body }: PacketForward, kind: ProbeKind): ProbeCall | undefined {
@@ -153,9 +159,8 @@ export function redirectsProbe(self: ContainerWorkerSelf, event: PacketForward, 
 
 /** Follows a redirect, within the probe's timeout. */
 export function followRedirect(self: ContainerWorkerSelf, event: PacketForward, { kind }: ProbeParams): void {
-  const { state } = self;
-  const flow = `${self.address}#${self.incarnation}.${++state.flows}`;
-  Object.assign(state.probes[kind] ?? {}, sendCall(self, nextCall(self, event, kind) as ProbeCall, flow));
+  const call = nextCall(self, event, kind) as ProbeCall;
+  Object.assign(self.state.probes[kind] ?? {}, sendCall(self, call, nextFlow(self)));
 }
 
 /** Records the result of a probe. */

@@ -20,13 +20,13 @@ import type { ProbeKind, ProbeOutcome, ProbeResult, ProbeRun } from './probes.ts
 
 /** A probe that is running. */
 export interface ProbeState {
-  run?: ProbeRun;
+  run?: ProbeRun | undefined;
   verdict: ProbeResult;
   triedAt: number;
   /** The call under way, the flow of its reply, and the request number if it is a command. */
-  call?: ProbeCall;
+  call?: ProbeCall | undefined;
   flow: string;
-  request?: number;
+  request?: number | undefined;
   outcome?: ProbeOutcome;
 }
 

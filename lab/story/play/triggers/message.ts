@@ -7,6 +7,7 @@ import { addressesOf, isMachine } from '../../../../deploy/faults/fault-target.t
 import { isOnMachine } from '../../../../deploy/faults/impact-counter.ts';
 import { ObjectMentions } from '../../../../deploy/trace/object-mentions.ts';
 import type { Message } from '../../../../protocol/message.ts';
+import { clusterOf, nodeAddress, nodeOf, podOf } from '../../../../protocol/subjects.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
@@ -22,16 +23,23 @@ export type MessageTest = (message: Message, receiver: string) => boolean;
 export function messageTest(context: ActionContext, point: TriggerPoint): MessageTest {
   const { from, to, about, field, value } = point;
   const types = wildcardTest(point.message ?? '*');
-  const [isSender, isReceiver] = [from, to].map((target) => makeTargetTest(context, target));
+  const [isSender, isReceiver] = [makeTargetTest(context, from), makeTargetTest(context, to)];
   const objectName = about === undefined ? undefined : parseObjectName(about);
   const mentions = objectName && new ObjectMentions(objectName);
   const matchesValue = (text: string) => text === textOf(value) || (value === undefined && text !== textOf(null));
   return (message, receiver) =>
     types.test(message.type) &&
-    isSender?.(message.from) !== false &&
-    isReceiver?.(receiver) !== false &&
+    wayOf(message, receiver).some((here, i, way) => i > 0 && isSender(way[i - 1] as string) && isReceiver(here)) &&
     mentions?.isIn(message.body) !== false &&
     (field === undefined || matchesValue(textAt(message.body, field)));
+}
+
+/** Returns the sender and the receiver of a message, and between them the hops that a probe or its response has skipped. */
+function wayOf({ from, to, options }: Message, receiver: string): string[] {
+  if (!options?.skipsHops || receiver === to) return [from, receiver];
+  const [pod, node] = [podOf(receiver), nodeOf(to) ?? ''];
+  const second = pod === undefined ? nodeAddress(clusterOf(to), node, 'network') : `${pod}.pause`;
+  return second === receiver ? [from, to, receiver] : [from, to, second, receiver];
 }
 
 /** Returns a test for the actors of a target, with their parts. The target is resolved when the test is first used. */

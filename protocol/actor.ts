@@ -2,6 +2,7 @@
 
 import type { AnyStateMachine, ContextFrom, EventFromLogic } from 'xstate';
 import { isUnbound } from './declare-names.ts';
+import type { Repetitions } from './fast-forward.ts';
 import type { Message, SendOptions } from './message.ts';
 import type { Implementing, NotesOf } from './setup.ts';
 
@@ -323,6 +324,8 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
    * unchanged and without another effect. The message then skips the actor. It must not change anything.
    */
   readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
+  /** What a run with `fastForward` may leave out. */
+  readonly fastForward?: Repetitions<Memory> | undefined;
   /** What others may read of its state, by name: plain data. A reading must not change or send anything. */
   readonly readings?: Readonly<Record<string, (self: Self<Memory, Context>, nowMs: number) => unknown>>;
 }

@@ -47,6 +47,7 @@ export interface TestClusterOptions {
   charts?: ChartFactory;
   /** Whether the run has a fingerprint. By default it has none: hashing every message takes a tenth of the time. */
   fingerprint?: boolean;
+  fastForward?: boolean;
 }
 
 const clusterName = 'c';
@@ -84,6 +85,7 @@ export class TestCluster {
       settings: options.settings ?? {},
       images: options.images ?? [],
       nodeGroups: options.nodeGroups ?? [],
+      ...(options.fastForward && { fastForward: true }),
     });
     this.cluster.start();
     this.#user = this.engine.addExternalActor(clientAddress(clusterName, 'user'), undefined, {

@@ -171,6 +171,17 @@ export function realNow(): number {
 }
 
 /** Returns the fields of a message, without what the engine keeps in it. */
-export function plainMessage({ type, body, from, to, seq, request, stream, sentAt, note }: Message): Message {
-  return { type, body, from, to, seq, request, stream, sentAt, note } as Message;
+export function plainMessage({ type, body, from, to, seq, request, stream, sentAt, note, options }: Message): Message {
+  return {
+    type,
+    body,
+    from,
+    to,
+    seq,
+    request,
+    stream,
+    sentAt,
+    note,
+    ...(options?.skipsHops && { options }),
+  } as Message;
 }

@@ -76,12 +76,7 @@ export function clearRun(self: ContainerWorkerSelf): void {
 }
 
 /** Runs a handler. Its reply has the flow in its note or in its packet. */
-function runHandler(
-  self: ContainerWorkerSelf,
-  handler: ProbeHandler,
-  timeoutMs: number,
-  isHook = false,
-): HandlerRun {
+function runHandler(self: ContainerWorkerSelf, handler: ProbeHandler, timeoutMs: number, isHook = false): HandlerRun {
   const { state } = self;
   const { place } = state.input;
   const flow = nextFlow(self);

@@ -1,0 +1,32 @@
+/**
+ * Goal: a probe that passes takes two packets, and everything on its way can still fail it.
+ *
+ * Method: a readiness probe passes once a second, until one thing goes wrong.
+ */
+
+import { expect, test } from 'vitest';
+import { playSmall, workload } from '../../lab/story/testing/small-stories.ts';
+import { playFailure, probeFailures } from '../failing-probes.ts';
+
+const quietMs = 20_000;
+
+test.each(Object.entries(probeFailures(quietMs)))('%s fails a probe', (_, failure) => {
+  const { says, afterMs } = playFailure(failure, quietMs);
+  expect(says).toBe(failure.says);
+  expect(afterMs).toBeGreaterThan(0);
+});
+
+test('a probe that passes skips the network and the pause container', () => {
+  expect(playFailure({ says: '' }, quietMs).packets).toBe(20);
+});
+
+test('a story finds the packets of probes at the hops that they skip', () => {
+  const [network, pod] = [{ component: 'network' }, { pod: 'app' }];
+  const ways = [{ to: network }, { from: network, to: pod }, { from: pod, to: network }];
+  const { isPassed } = playSmall({
+    cluster: { nodes: 1 },
+    manifests: workload('app', { kind: 'Pod' }),
+    story: ways.map((way) => ({ at: '40s', expect: { messages: { type: 'packet.forward', count: '>= 15', ...way } } })),
+  });
+  expect(isPassed).toBe(true);
+});

@@ -75,7 +75,7 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
     'a port that closes': { workload: { shutdownMs: 60_000 }, fault: terminate, says: get + refused },
     'a port that closes for TCP': { workload: { shutdownMs: 60_000 }, fault: terminate, probe: tcp, says: refused },
     'a listener that a script ends': {
-      container: { image: 'busybox', ...script('httpd -f -p 80 & QUIET; kill $!; sleep 9999') },
+      container: { image: 'busybox', ...script('nc -lk -p 80 -e echo hi & QUIET; kill $!; sleep 9999') },
       probe: tcp,
       says: refused,
     },

@@ -23,10 +23,11 @@ test('a probe that passes skips the network and the pause container', () => {
 test('a story finds the packets of probes at the hops that they skip', () => {
   const [network, pod] = [{ component: 'network' }, { pod: 'app' }];
   const ways = [{ to: network }, { from: network, to: pod }, { from: pod, to: network }];
-  const { isPassed } = playSmall({
+  const { expectations } = playSmall({
     cluster: { nodes: 1 },
     manifests: workload('app', { kind: 'Pod' }),
-    story: ways.map((way) => ({ at: '40s', expect: { messages: { type: 'packet.forward', count: '>= 15', ...way } } })),
+    story: [{ at: '40s', say: 'probed' }],
+    expect: ways.map((way) => ({ messages: { type: 'packet.forward', count: '>= 15', ...way } })),
   });
-  expect(isPassed).toBe(true);
+  expect(expectations.map(({ holds }) => holds)).toEqual([true, true, true]);
 });

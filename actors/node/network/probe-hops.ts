@@ -2,7 +2,9 @@
 
 import type { PacketForward } from '../../../protocol/messages/network.ts';
 import { countEntries } from './conntrack.ts';
-import { findService } from './services.ts';
+import { findHostPort } from './host-ports.ts';
+import { isLoopback } from './packet.ts';
+import { findService, nodePortKey } from './services.ts';
 import type { NetworkState } from './state.ts';
 
 /**
@@ -20,7 +22,12 @@ export function nextHop(state: NetworkState, { body }: PacketForward): string | 
   }
   if (connections.limits.entries - countEntries(connections) < roomMin) return undefined;
   if (state.input.config['max-hops'] <= 0 || findService(state.services, body) !== undefined) return undefined;
+  const { ip, port } = body.dst;
+  if (ip === state.input.nodeIP || isLoopback(ip)) {
+    const pod = state.services.byNodePort.has(nodePortKey(port, 'TCP')) ? undefined : findHostPort(state, body)?.pod;
+    return pod?.hostNetwork && pod.isUp ? pod.pause : undefined;
+  }
   // NetworkPolicies always admit a pod's own node.
-  const pod = state.pods.get(body.dst.ip);
+  const pod = state.pods.get(ip);
   return pod?.isUp ? pod.pause : undefined;
 }

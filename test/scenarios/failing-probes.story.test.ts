@@ -21,13 +21,16 @@ test('a probe that passes skips the network and the pause container', () => {
 });
 
 test('a story finds the packets of probes at the hops that they skip', () => {
-  const [network, pod] = [{ component: 'network' }, { pod: 'app' }];
-  const ways = [{ to: network }, { from: network, to: pod }, { from: pod, to: network }];
-  const { expectations } = playSmall({
+  const [network, kubelet] = ['network', 'kubelet'].map((component) => ({ component, node: 'node-1' }));
+  const ways = [
+    { from: kubelet, to: network },
+    { from: network, to: kubelet },
+  ];
+  const { verdicts } = playSmall({
     cluster: { nodes: 1 },
     manifests: workload('app', { kind: 'Pod' }),
     story: [{ at: '40s', say: 'probed' }],
     expect: ways.map((way) => ({ messages: { type: 'packet.forward', count: '>= 15', ...way } })),
   });
-  expect(expectations.map(({ holds }) => holds)).toEqual([true, true, true]);
+  expect(verdicts.map(({ holds }) => holds)).toEqual([true, true]);
 });

@@ -36,6 +36,7 @@ export const assumptionNames = [
   'tasks',
   'unknown-images',
   'catalogue-images',
+  'fast-forward',
 ] as const;
 
 export type AssumptionName = (typeof assumptionNames)[number];

@@ -13,6 +13,7 @@ import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { withAddonPaths } from '../../lab/story/story-addons.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
+import { refuseFastForward } from '../../lab/story/fast-forward.ts';
 import { loadImages } from '../../lab/story/story-images.ts';
 import { isNodeResource, nodeResources } from '../../lab/story/validation/node-objects.ts';
 import { suggestWord } from '../../lab/story/validation/story-validator.ts';
@@ -82,6 +83,7 @@ export function parseClusterOptions(options: ClusterOptions, stored: StoryCluste
       { set: fieldAssignments(options, text), isStored: options.config === undefined },
     ),
   );
+  refuseFastForward(file, story.cluster);
   const requested = withMoreImages(story.cluster ?? {}, options);
   return { requested, spec: clusterSpecOf({ ...story, cluster: requested }) };
 }

@@ -6,10 +6,6 @@ import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused, RequestTarget } from '../../protocol/messages/api.ts';
 import type { Node } from '../../protocol/objects.ts';
 
-/** Why a live cluster refuses the setting. */
-export const fastForwardIsVirtual =
-  'fastForward works only in virtual time, since the clients and hosts of a live cluster can act at any moment';
-
 const leases = 'leases.coordination.k8s.io';
 
 /** The resources of workloads, without their groups. No heartbeat depends on them. */

@@ -6,6 +6,7 @@ import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
+import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
 import type { NameResolved } from '../../protocol/messages/network.ts';
@@ -32,6 +33,7 @@ export class ReportedOmissions implements Recorder {
 
   logged(_address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
     if (message === omissionMessage) this.#add(fields?.omission as Omission);
+    else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
   }
 
   delivered(message: Message, receiver: string): void {

@@ -42,6 +42,8 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
     `the ${word('field', 'fields')} ${list(subjects, 6)} of ${list(owners)} ${word('is', 'are')} not simulated`,
   'api-connections': () =>
     'an unhealthy API server keeps its clients: no liveness probe restarts it, and the load balancer does not close its connections',
+  'fast-forward': () =>
+    'probes and heartbeats were left out while nothing disturbed the cluster, so Leases can be an hour old, and etcd and the API servers had fewer writes',
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>

@@ -1,5 +1,6 @@
 /** The workload of a controller's test: what users do, in the words of a story. */
 
+import { refuseFastForward } from '../story/fast-forward.ts';
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
@@ -170,6 +171,7 @@ class WorkloadReader {
     for (const [i, claim] of expect.entries()) this.#checkCondition(claim, ['expect', i]);
     for (const [i, claim] of always.entries()) this.#checkCondition(claim, ['always', i]);
     throwAll(this.#mistakes);
+    refuseFastForward(file, cluster);
     return { file, cluster: clusterSpecOf(parsed.story), first, steps, expect, always };
   }
 

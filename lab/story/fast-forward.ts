@@ -1,7 +1,10 @@
-/** Decides whether a story that asks for `fastForward` can have it. */
+/** Decides whether a story that asks for `fastForward` can have it, and says so if its run turns out not to. */
 
-import type { Story } from './format/story.ts';
+import { InputError } from '../../deploy/input-error.ts';
+import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import type { Story, StoryCluster } from './format/story.ts';
 import { conditionFields } from './story-conditions.ts';
+import type { TimelineEvent } from './timeline/timeline-event.ts';
 
 /** The settings whose effect depends on how many requests and revisions there are, or on when a Lease was renewed. */
 const countingSettings = /quota-backend|compaction|memory-limit|inflight|snapshot-count|old-behaviours/;
@@ -18,6 +21,15 @@ export function whyNoFastForward(story: Story): string | undefined {
   return findObserver('', [story.story, story.measure, ...conditionFields.map((field) => story[field])]);
 }
 
+/** Why a live cluster refuses the setting. */
+export const fastForwardIsVirtual = 'works only in virtual time: the clients and hosts of a live cluster can act at any moment';
+
+/** Refuses the setting in the file of a live cluster. @throws InputError */
+export function refuseFastForward(file: string, cluster: StoryCluster | undefined): void {
+  if (cluster?.fastForward)
+    throw new InputError([{ file, field: 'cluster.fastForward', what: fastForwardIsVirtual, fix: 'remove it' }]);
+}
+
 /** Searches steps, conditions and measures for one that would notice the missing messages. */
 function findObserver(field: string, value: unknown): string | undefined {
   if (typeof value === 'string') return /\bleases?\b/i.test(value) ? 'the story looks at Leases' : undefined;
@@ -29,4 +41,14 @@ function findObserver(field: string, value: unknown): string | undefined {
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+/** Converts the log entry that fast-forwarding stays off into a timeline event; returns undefined for other entries. */
+export function fastForwardEventOf(
+  message: string,
+  fields: Record<string, unknown> | undefined,
+  atMs: number,
+): TimelineEvent | undefined {
+  if (message !== fastForwardLogs.refused) return undefined;
+  return { atMs, who: 'story', weight: 'plain', before: '', subject: `${message}: ${fields?.why}` };
 }

@@ -1,5 +1,6 @@
 /** The nodes of a run: what the API says of each, whether it really runs, and how long its silence goes unnoticed. */
 
+import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
@@ -38,6 +39,7 @@ export class WatchedNodes {
   readonly #nodes = new Map<string, WatchedNode>();
   readonly #collector: ChangeCollector;
   readonly #patience: NodePatience;
+  #isFastForward = false;
 
   constructor(collector: ChangeCollector, patience: NodePatience) {
     this.#collector = collector;
@@ -91,6 +93,13 @@ export class WatchedNodes {
     if (watched.shown?.silentToMs !== undefined) this.#show(watched, atMs, watched.shown);
   }
 
+  /** Handles that renewals are left out from now on, or that they continue after some ms. */
+  switchFastForward({ isOn, skippedMs }: FastForwardSwitched['body']): void {
+    if (isOn === this.#isFastForward) return;
+    this.#isFastForward = isOn;
+    for (const watched of this.#nodes.values()) if (watched.renewedMs > 0) watched.renewedMs += skippedMs;
+  }
+
   /** Handles the start or end of the kubelet or of the network. */
   setProcess(name: string, component: string, runs: boolean, atMs: number): void {
     const watched = this.#nodeOf(name);
@@ -105,7 +114,7 @@ export class WatchedNodes {
     for (const watched of this.#nodes.values()) {
       const { shown, renewedMs } = watched;
       if (shown === undefined || shown.silentFromMs !== undefined || renewedMs === 0) continue;
-      if (atMs - renewedMs > silentAfterMs) this.#show(watched, atMs, shown);
+      if (this.#isOverdue(watched, atMs)) this.#show(watched, atMs, shown);
     }
   }
 
@@ -123,7 +132,7 @@ export class WatchedNodes {
   #show(watched: WatchedNode, atMs: number, { silentFromMs, silentToMs, ...node }: ShownNode): void {
     const { renewedMs } = watched;
     const { graceMs, evictionMs } = this.#patience;
-    const isSilent = node.power !== 'on' || (renewedMs > 0 && atMs - renewedMs > silentAfterMs);
+    const isSilent = node.power !== 'on' || (renewedMs > 0 && this.#isOverdue(watched, atMs));
     const isReady = node.status.startsWith('Ready');
     const wasReady = watched.shown?.status.startsWith('Ready') === true;
     const fromMs = isReady === wasReady ? (silentFromMs ?? atMs) : atMs;
@@ -132,6 +141,10 @@ export class WatchedNodes {
     if (isSame(watched.shown, shown)) return;
     watched.shown = shown;
     this.#collector.setNode(node.name, shown);
+  }
+
+  #isOverdue({ renewedMs }: WatchedNode, atMs: number): boolean {
+    return !this.#isFastForward && atMs - renewedMs > silentAfterMs;
   }
 
   #nodeOf(name: string): WatchedNode {

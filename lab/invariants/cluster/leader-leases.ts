@@ -1,5 +1,6 @@
 /** Tracks how long leading components have worked without interruption, by the Leases that they renew. */
 
+import { fastForwardLogs } from '../../../protocol/fast-forward.ts';
 import type { Lease } from '../../../protocol/objects.ts';
 import type { ObjectWrite } from './stored-objects.ts';
 
@@ -19,6 +20,16 @@ interface LeaseHolder {
 /** Follows the Leases of leaders. */
 export class LeaderLeases {
   private readonly tenures = new Map<string, LeaseHolder>();
+  /** Whether renewals are left out, which is no interruption. */
+  private isFastForward = false;
+
+  /** Handles a log line. */
+  handleLog(message: string, atMs: number): void {
+    if (message === fastForwardLogs.began) this.isFastForward = true;
+    if (message !== fastForwardLogs.ended) return;
+    this.isFastForward = false;
+    for (const tenure of this.tenures.values()) tenure.renewedMs = atMs;
+  }
 
   /** Handles a write of a Lease. */
   handleWrite({ resource, key, now }: ObjectWrite, atMs: number): void {
@@ -42,6 +53,7 @@ export class LeaderLeases {
    */
   steadySince(lease: string, atMs: number): number {
     const tenure = this.tenures.get(lease);
-    return tenure === undefined || atMs - tenure.renewedMs > gapMs ? Number.POSITIVE_INFINITY : tenure.sinceMs;
+    const isRenewed = tenure !== undefined && (this.isFastForward || atMs - tenure.renewedMs <= gapMs);
+    return isRenewed ? tenure.sinceMs : Number.POSITIVE_INFINITY;
   }
 }

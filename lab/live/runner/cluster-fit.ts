@@ -4,7 +4,7 @@ import { describeProgram } from '../../../actors/outside/registry/actor.ts';
 import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { type ClusterSpec, type ControlPlane, nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
 import { componentsOf, parseSettings } from '../../../deploy/cluster/components.ts';
-import { fastForwardIsVirtual } from '../../../deploy/cluster/fast-forward.ts';
+import { fastForwardIsVirtual } from '../../story/fast-forward.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
 import { plural } from '../../../deploy/text/counts.ts';
 import { listNames } from '../../../deploy/text/lists.ts';

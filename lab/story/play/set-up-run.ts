@@ -17,6 +17,7 @@ import { servingApiServers } from '../conditions/clients-see.ts';
 import { beginConditions } from '../conditions/conditions.ts';
 import { MessageCounter } from '../conditions/messages.ts';
 import { storyEnvironment } from '../expression-environment.ts';
+import { fastForwardEventOf } from '../fast-forward.ts';
 import type { PreparedStory } from '../prepared-story.ts';
 import { clusterSpecOf, nodeGroupsOf } from '../story-cluster.ts';
 import { allConditions } from '../story-conditions.ts';
@@ -108,6 +109,7 @@ export function setUpRun(
       const timelineEvent =
         election ??
         programErrors.eventOf(message, fields, atMs - startMs) ??
+        fastForwardEventOf(message, fields, atMs - startMs) ??
         exhaustionEventOf(address, message, atMs - startMs) ??
         certificates.eventOf(address, fields, atMs - startMs);
       if (timelineEvent !== undefined) tell(timelineEvent);

@@ -9,6 +9,7 @@ import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { isIPv4 } from '../../../protocol/kubernetes/validation/ip-address.ts';
 import type { Service } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import { whyNoFastForward } from '../fast-forward.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';
 import { allActions } from '../story-actions.ts';
@@ -21,14 +22,20 @@ import { findUnknownResources } from './node-objects.ts';
 /** Returns a warning for each resource that no pod can request, image that no container uses, and target that no Service serves. */
 export function findWarnings(source: YamlSource, story: Story, manifests: StoryManifests): Mistake[] {
   const actions = allActions(story).map(([, action]) => action);
-  const ofResources = findUnknownResources(source, story);
+  const ofCluster = [...findUnknownResources(source, story), ...fastForwardWarnings(source, story)];
   // What a file of changes creates is only read while it is played.
-  if (actions.some(({ play }) => play !== undefined)) return ofResources;
+  if (actions.some(({ play }) => play !== undefined)) return ofCluster;
   const objects = [manifests.first, ...manifests.applied.values()].flat();
   const written = [objects.map(({ object }) => object), [...manifests.placed.values()], story.cluster?.nodes];
   const containerImages = imagesIn([...written, actions.map(({ patch }) => patch)]);
   const services = objects.filter(({ resource }) => resource === 'services').map(({ object }) => object as Service);
-  return [...ofResources, ...imageWarnings(source, story, containerImages), ...hostWarnings(source, story, services)];
+  return [...ofCluster, ...imageWarnings(source, story, containerImages), ...hostWarnings(source, story, services)];
+}
+
+function fastForwardWarnings(source: YamlSource, story: Story): Mistake[] {
+  const why = story.cluster?.fastForward ? whyNoFastForward(story) : undefined;
+  if (why === undefined) return [];
+  return [source.mistake(['cluster', 'fastForward'], `has no effect, because ${why}`, 'remove one of the two')];
 }
 
 /** The Services that a cluster has from the start. */

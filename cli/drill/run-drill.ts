@@ -8,6 +8,7 @@ import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { playBaseline } from '../../lab/live/drill/baseline.ts';
 import { type DrillPlan, planDrill, signalDrill } from '../../lab/live/drill/drill-plan.ts';
 import { playLive } from '../../lab/live/play-live.ts';
+import { refuseFastForward } from '../../lab/story/fast-forward.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
 import type { PreparedStory, StoryOptions } from '../../lab/story/prepared-story.ts';
@@ -39,6 +40,7 @@ export interface DrillOptions extends Pick<StoryOptions, 'seed' | 'set'> {
 export function runDrill(options: DrillOptions, up: UpOptions, output: StartUpOutput): Promise<number> {
   const command = `troupe up --story ${shellQuote(options.story)}`;
   const story = { ...loadStory([options.story], options), command };
+  refuseFastForward(story.file, story.story.cluster);
   prepareHeapFor(nodeCountOf(story.story));
   if (!options.asJson && !options.isHidden) printStoryWarnings(story);
   output.print('playing the story in virtual time first, to learn what happens if nobody acts');

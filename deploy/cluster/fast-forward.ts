@@ -55,20 +55,29 @@ function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturb
   if (namespace && namespace !== 'kube-node-lease' && namespace !== 'kube-system') return undefined;
   const isWatch = message.type === 'object.watch';
   if (process === 'kube-controller-manager') return kind === 'informer' ? undefined : { why: 'a Lease is changed' };
-  return {
-    why: `${message.from} uses the Leases of nodes or leaders`,
-    isLasting: isWatch || kind !== externalActorKind,
-  };
+  const forMs = isWatch || kind !== externalActorKind ? Number.POSITIVE_INFINITY : undefined;
+  return { why: `${message.from} uses the Leases of nodes or leaders`, forMs };
 }
 
 function checkWrite(message: Message, { kind }: Sender): Disturbance | undefined {
   const { resource, subresource } = targetOf(message);
   if (routineResources.has(resource.split('.', 1)[0] as string)) return undefined;
   if (kind === 'kubelet' && subresource === 'status' && reportsReady(message)) return undefined;
-  if (!resource.endsWith('.admissionregistration.k8s.io')) return { why: `${resource} are written` };
-  // Each renewal would call the webhook, whose pods can fail. A patch may be a text with escaped quotes.
-  const isLasting = /leases|resources\\?":\[[^\]]{0,500}\*/.test(JSON.stringify(message.body));
-  return { why: `${resource} ${isLasting ? 'may apply to Leases' : 'are written'}`, isLasting };
+  // Each renewal would call the webhook, whose pods can fail.
+  if (resource.endsWith('.admissionregistration.k8s.io') && mayMatchLeases(message.body))
+    return { why: `${resource} may apply to Leases`, forMs: Number.POSITIVE_INFINITY };
+  // A watch is authorized again only when it is reopened, after at most ten minutes.
+  return {
+    why: `${resource} are written`,
+    forMs: resource.endsWith('.rbac.authorization.k8s.io') ? 900_000 : undefined,
+  };
+}
+
+function mayMatchLeases(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return value === 'leases';
+  const { resources } = value as { resources?: unknown };
+  if (Array.isArray(resources) && resources.some((one) => String(one).startsWith('*'))) return true;
+  return Object.values(value).some(mayMatchLeases);
 }
 
 function reportsReady({ body }: Message): boolean {

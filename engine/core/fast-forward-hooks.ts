@@ -5,10 +5,11 @@ import type { ActorInstance } from './actor-slot.ts';
 import type { EngineInput } from './engine-input.ts';
 import type { QueuedEvent } from './queued-event.ts';
 
-/** Why fast-forwarding has to end. With `isLasting` it never begins again. */
+/** Why fast-forwarding has to end. */
 export interface Disturbance {
   readonly why: string;
-  readonly isLasting?: boolean;
+  /** How long its effects take to show, if longer than usual. After Infinity it never begins again. */
+  readonly forMs?: number | undefined;
 }
 
 /** Returns why a message could change the outcome of a heartbeat; undefined if it cannot. */

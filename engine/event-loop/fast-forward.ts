@@ -68,10 +68,9 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     if (sender === undefined || this.notBeforeUs === Number.POSITIVE_INFINITY) return;
     const found = this.rule(message, { kind: sender.slot.kind, process: sender.root.slot.kind });
     if (found === undefined) return;
-    this.#disturb(found.why);
-    if (!found.isLasting) return;
-    this.notBeforeUs = Number.POSITIVE_INFINITY;
-    this.#log(fastForwardLogs.refused, { why: found.why });
+    const { why, forMs = settleUs / 1000 } = found;
+    this.#disturb(why, forMs * 1000);
+    if (forMs === Number.POSITIVE_INFINITY) this.#log(fastForwardLogs.refused, { why });
   }
 
   handleLife({ address, definition: { fastForward } }: ActorInstance, isRoot: boolean): void {

@@ -9,7 +9,7 @@ import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts
 import type { Message } from '../../protocol/message.ts';
 import type { KeyChanged, KeyValue, KvRanged } from '../../protocol/messages/etcd.ts';
 import type { PacketForward } from '../../protocol/messages/network.ts';
-import type { SendFailed } from '../../protocol/messages/system.ts';
+import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
@@ -225,6 +225,7 @@ export class RunWatcher implements Recorder {
     if (lookupEnds.has(message.type)) this.#requests.handleLookupEnd(message, receiver, elapsedMs);
     if (message.type === 'request.refused') this.#reasons.handleRefusal(message, elapsedMs);
     if (message.type === 'send.failed') this.#handleFailure(message as SendFailed, elapsedMs);
+    if (message.type === 'fast-forward.switched') this.#nodes.switchFastForward((message as FastForwardSwitched).body);
     this.#countParts(message, receiver);
     if (message.type === 'key.changed') {
       for (const { kv } of (message as KeyChanged).body.events) this.handleStored(kv, atMs);

@@ -59,7 +59,7 @@ import {
   openKeyWatch,
   startInitialList,
 } from './watch/fill-caches.ts';
-import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch } from './watch/serve-watch.ts';
+import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch, switchWatches } from './watch/serve-watch.ts';
 import { callOfNote } from './webhooks/send-calls.ts';
 
 /** The ms before a failed call to etcd is made again, while the server does not serve yet. */
@@ -113,8 +113,10 @@ export const apiserver = defineActor({
   initialState: initialState,
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
+  fastForward: { isTold: true },
   implementations: {
     actions: {
+      switchWatches,
       bootstrap,
       handleBootstrapReply,
       turnToNextMember: (self) => switchMember(self.state),

@@ -6,7 +6,13 @@ import type { ServerFailed, ServerResponded } from '../../../protocol/messages/e
 import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type { HealthReported } from '../../../protocol/messages/health.ts';
 import type { PacketForward } from '../../../protocol/messages/network.ts';
-import type { RequestExpired, StreamBroken, StreamClosed, WorkDone } from '../../../protocol/messages/system.ts';
+import type {
+  FastForwardSwitched,
+  RequestExpired,
+  StreamBroken,
+  StreamClosed,
+  WorkDone,
+} from '../../../protocol/messages/system.ts';
 import type { TokenProject, TokenProjected, TokenSigned } from '../../../protocol/messages/tokens.ts';
 
 /** The note of a health check: the component, and the ID of the request that waits for it. */
@@ -84,6 +90,7 @@ type InternalEvent =
 
 /** What an API server receives, and what it raises itself. */
 export type ApiServerEvent =
+  | FastForwardSwitched
   | ClientRequest
   | api.ServerDrain
   | api.CacheLag

@@ -105,7 +105,16 @@ export const machine = setup({
     ...actions('servePod', 'refusePod', 'serveToken', 'resumePodRequest'),
     ...actions('openWatch', 'refuseWatch', 'dropWatch', 'endWatches'),
     ...actions('openKeyWatch', 'noteKeyWatch', 'forgetKeyWatch', 'handleRevision', 'setCacheLag'),
-    ...actions('setLimits', 'finishAnswer', 'armClock', 'runDue', 'claimCompaction', 'compact', 'abandonRequests'),
+    ...actions(
+      'setLimits',
+      'finishAnswer',
+      'armClock',
+      'switchWatches',
+      'runDue',
+      'claimCompaction',
+      'compact',
+      'abandonRequests',
+    ),
     ...actions('reconcileDefinitions', 'handleDefinitionReply'),
     ...actions('grantServerLease', 'registerServer', 'renewServerLease', 'revokeServerLease'),
   },
@@ -120,6 +129,7 @@ export const machine = setup({
   id: 'apiserver',
   initial: 'starting',
   entry: 'setLimits',
+  on: { 'fast-forward.switched': { actions: 'switchWatches' } },
   states: {
     starting: {
       initial: 'bootstrapping',

@@ -37,9 +37,10 @@ export const kubelet = defineActor({
   machine,
   initialState: initialState,
   readings: { shutdown: shutdown.readShutdown },
-  fastForward: { stops: ['renewInterval'], skips: { statusFrequency: writer.findIdleUpdates } },
+  fastForward: { stops: ['renewInterval'], skips: { statusFrequency: writer.findIdleUpdates }, isTold: true },
   implementations: {
     actions: {
+      countSkippedPosts: writer.countSkippedPosts,
       // The API server authenticates the client, and answers it.
       servePort: (self, event) => {
         if (!acceptDirectly(self, event)) self.send(self.state.input.apiserver, event.type, event.body);

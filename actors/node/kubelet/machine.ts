@@ -50,7 +50,12 @@ import type {
   VolumesAwait,
 } from '../../../protocol/messages/pod-worker.ts';
 import type { ContainerFind, NodePods, NodeStats } from '../../../protocol/messages/streaming.ts';
-import type { ActorEnded, RequestExpired, StreamBroken } from '../../../protocol/messages/system.ts';
+import type {
+  ActorEnded,
+  FastForwardSwitched,
+  RequestExpired,
+  StreamBroken,
+} from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 import type { ImageListed, ImagesRemoved } from '../runtime/image-list.ts';
 import { pluginRegion } from './devices/plugin-region.ts';
@@ -85,6 +90,7 @@ type InternalEvent =
   | { type: 'driver.gone' };
 
 type Event =
+  | FastForwardSwitched
   | PacketForward
   | InformerChanged
   | InformerSynced
@@ -136,6 +142,7 @@ export const machine = setup({
     'handleRuntimeConditions',
     'handleRuntimeLost',
     'servePort',
+    'countSkippedPosts',
     'forwardContainer',
     'forwardSandbox',
     'createNode',
@@ -241,6 +248,7 @@ export const machine = setup({
   entry: 'begin',
   on: {
     'packet.forward': { actions: 'servePort' },
+    'fast-forward.switched': { actions: 'countSkippedPosts' },
     'container.changed': { actions: 'forwardContainer' },
     'sandbox.changed': { actions: ['forwardSandbox', 'killOrphans'] },
     'runtime.changed': { actions: 'handleRuntimeConditions' },

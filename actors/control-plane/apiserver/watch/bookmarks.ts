@@ -65,7 +65,7 @@ function dropClosed({ watchers }: ApiServerState, queue: BookmarkQueue): void {
 /** Sends a bookmark if the watch is still open and does not know the current revision yet. */
 export function sendBookmark(self: ApiServerSelf, id: string): void {
   const watcher = self.state.watchers.get(id);
-  if (watcher === undefined) return;
+  if (watcher === undefined || watcher.isStopped) return;
   const { revision } = self.state;
   if (revision > watcher.toldRevision) {
     watcher.toldRevision = revision;

@@ -25,7 +25,9 @@ export interface Watcher extends StreamKey {
   /** The client knows every change up to this revision. */
   toldRevision: number;
   readonly wantsBookmarks: boolean;
-  readonly endsAtMs: number;
+  endsAtMs: number;
+  /** Whether its timeout and its bookmarks stand still, in a run with `fastForward`. */
+  isStopped?: boolean;
   /** The events that wait for their conversion; undefined if there are none. */
   unconverted?: UnconvertedEvent[] | undefined;
 }

@@ -4,6 +4,7 @@ import type { Self } from '../../../../protocol/actor.ts';
 import type { Repetition } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
+import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
 import type { Node, NodeCondition } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { releaseOf } from '../../../../protocol/versions.ts';
@@ -112,8 +113,11 @@ function recordConditionEvent(self: KubeletSelf, condition: NodeCondition): void
 export function isReportDue(self: KubeletSelf): boolean {
   const { state } = self;
   if (state.node === undefined) return false;
-  if (!state.isPosted || areVolumesOutdated(self) || areDevicesOutdated(self)) return true;
-  return self.monotonic() - state.postedAt >= state.input.config['node-status-report-frequency'];
+  return isOutdated(self) || self.monotonic() - state.postedAt >= state.input.config['node-status-report-frequency'];
+}
+
+function isOutdated(self: KubeletSelf): boolean {
+  return !self.state.isPosted || areVolumesOutdated(self) || areDevicesOutdated(self);
 }
 
 /** Returns the time between two status updates. As the kubelet's status loop, with a jitter of up to 4 %. */
@@ -121,18 +125,24 @@ export function statusPeriodMs({ state }: KubeletSelf): number {
   return state.input.config['node-status-update-frequency'] * (1 + 0.04 * state.jitter);
 }
 
-/** Returns for how long status updates find nothing to do, unless something happens to the kubelet. */
+/** Returns the period of status updates if they have nothing new to post, unless something happens to the kubelet. */
 export function findIdleUpdates(reader: Self<KubeletState>): Repetition | undefined {
   const self = reader as KubeletSelf;
-  const { node, lostAt, areImagesKnown, bootID, runtime, eviction, postedAt, input } = self.state;
+  const { node, lostAt, areImagesKnown, bootID, runtime, eviction } = self.state;
   if (lostAt !== undefined || !areImagesKnown || node?.status?.nodeInfo?.bootID !== bootID) return undefined;
   const before = conditionsBefore(self.state);
   const conditions = findNodeConditions(runtime, eviction.pressure.pressures);
-  if (isReportDue(self) || conditions.some((condition) => hasChanged(condition, before))) return undefined;
-  return {
-    everyMs: statusPeriodMs(self),
-    forMs: postedAt + input.config['node-status-report-frequency'] - self.monotonic(),
-  };
+  if (isOutdated(self) || conditions.some((condition) => hasChanged(condition, before))) return undefined;
+  return { everyMs: statusPeriodMs(self) };
+}
+
+/** Counts the posts of an unchanged status that were left out, so that the next one comes at its time. */
+export function countSkippedPosts(self: KubeletSelf, { body }: FastForwardSwitched): void {
+  if (body.isOn) return;
+  const { state } = self;
+  const periodMs = statusPeriodMs(self);
+  const everyMs = Math.max(1, Math.ceil(state.input.config['node-status-report-frequency'] / periodMs)) * periodMs;
+  state.postedAt += Math.floor((self.monotonic() - state.postedAt) / everyMs) * everyMs;
 }
 
 /** Posts the status. */

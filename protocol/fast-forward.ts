@@ -8,6 +8,24 @@ export interface Repetition {
   readonly everyMs: number;
   /** For how long it changes nothing; by default until something else happens to the actor. */
   readonly forMs?: number | undefined;
+  /**
+   * What it sends each time. It is left out only while the receiver `answers` it the same way and the machine is not
+   * busy, and returns as soon as any actor on its way gets an event.
+   */
+  readonly asks?: Question;
+}
+
+/** A message with `skipsHops`, and the time within which its answer has to come. */
+export interface Question {
+  readonly to: string;
+  readonly message: { readonly type: string; readonly body: unknown };
+  readonly withinMs: number;
+}
+
+/** For how long an answer stays the same, and the processor time of each. That time still counts as used. */
+export interface SteadyAnswer {
+  readonly forMs: number;
+  readonly workMs: number;
 }
 
 /** The repetitions of an actor. Timers are named by their delays. No function may change or send anything. */
@@ -22,6 +40,8 @@ export interface Repetitions<Memory> {
    * left out returns at its own phase, as soon as the actor gets any other event or fast-forwarding ends.
    */
   readonly skips?: Readonly<Record<string, (self: Self<Memory>) => Repetition | undefined>>;
+  /** Returns how it answers a repeated question until its next event; undefined if the answer may change or be late. */
+  readonly answers?: (self: Self<Memory>, question: Question, chartState: unknown) => SteadyAnswer | undefined;
   /** Returns whether fast-forwarding may begin. `calmMs` is the time since the last disturbance. */
   readonly isIdle?: (self: Self<Memory>, calmMs: number) => boolean;
   /** Whether the actor gets `fast-forward.switched`, because its state has times of heartbeats. */

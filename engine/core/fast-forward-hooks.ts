@@ -3,6 +3,7 @@
 import type { Message } from '../../protocol/message.ts';
 import type { ActorInstance } from './actor-slot.ts';
 import type { EngineInput } from './engine-input.ts';
+import type { MachineProcessor } from './machine-processor.ts';
 import type { QueuedEvent } from './queued-event.ts';
 
 /** Why fast-forwarding has to end. */
@@ -23,6 +24,10 @@ export interface FastForwardHooks {
   /** Called when an actor has been spawned, or has ended. */
   handleLife(instance: ActorInstance, isRoot: boolean): void;
   beforeStep(instance: ActorInstance): void;
+  /** Called when a processor has got more to do, or before its use is measured. */
+  handleProcessor(processor: MachineProcessor, isMeasured: boolean): void;
+  /** Returns the processor time of what is left out, as far as the control groups do not have it yet. */
+  uncountedMs(processor: MachineProcessor): number;
   /** Returns whether something that has come due is left out. */
   leavesOut(event: QueuedEvent, instance: ActorInstance): boolean;
 }

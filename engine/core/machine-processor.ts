@@ -119,6 +119,7 @@ export class MachineProcessor implements CancellableTask {
   setLoad(group: string, cores: number): void {
     this.processor.setLoad(group, cores, this.#now());
     this.#updateLater();
+    this.core.fastForward?.handleProcessor(this, false);
   }
 
   /** Begins work of an actor and returns its number. */
@@ -139,6 +140,7 @@ export class MachineProcessor implements CancellableTask {
     processor.begin(job, ms, now);
     if (job.endMs < Number.POSITIVE_INFINITY) this.#schedule(job, ms + thenMs);
     else this.#updateLater();
+    core.fastForward?.handleProcessor(this, false);
     return job.number;
   }
 
@@ -176,6 +178,7 @@ export class MachineProcessor implements CancellableTask {
     const { core } = this;
     const { address, slot } = instance;
     const { causeFrom, causeSeq } = core;
+    core.fastForward?.handleProcessor(this, true);
     const usage = this.processor.usageOf(group, this.#now());
     const place = ++instance.jobCount;
     core.enqueueLocal(notice(core, 'processor.measured', usage, address, causeFrom, causeSeq, place, note), slot);
@@ -183,7 +186,13 @@ export class MachineProcessor implements CancellableTask {
 
   /** Returns what it has done so far, without a change. */
   read(): ProcessorReading {
-    return readTotals(this.processor, this.#now());
+    const totals = readTotals(this.processor, this.#now());
+    return { ...totals, usedMs: totals.usedMs + (this.core.fastForward?.uncountedMs(this) ?? 0) };
+  }
+
+  /** Whether a thread waits, or new work might get less than half a core. */
+  get isBusy(): boolean {
+    return this.processor.isBusy(this.#now());
   }
 
   /** Changes the number of cores. */
@@ -228,6 +237,7 @@ export class MachineProcessor implements CancellableTask {
     for (const job of done) this.#schedule(job as PendingJob, (job as PendingJob).thenMs);
     if (done.length > 0) done.length = 0;
     this.#setAlarm(processor.nextMs);
+    core.fastForward?.handleProcessor(this, false);
   }
 
   #setAlarm(atMs: number): void {

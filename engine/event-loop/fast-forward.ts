@@ -16,6 +16,7 @@ import type { EngineCore } from '../core/engine-core.ts';
 import type { EngineInput } from '../core/engine-input.ts';
 import { makeSystemEnvelope } from '../core/envelope.ts';
 import type { DisturbanceRule, FastForwardHooks } from '../core/fast-forward-hooks.ts';
+import type { MachineProcessor } from '../core/machine-processor.ts';
 import { healthyDisk } from '../core/machines.ts';
 import type { CancellableTask, QueuedEvent } from '../core/queued-event.ts';
 import { type Random, splitRandom } from '../hash/random.ts';
@@ -73,12 +74,25 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     if (forMs === Number.POSITIVE_INFINITY) this.#log(fastForwardLogs.refused, { why });
   }
 
-  handleLife({ address, definition: { fastForward } }: ActorInstance, isRoot: boolean): void {
+  handleLife(instance: ActorInstance, isRoot: boolean): void {
+    const {
+      address,
+      definition: { fastForward },
+    } = instance;
+    this.leftOut?.skipped.handleChange(instance);
     if (isRoot || fastForward?.stops !== undefined || fastForward?.isTold) this.#disturb(`${address} starts or ends`);
   }
 
   beforeStep(instance: ActorInstance): void {
-    this.leftOut?.bringBackSkipped(instance);
+    this.leftOut?.skipped.handleChange(instance);
+  }
+
+  handleProcessor(processor: MachineProcessor, isMeasured: boolean): void {
+    this.leftOut?.skipped.handleProcessor(processor, isMeasured);
+  }
+
+  uncountedMs(processor: MachineProcessor): number {
+    return this.leftOut?.skipped.uncountedMs(processor) ?? 0;
   }
 
   leavesOut(event: QueuedEvent, instance: ActorInstance): boolean {

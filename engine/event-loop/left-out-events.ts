@@ -9,26 +9,17 @@ import type { EngineCore } from '../core/engine-core.ts';
 import type { KeptConnection } from '../core/kept-connection.ts';
 import { ClientStream, ServerStream } from '../core/open-streams.ts';
 import { type QueuedEvent, Timer } from '../core/queued-event.ts';
-
-/** A timer that is left out is put off by this long. It stays in the queue, so that its actor can cancel it as usual. */
-const farUs = 2 ** 50;
-
-/** A skipped timer, and its phase. */
-interface SkippedTimer {
-  readonly timer: Timer;
-  readonly dueUs: number;
-  readonly everyUs: number;
-}
+import { farUs, SkippedTimers } from './skipped-timers.ts';
 
 /** What is left out since a time. */
 export class LeftOutEvents {
   readonly sinceUs: number;
+  readonly skipped: SkippedTimers;
   private readonly core: EngineCore;
   /** The actors with timers that stand still. */
   private readonly stopped: readonly ActorInstance[];
   /** The connections that carry their heartbeats, with the time of the last read. */
   private readonly lastReads = new Map<KeptConnection, number>();
-  private readonly skipped = new Map<ActorInstance, SkippedTimer[]>();
   private readonly serverStreams = new Map<ServerStream, ActorInstance>();
   private readonly clientStreams = new Map<ClientStream, ActorInstance>();
 
@@ -36,6 +27,7 @@ export class LeftOutEvents {
   constructor(core: EngineCore, repeating: readonly ActorInstance[]) {
     this.core = core;
     this.sinceUs = core.nowUs;
+    this.skipped = new SkippedTimers(core);
     this.stopped = repeating.filter(({ definition }) => definition.fastForward?.stops !== undefined);
     for (const { root } of this.stopped)
       if (root.connection !== undefined) this.lastReads.set(root.connection, root.connection.lastReadUs);
@@ -61,35 +53,14 @@ export class LeftOutEvents {
       core.schedule(timer, core.nowUs + farUs, instance.slot);
       return true;
     }
-    const others = this.skipped.get(instance)?.filter((one) => one.timer !== timer);
-    if (others !== undefined) this.skipped.set(instance, others);
-    const repetition = repetitions.skips?.[delay]?.(instance.self);
-    if (repetition === undefined) return false;
-    const everyUs = Math.ceil(repetition.everyMs * 1000);
-    const periods = Math.ceil(Math.min((repetition.forMs ?? farUs) * 1000, farUs) / everyUs);
-    if (!(periods > 0 && everyUs > 0)) return false;
-    getOrCreate(this.skipped, instance, () => []).push({ timer, dueUs: core.nowUs, everyUs });
-    core.schedule(timer, core.nowUs + periods * everyUs, instance.slot);
-    return true;
-  }
-
-  /** Brings back the skipped timers of an actor, each for the next time at which it would have fired. */
-  bringBackSkipped(instance: ActorInstance): void {
-    const timers = this.skipped.get(instance);
-    if (timers === undefined) return;
-    this.skipped.delete(instance);
-    const { nowUs, queue } = this.core;
-    for (const { timer, dueUs, everyUs } of timers) {
-      const nextUs = nowUs + everyUs - ((nowUs - dueUs) % everyUs);
-      if (timer.handle >= 0 && nextUs < queue.timeOf(timer.handle)) this.#move(timer, nextUs, instance);
-    }
+    return this.skipped.add(timer, instance, repetitions.skips?.[delay]?.(instance.self));
   }
 
   /** Brings back everything. */
   bringBackAll(): void {
     const { core } = this;
     const skippedUs = core.nowUs - this.sinceUs;
-    for (const instance of this.skipped.keys()) this.bringBackSkipped(instance);
+    this.skipped.bringBackAll();
     for (const instance of this.stopped) {
       for (const timer of instance.timers?.values() ?? []) {
         if (timer.handle < 0 || !instance.definition.fastForward?.stops?.includes(delayOf(timer))) continue;

@@ -138,6 +138,14 @@ export class SimulatedProcessor extends RunningJobs {
     this.isStale = true;
   }
 
+  /** Returns whether a thread waits, for a core or for its limit, or less than half a core is free. */
+  isBusy(nowMs: number): boolean {
+    if (this.waiting > toleranceMs) return true;
+    let spare = this.cores - this.demand;
+    for (const { endMs, isCancelled } of this.free) if (endMs > nowMs && !isCancelled) spare--;
+    return spare < 0.5;
+  }
+
   /** Whether something has changed since the last `update`. */
   get needsUpdate(): boolean {
     return this.isStale;

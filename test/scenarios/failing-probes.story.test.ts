@@ -34,3 +34,12 @@ test('a story finds the packets of probes at the hops that they skip', () => {
   });
   expect(verdicts.map(({ holds }) => holds)).toEqual([true, true]);
 });
+
+const calmMs = 400_000;
+
+test.each(Object.entries(probeFailures(calmMs)))('with fastForward, %s fails it at the same tick', (_, failure) => {
+  const { says, afterMs, packets } = playFailure(failure, calmMs, true);
+  expect(says).toBe(failure.says);
+  expect(afterMs).toBeCloseTo(playFailure(failure, calmMs).afterMs, -2);
+  expect(packets > 0).toBe(failure.isNeverLeftOut === true);
+});

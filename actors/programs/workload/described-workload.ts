@@ -18,6 +18,10 @@ export interface DependencyCall {
   readonly dependency: number;
 }
 
+/** The CPU time and the mean latency of a request, if the workload says nothing. */
+export const defaultCpuMs = 1;
+export const defaultLatencyMs = 5;
+
 type WorkloadNote = ServedRequest | DependencyCall | undefined;
 type WorkloadProcess = BuiltInProcess<undefined, WorkloadNote>;
 
@@ -45,7 +49,7 @@ function doWork(process: WorkloadProcess, request: ServedRequest): void {
   }
   // A user's program says itself what a request costs.
   const isFree = workload.program !== undefined;
-  const { cpuMsPerRequest = isFree ? 0 : 1, latencyMs = isFree ? 0 : 5 } = workload;
+  const { cpuMsPerRequest = isFree ? 0 : defaultCpuMs, latencyMs = isFree ? 0 : defaultLatencyMs } = workload;
   const thenMs = latencyMs === 0 ? 0 : exponential(process.random()) * latencyMs;
   if (cpuMsPerRequest + thenMs === 0) answer(process, request);
   else process.compute(cpuMsPerRequest, request, thenMs);

@@ -32,8 +32,17 @@ function assume({ actor, input: { config } }: ServerProcess, reason: string): vo
 }
 
 /** In the image, the logs of nginx are links to its output. A volume hides the links. */
-function logsToFiles({ workload, input }: ServerProcess): boolean {
+function logsToFiles({ workload, input }: Pick<ServerProcess, 'workload' | 'input'>): boolean {
   return workload.stock === 'nginx' && volumePathOf(input.config, accessLog) !== undefined;
+}
+
+/** Returns whether a stock server reads or writes a volume for a request. */
+export function usesVolumes(process: Pick<ServerProcess, 'workload' | 'input'>, path: string): boolean {
+  const { config } = process.input;
+  const root = stockServerOf(config, process.workload)?.root;
+  if (root === undefined) return false;
+  const files = ['/index.html', textBefore(path, '?')];
+  return logsToFiles(process) || files.some((file) => volumePathOf(config, root + file) !== undefined);
 }
 
 function appendLog(process: ServerProcess, path: string, text: string): void {

@@ -61,6 +61,7 @@ import * as serving from './serve-requests.ts';
 import { handleTakenPort } from './sockets/listeners.ts';
 import { endSockets, handleSocketPacket, loseSocketPacket, releaseSocket } from './sockets/socket-packets.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
+import { findSteadyAnswer } from './steady-probes.ts';
 import { ContainerProcess } from './system-calls.ts';
 import { awaitsToken, hasTokens, storeToken, tokenPaths } from './tokens.ts';
 import { handleFullDisk, reportFiles } from './written-files.ts';
@@ -86,6 +87,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
     kind: 'container',
     machine,
     initialState: (input: ContainerInput) => initialState(withEntrypoint(input)),
+    fastForward: { answers: (self, ...rest) => findSteadyAnswer(new ContainerProcess(self as AppContainerSelf, programs), ...rest) },
     implementations: {
       actions: {
         storeStartRequest: ({ state }, event: ProcessStart) => {

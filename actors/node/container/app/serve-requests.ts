@@ -71,7 +71,7 @@ function isFromKubelet(pause: string, { origin }: Packet): boolean {
 const connectionRefused: Payload = { kind: 'reset', reason: 'refused' };
 
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
-function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
+export function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
   const listener = state.listeners?.get(dst.port);
   if (listener !== undefined && listener.owner === undefined && !state.plan?.ports.includes(dst.port)) return false;
   if (connection === undefined) return listener !== undefined || state.plan?.ports.includes(dst.port) === true;

@@ -39,6 +39,12 @@ export const containerWorker = defineActor({
   kind: 'container-worker',
   machine,
   initialState: initialState,
+  fastForward: {
+    skips: {
+      livenessPeriod: (self) => ticks.findRepetition(self, 'liveness'),
+      readinessPeriod: (self) => ticks.findRepetition(self, 'readiness'),
+    },
+  },
   implementations: {
     actions: {
       begin,

@@ -1,7 +1,10 @@
 /** The times at which a container's probes run. They are ticks of a probe's period, as in the kubelet's prober. */
 
+import type { Self } from '../../../../protocol/actor.ts';
+import type { Repetition } from '../../../../protocol/fast-forward.ts';
+import { packetOf } from './probe-handlers.ts';
 import { type ProbeKind, probeOf, probeTimes } from './probes.ts';
-import { type ContainerWorkerSelf, specOf } from './state.ts';
+import { type ContainerWorkerSelf, type ContainerWorkerState, specOf } from './state.ts';
 
 type ProbeParams = { kind: ProbeKind };
 
@@ -42,6 +45,18 @@ export function nextTickLeftMs(self: ContainerWorkerSelf, kind: ProbeKind): numb
   const triedAt = state.probes[kind]?.triedAt ?? now;
   const tick = Math.floor((triedAt - since) / periodMs + tolerance);
   return Math.max(0, since + (tick + 1) * periodMs - now);
+}
+
+/** Returns what the next ticks of a probe would ask, if one more success changes nothing. Commands always run. */
+export function findRepetition(self: Self<ContainerWorkerState>, kind: ProbeKind): Repetition | undefined {
+  const { state, address } = self;
+  const { verdict, outcome, call } = state.probes[kind] ?? {};
+  if (verdict !== 'passed' || !outcome?.ok || outcome.warning !== undefined) return undefined;
+  if (call === undefined || call.redirects !== undefined) return undefined;
+  const { periodMs, timeoutMs } = probeTimes(probeOf(specOf(state), kind));
+  const { network, nodeIP } = state.input.place;
+  const message = { type: 'packet.forward', body: packetOf(call, '', address, nodeIP, 0) };
+  return { everyMs: periodMs, asks: { to: network, message, withinMs: timeoutMs } };
 }
 
 /** The kubelet takes containers for its own that started up to 10 s before it (`kubeletRestartGracePeriod`). */

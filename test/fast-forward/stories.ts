@@ -1,0 +1,81 @@
+/** The stories that are played both ways. Each is quiet for long enough that its first fault ends fast-forwarding. */
+
+import { faultKindsOn } from '../../deploy/faults/fault-catalog.ts';
+import { defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/explore/base-story.ts';
+import { Explorer } from '../../lab/explore/explorer.ts';
+import type { Step } from '../../lab/story/format/step.ts';
+import { loadStory } from '../../lab/story/load-story.ts';
+import type { PreparedStory } from '../../lab/story/prepared-story.ts';
+import { shippedFile } from '../../lab/story/shipped-experiments.ts';
+import { actionNamesIn, nestedActions } from '../../lab/story/story-actions.ts';
+import { smallStory, workload } from '../../lab/story/testing/small-stories.ts';
+import { parseMs } from '../../lab/story/value-formats.ts';
+
+/** Fast-forwarding begins at most 310 s after the last disturbance. */
+const quietMs = 330_000;
+
+const faults: readonly string[] = faultKindsOn('target', 'links', 'messages', 'cloud', 'zone');
+
+/** Returns a shipped story with a quiet time before its first fault, or else before its last step. */
+export function shippedStory(name: string): PreparedStory {
+  const script = loadStory([shippedFile(name)]);
+  const { story } = script;
+  const steps = story.story ?? [];
+  const isFault = (step: Step) =>
+    nestedActions([step], []).some(([, action]) => actionNamesIn(action).some((one) => faults.includes(one)));
+  const index = steps.some(isFault) ? steps.findIndex(isFault) : Math.max(0, steps.length - 1);
+  const { at } = steps[index] ?? {};
+  const sinceMs = typeof at === 'string' ? parseMs(at) : Number.POSITIVE_INFINITY;
+  // Manifests are found by the identity of their steps, so these are changed in place.
+  for (const step of steps.slice(index)) if (typeof step.at === 'string') step.at = later(step.at);
+  for (const flow of story.traffic ?? []) {
+    if (flow.from !== undefined && parseMs(flow.from) >= sinceMs) flow.from = later(flow.from);
+    if (flow.until !== undefined) flow.until = later(flow.until);
+  }
+  if (story.end !== undefined) story.end = later(story.end);
+  if (typeof at !== 'string') story.story = steps.toSpliced(index, 0, { after: `${quietMs}ms` });
+  return script;
+}
+
+/** Returns a story that the explorer draws. Its actions begin after a quiet time. */
+export function randomStory(seed: number): PreparedStory {
+  const base = loadBaseStory([defaultBaseStory()]);
+  const { schedule } = new Explorer(base.preparedStory, { seed, isGuided: false }).next();
+  const delayed = schedule.map((action) => ({ ...action, atMs: action.atMs + quietMs + 30_000 }));
+  return scriptOf(base, delayed, seed);
+}
+
+function later(time: string): string {
+  return `${parseMs(time) + quietMs}ms`;
+}
+
+const replicated = { etcd: 3, 'kube-apiserver': 2, 'kube-scheduler': 2, 'kube-controller-manager': 2 };
+
+/** Failures that only a missing heartbeat, keep-alive or probe reveals. */
+const silentFailures: Record<string, [fault: object, controlPlane?: object]> = {
+  'a node crashes': [{ crash: { node: 'node-1' } }],
+  'a node is cut off for about the grace period': [{ partition: { node: 'node-1' }, for: '44s' }],
+  'the leaders are paused': [
+    {
+      steps: [
+        { pause: { component: 'kube-scheduler' }, for: '30s' },
+        { pause: { component: 'etcd', pick: 'leader' }, for: '30s' },
+      ],
+    },
+    { etcd: 3, 'kube-scheduler': 2 },
+  ],
+  'a control-plane machine is cut off': [{ partition: { machine: 'master-0' }, for: '70s' }, replicated],
+};
+
+export const silentFailureNames = Object.keys(silentFailures);
+
+/** Returns the story of a silent failure. */
+export function silentFailure(name: string): PreparedStory {
+  const [fault, controlPlane = {}] = silentFailures[name] ?? [];
+  return smallStory({
+    cluster: { nodes: 2, controlPlane },
+    manifests: workload('web', { replicas: 2, container: { readinessProbe: { httpGet: { port: 80 } } } }),
+    story: [{ at: '340s', ...fault }],
+    end: '420s',
+  });
+}

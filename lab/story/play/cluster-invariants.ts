@@ -147,7 +147,7 @@ export class ClusterInvariants implements RunObserver {
         if (matching !== undefined) for (const hear of matching) hear(message, receiver);
       },
       logged: (address, _level, message, fields, atMs) => {
-        this.#leaderLeases.handleLog(message, atMs);
+        this.leaderLeases.handleLog(message, atMs);
         // A full etcd stops all controllers, until somebody ends its alarm.
         if (message === etcdFull) this.faultFreePeriods.recordFault(atMs, { id: 'nospace', is: 'begin' });
         for (const one of this.hooks) one.logged?.(address, message, fields);

@@ -24,6 +24,8 @@ interface ProbeFailure {
   /** Requests per second to a Service, from the time of the failure on. */
   readonly traffic?: readonly [service: string, rate: number];
   readonly fault?: Fault;
+  /** Its packets are not left out with `fastForward`. */
+  readonly isAlwaysSent?: true;
 }
 
 type Fault = (engine: Engine, at: Record<'network' | 'pause' | 'container', string>) => void;
@@ -52,6 +54,7 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
       says: status(500),
     },
     'a planned failure behind a host port': {
+      isAlwaysSent: true,
       workload: { failProbes },
       container: { ports: [{ containerPort: 80, hostPort: 8080 }] },
       probe: { httpGet: { host: nodeAddressOf(0), port: 8080 } },
@@ -75,18 +78,26 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
     'a port that closes': { workload: { shutdownMs: 60_000 }, fault: terminate, says: get + refused },
     'a port that closes for TCP': { workload: { shutdownMs: 60_000 }, fault: terminate, probe: tcp, says: refused },
     'a listener that a script ends': {
+      isAlwaysSent: true,
       container: { image: 'busybox', ...script('nc -lk -p 80 -e echo hi & QUIET; kill $!; sleep 9999') },
       probe: tcp,
       says: refused,
     },
-    'a page that a script removes': {
+    'a page that a script writes and removes': {
+      isAlwaysSent: true,
       container: {
         image: stock,
         ...script('cd /usr/share/nginx/html; echo > ready; (QUIET; rm ready) & exec nginx -g "daemon off;"'),
       },
       says: status(404),
     },
+    'a page that a script removes': {
+      container: { image: stock, ...script('(QUIET; rm /usr/share/nginx/html/index.html) & exec nginx') },
+      probe: { httpGet: { port: 80 } },
+      says: status(403),
+    },
     'a dependency that ends': {
+      isAlwaysSent: true,
       workload: { dependencies: [{ target: 'other', onPath: '/ready', timeoutMs: 500 }] },
       other: { exitAfterMs: quietMs },
       says: status(502),
@@ -105,6 +116,7 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
       says: timeout,
     },
     'a conntrack table that is full': {
+      isAlwaysSent: true,
       settings: { network: { 'conntrack-min': 200, 'conntrack-max-per-core': 0 } },
       other: { closesConnections: true },
       traffic: ['other', 50],

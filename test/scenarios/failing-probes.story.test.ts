@@ -1,19 +1,32 @@
 /**
- * Goal: a probe that passes takes two packets, and everything on its way can still fail it.
+ * Goal: a probe that passes takes two packets, or none with `fastForward`, and everything on its way can still fail it.
  *
  * Method: a readiness probe passes once a second, until one thing goes wrong.
  */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { playSmall, workload } from '../../lab/story/testing/small-stories.ts';
+import type { Pod } from '../../protocol/objects.ts';
 import { playFailure, probeFailures } from '../failing-probes.ts';
+import { startTestCluster } from '../test-cluster.ts';
 
 const quietMs = 20_000;
+/** Long enough for fast-forwarding to begin. */
+const calmMs = 960_000;
+const [early, late] = [probeFailures(quietMs), probeFailures(calmMs)];
 
-test.each(Object.entries(probeFailures(quietMs)))('%s fails a probe', (_, failure) => {
-  const { says, afterMs } = playFailure(failure, quietMs);
-  expect(says).toBe(failure.says);
-  expect(afterMs).toBeGreaterThan(0);
+describe.each(Object.entries(early))('%s', (name, failure) => {
+  test('fails a probe, with fastForward at the same tick', () => {
+    const played = playFailure(failure, quietMs);
+    expect(played.says).toBe(failure.says);
+    expect(played.afterMs).toBeGreaterThan(0);
+
+    const { says, afterMs, packets } = playFailure(late[name] ?? failure, calmMs, true);
+    expect(says).toBe(failure.says);
+    // Requests come at random times.
+    expect(Math.abs(afterMs - played.afterMs)).toBeLessThan(failure.traffic === undefined ? 100 : 3000);
+    expect(packets > 0).toBe(failure.isAlwaysSent === true);
+  });
 });
 
 test('a probe that passes skips the network and the pause container', () => {
@@ -35,11 +48,19 @@ test('a story finds the packets of probes at the hops that they skip', () => {
   expect(verdicts.map(({ holds }) => holds)).toEqual([true, true]);
 });
 
-const calmMs = 400_000;
-
-test.each(Object.entries(probeFailures(calmMs)))('with fastForward, %s fails it at the same tick', (_, failure) => {
-  const { says, afterMs, packets } = playFailure(failure, calmMs, true);
-  expect(says).toBe(failure.says);
-  expect(afterMs).toBeCloseTo(playFailure(failure, calmMs).afterMs, -2);
-  expect(packets > 0).toBe(failure.isNeverLeftOut === true);
+test('probes that are left out still count as CPU use', () => {
+  const usedMs = [false, true].map((fastForward) => {
+    const images = [{ image: 'example.com/app', workload: { cpuMsPerRequest: 50 } }];
+    const cluster = startTestCluster({ nodes: 1, images, fastForward });
+    const container = { livenessProbe: { httpGet: { port: 80 }, periodSeconds: 5 } };
+    cluster.create(workload('app', { kind: 'Pod', container })[0] as Pod);
+    const read = () => cluster.engine.readProcessor('node-1')?.usedMs ?? 0;
+    cluster.advance(calmMs + 300_000);
+    const meanwhile = read();
+    // A request from outside ends fast-forwarding.
+    cluster.pods();
+    return [meanwhile, read()].map((ms) => Math.round(ms / 100));
+  });
+  expect(usedMs[0]?.[0]).toBeGreaterThan(120);
+  expect(usedMs[1]).toEqual(usedMs[0]);
 });

@@ -87,7 +87,9 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
     kind: 'container',
     machine,
     initialState: (input: ContainerInput) => initialState(withEntrypoint(input)),
-    fastForward: { answers: (self, ...rest) => findSteadyAnswer(new ContainerProcess(self as AppContainerSelf, programs), ...rest) },
+    fastForward: {
+      answers: (self, ...rest) => findSteadyAnswer(new ContainerProcess(self as AppContainerSelf, programs), ...rest),
+    },
     implementations: {
       actions: {
         storeStartRequest: ({ state }, event: ProcessStart) => {

@@ -71,7 +71,7 @@ function isFromKubelet(pause: string, { origin }: Packet): boolean {
 const connectionRefused: Payload = { kind: 'reset', reason: 'refused' };
 
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
-function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
+export function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
   const listener = state.listeners?.get(dst.port);
   if (listener !== undefined && listener.owner === undefined && !state.plan?.ports.includes(dst.port)) return false;
   if (connection === undefined) return listener !== undefined || state.plan?.ports.includes(dst.port) === true;
@@ -81,12 +81,16 @@ function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }
 /** Answers a request: straight back on its connection, or from hop to hop. */
 export function answer(self: AppContainerSelf, packet: Packet, payload: Payload): void {
   const { connection, origin } = packet;
-  if (connection === undefined) sendPacket(self, replyTo(packet, payload));
-  else {
+  const { pause } = self.state.input;
+  if (connection !== undefined) {
     const options = { via: connection.wayBack, resends: 'data' } as const;
     self.send<PacketForward>(origin, 'packet.forward', answerTo(packet, payload), options);
-  }
+  } else if (isFromKubelet(pause, packet))
+    self.send<PacketForward>(pause, 'packet.forward', replyTo(packet, payload), toKubelet);
+  else sendPacket(self, replyTo(packet, payload));
 }
+
+const toKubelet = { resends: 'data', skipsHops: true } as const;
 
 /** Starts requests that have waited, or queues them. */
 export function startAll(kernel: Kernel, requests: readonly ServedRequest[]): void {

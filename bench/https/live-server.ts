@@ -21,6 +21,8 @@ export interface ServerAccess {
 export interface LiveServer {
   readonly access: ServerAccess;
   readonly pid: number;
+  /** Aborted when the process ends. */
+  readonly signal: AbortSignal;
   /** Seconds of real time from the start of the process until all nodes were Ready. */
   readonly readySeconds: number;
   stop(): Promise<void>;
@@ -37,12 +39,17 @@ export async function startServer(nodes: number, more: readonly string[] = []): 
   const child = spawn(process.execPath, [...heapOptions(), program, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'exit');
   let output = '';
-  for await (const chunk of child.stdout.setEncoding('utf8')) {
+  for await (const chunk of child.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
     output += chunk;
     if (output.includes('Ctrl-C ends it')) break;
   }
   if (!output.includes('Ctrl-C ends it')) throw new Error(`troupe up ended before it was ready: ${output}`);
+  // It would end at its next line if nobody read it.
+  child.stdout.resume();
+  const exit = new AbortController();
+  void ended.then(([code, signal]) => exit.abort(new Error(`troupe up has ended (${signal ?? code})`)));
   return {
+    signal: exit.signal,
     access: readAccess(kubeconfig),
     pid: child.pid ?? 0,
     readySeconds: (performance.now() - startedAt) / 1000,

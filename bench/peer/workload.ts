@@ -14,7 +14,7 @@ export interface MeasuredCluster {
   readonly access: ServerAccess;
   readonly pids: readonly number[];
   /** Aborted when one of its processes ends. */
-  readonly signal?: AbortSignal;
+  readonly signal: AbortSignal;
   stop(): Promise<void>;
 }
 
@@ -46,12 +46,13 @@ export async function runWorkload({ access, pids, signal }: MeasuredCluster): Pr
     const [nodes, pods] = [watch<Node>(session, nodesPath), watch<Pod>(session, podsPath)];
     let deadline = AbortSignal.abort();
     const until = async (isDone: () => boolean) => {
-      for (; !isDone(); await delay(0.05)) for (const one of [signal, failure.signal, deadline]) one?.throwIfAborted();
+      for (; !isDone(); await delay(0.05)) for (const one of [signal, failure.signal, deadline]) one.throwIfAborted();
     };
     for (const [name, run] of Object.entries(phasesOf(new Http2Client(session), nodes, pods, until))) {
       deadline = AbortSignal.timeout(phaseTimeoutMs);
       const [usedBefore, startedAt] = [sum(usedSeconds), performance.now()];
       await run();
+      signal.throwIfAborted();
       const wallSeconds = (performance.now() - startedAt) / 1000;
       costs.push({ name, processorSeconds: sum(usedSeconds) - usedBefore, wallSeconds, memoryMiB: sum(residentMiB) });
       process.stderr.write(`  ${name}: ${wallSeconds.toFixed(1)} s\n`);

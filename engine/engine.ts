@@ -228,6 +228,11 @@ export class Engine extends FaultInjector {
     this.core.fastForward = new FastForward(this.core, address, rule);
   }
 
+  /** Whether what only repeats is left out now. */
+  get isFastForwarding(): boolean {
+    return this.core.fastForward?.isOn === true;
+  }
+
   /** Adds a hook that is called right before each event and may act there. Returns a function that removes it. */
   beforeEachEvent(hook: BeforeEventHook): () => void {
     return this.loop.beforeEventHooks.add(hook);

@@ -6,6 +6,7 @@ import type { Message } from '../../protocol/message.ts';
 import type { RequestRefused, RequestTarget } from '../../protocol/messages/api.ts';
 import type { Node } from '../../protocol/objects.ts';
 
+const controllerManager = 'kube-controller-manager';
 const leases = 'leases.coordination.k8s.io';
 
 /** The resources of workloads, without their groups. No heartbeat depends on them. */
@@ -54,23 +55,22 @@ function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturb
   const { namespace } = targetOf(message);
   if (namespace && namespace !== 'kube-node-lease' && namespace !== 'kube-system') return undefined;
   const isWatch = message.type === 'object.watch';
-  if (process === 'kube-controller-manager') return kind === 'informer' ? undefined : { why: 'a Lease is changed' };
+  if (process === controllerManager) return kind === 'informer' ? undefined : { why: 'a Lease is changed' };
   const forMs = isWatch || kind !== externalActorKind ? Number.POSITIVE_INFINITY : undefined;
   return { why: `${message.from} uses the Leases of nodes or leaders`, forMs };
 }
 
-function checkWrite(message: Message, { kind }: Sender): Disturbance | undefined {
+function checkWrite(message: Message, { kind, process }: Sender): Disturbance | undefined {
   const { resource, subresource } = targetOf(message);
   if (routineResources.has(resource.split('.', 1)[0] as string)) return undefined;
   if (kind === 'kubelet' && subresource === 'status' && reportsReady(message)) return undefined;
   // Each renewal would call the webhook, whose pods can fail.
   if (resource.endsWith('.admissionregistration.k8s.io') && mayMatchLeases(message.body))
     return { why: `${resource} may apply to Leases`, forMs: Number.POSITIVE_INFINITY };
-  // A watch is authorized again only when it is reopened, after at most ten minutes.
-  return {
-    why: `${resource} are written`,
-    forMs: resource.endsWith('.rbac.authorization.k8s.io') ? 900_000 : undefined,
-  };
+  // A watch is authorized again only when it is reopened, after at most ten minutes. A new role takes nothing away.
+  const mayRevoke =
+    resource.endsWith('.rbac.authorization.k8s.io') && message.type !== 'object.create' && process !== controllerManager;
+  return { why: `${resource} are written`, forMs: mayRevoke ? 900_000 : undefined };
 }
 
 function mayMatchLeases(value: unknown): boolean {

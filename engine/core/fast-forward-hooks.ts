@@ -17,6 +17,7 @@ export type DisturbanceRule = (message: Message, sender: { kind: string; process
 
 /** The points at which the engine consults fast-forwarding; `event-loop/fast-forward.ts` implements them. */
 export interface FastForwardHooks {
+  readonly isOn: boolean;
   /** Called before an input takes effect. */
   handleInput(input: EngineInput): void;
   handleSent(message: Message, sender: ActorInstance | undefined): void;

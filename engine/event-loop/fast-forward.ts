@@ -55,6 +55,10 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     this.#plan();
   }
 
+  get isOn(): boolean {
+    return this.leftOut !== undefined;
+  }
+
   handleInput(input: EngineInput): void {
     if ('do' in input && input.do === 'tellFault') {
       const [, { id, is }] = input.args;

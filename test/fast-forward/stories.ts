@@ -49,22 +49,20 @@ function later(time: string): string {
   return `${parseMs(time) + quietMs}ms`;
 }
 
-const replicated = { etcd: 3, 'kube-apiserver': 2, 'kube-scheduler': 2, 'kube-controller-manager': 2 };
-
 /** Failures that only a missing heartbeat, keep-alive or probe reveals. */
 const silentFailures: Record<string, [fault: object, controlPlane?: object]> = {
   'a node crashes': [{ crash: { node: 'node-1' } }],
-  'a node is cut off for about the grace period': [{ partition: { node: 'node-1' }, for: '44s' }],
+  'a node is cut off for about the grace period': [{ cut: { node: 'node-1' }, for: '44s' }],
   'the leaders are paused': [
     {
       steps: [
         { pause: { component: 'kube-scheduler' }, for: '30s' },
-        { pause: { component: 'etcd', pick: 'leader' }, for: '30s' },
+        { pause: { component: 'etcd', replica: 'leader' }, for: '30s' },
       ],
     },
     { etcd: 3, 'kube-scheduler': 2 },
   ],
-  'a control-plane machine is cut off': [{ partition: { machine: 'master-0' }, for: '70s' }, replicated],
+  'an API server is cut off': [{ cut: { component: 'kube-apiserver', replica: 0 }, for: '70s' }, { 'kube-apiserver': 2 }],
 };
 
 export const silentFailureNames = Object.keys(silentFailures);

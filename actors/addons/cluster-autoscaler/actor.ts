@@ -41,6 +41,7 @@ import {
 import { lateResources, storageIndexersOf } from '../../control-plane/scheduler/event-handlers.ts';
 import type { Effect } from './effects.ts';
 import { letRest, readinessIn } from './group-states.ts';
+import { findIdleScans, isSettled } from './idle-scans.ts';
 import { machine } from './machine.ts';
 import { prioritiesName, readPriorities } from './priorities.ts';
 import { planRemoval } from './removals.ts';
@@ -62,6 +63,7 @@ export const clusterAutoscaler = defineActor({
   kind,
   machine,
   initialState,
+  fastForward: { skips: { scanInterval: findIdleScans } },
   implementations: {
     actions: {
       startInformers: (self) => {
@@ -83,6 +85,7 @@ export const clusterAutoscaler = defineActor({
       },
       askGroups: (self) => {
         self.state.isCalled = false;
+        self.state.isSettled = false;
         self.request<GroupsList>(self.state.input.cloud, 'groups.list', undefined, { note: 'groups' });
       },
       look,
@@ -178,6 +181,7 @@ function storeOf(state: ClusterAutoscalerState, resource: string): Store | undef
 
 function handleChanges(self: ClusterAutoscalerSelf, { body: { resource, changes } }: InformerChanged): void {
   const { state } = self;
+  state.isSettled = false;
   if (isDeviceResource(resource)) for (const change of changes) applyDeviceChange(state.devices, resource, change);
   const store = storeOf(state, resource);
   if (resource === 'pods') {
@@ -214,6 +218,7 @@ function look(self: ClusterAutoscalerSelf, { body }: GroupsListed): void {
   const result = scan(state, body.groups, clock, () => self.random());
   for (const effect of result.effects) perform(self, effect);
   if (result.effects.some((effect) => effect.do === 'grow' || effect.do === 'remove')) state.isCalled = true;
+  state.isSettled = isSettled(state, result);
   if (!config['write-status-configmap']) return;
   const total = readinessIn([...state.nodes.objects.values()], config, clock);
   const data = { status: statusText(state, result, total, clock) };

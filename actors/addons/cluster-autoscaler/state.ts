@@ -62,6 +62,8 @@ export interface ClusterAutoscalerState {
   growing: number;
   /** Whether there is reason to look again at once. */
   isCalled: boolean;
+  /** Whether the last look found nothing to do and nothing to wait for, and no object has changed since. */
+  isSettled?: boolean;
   /** The status of each condition in the ConfigMap, and since when. */
   since: Map<string, readonly [string, string]>;
   events: EventRecorder;

@@ -12,6 +12,8 @@ export class EtcdView {
   readonly log = new CommittedLog();
   /** The running members. */
   private readonly members = new Set<string>();
+  /** How many steps the actors had taken at the last read, if the run was fast-forwarding. */
+  private steps = -1;
 
   /** Handles the start of an actor. */
   handleSpawned({ kind, address }: SpawnedActor): void {
@@ -25,13 +27,18 @@ export class EtcdView {
 
   /**
    * Reads all commits since the last call, and calls `take` for each write of an object after `objects` was updated.
+   * Returns false if the run is fast-forwarding and no actor has done anything since then.
    */
-  read(engine: Engine, take: (write: ObjectWrite) => void): void {
+  read(engine: Engine, take: (write: ObjectWrite) => void): boolean {
+    const before = this.steps;
+    this.steps = engine.isFastForwarding ? engine.statistics.steps : -1;
+    if (before >= 0 && before === this.steps) return false;
     const storeOf = (address: string) => (engine.selfOf(address).state as EtcdMemberState).store.mvcc;
     const stores = new Map([...this.members].map((address) => [address, storeOf(address)]));
     this.log.read(stores, (change) => {
       const write = this.objects.applyChange(change);
       if (write !== undefined) take(write);
     });
+    return true;
   }
 }

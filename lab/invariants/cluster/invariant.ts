@@ -46,7 +46,7 @@ export interface InvariantHooks {
   logged?(address: string, message: string, fields: Readonly<Record<string, unknown>> | undefined): void;
   /** Handlers for delivered messages, by message type. */
   readonly delivered?: Readonly<Record<string, (message: Message, receiver: string) => void>>;
-  /** Called after time has passed, at least every 100 ms, and after the writes until then. */
+  /** Called after time has passed, at least every 100 ms in which an actor has run, and after the writes until then. */
   passed?(): void;
 }
 

@@ -77,11 +77,11 @@ export class ClusterInvariants implements RunObserver {
   /** Reads all writes since the last call, and lets the invariants check what depends on time. */
   afterEvent(engine: Engine): void {
     const atMs = engine.now();
-    this.etcd.read(engine, (write) => {
+    const hasNews = this.etcd.read(engine, (write) => {
       this.leaderLeases.handleWrite(write, atMs);
       for (const one of this.hooks) one.wrote?.(write);
     });
-    for (const one of this.hooks) one.passed?.();
+    if (hasNews) for (const one of this.hooks) one.passed?.();
   }
 
   /** Checks a last time. If the story has healed all its faults, it runs on until the liveness properties hold. */

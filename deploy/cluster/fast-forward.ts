@@ -69,7 +69,9 @@ function checkWrite(message: Message, { kind, process }: Sender): Disturbance | 
     return { why: `${resource} may apply to Leases`, forMs: Number.POSITIVE_INFINITY };
   // A watch is authorized again only when it is reopened, after at most ten minutes. A new role takes nothing away.
   const mayRevoke =
-    resource.endsWith('.rbac.authorization.k8s.io') && message.type !== 'object.create' && process !== controllerManager;
+    resource.endsWith('.rbac.authorization.k8s.io') &&
+    message.type !== 'object.create' &&
+    process !== controllerManager;
   return { why: `${resource} are written`, forMs: mayRevoke ? 900_000 : undefined };
 }
 

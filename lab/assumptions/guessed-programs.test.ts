@@ -95,7 +95,11 @@ describe('programs', () => {
       [deployment('a', { livenessProbe: { httpGet: { port: 80, host: '169.254.20.10' } } })],
     ],
     ['ports', 'targets port 81', [deployment('a'), service('a', { ports: [{ port: 81 }] })]],
-    ['probes', 'declares no port', [deployment('a', { ports: undefined, readinessProbe: { tcpSocket: { port: 81 } } })]],
+    [
+      'probes',
+      'declares no port',
+      [deployment('a', { ports: undefined, readinessProbe: { tcpSocket: { port: 81 } } })],
+    ],
     ['pages', 'configuration is not read', [deployment('a', { image: 'nginx', args: ['nginx', '-c', '/a.conf'] })]],
     ['memory', 'limit of 8Mi', [deployment('a', { resources: { limits: { memory: '8Mi' } } })]],
     ['memory', 'memory volume v', [deployment('a', mounted, { ...memoryVolume, initContainers: [sidecar] }, writer)]],

@@ -1,6 +1,5 @@
 /** The workload of a controller's test: what users do, in the words of a story. */
 
-import { refuseFastForward } from '../story/fast-forward.ts';
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
@@ -15,6 +14,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import { compile } from '../invariants/custom/expression.ts';
 import { objectConditions } from '../story/conditions/clients-see.ts';
+import { refuseFastForward } from '../story/fast-forward.ts';
 import type { YamlPath } from '../story/field-path.ts';
 import type { Claim, Condition, Expectation } from '../story/format/condition.ts';
 import type { Step } from '../story/format/step.ts';

@@ -1,10 +1,10 @@
 /** The nodes of a run: what the API says of each, whether it really runs, and how long its silence goes unnoticed. */
 
-import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { NodePower, NodeUse, ShownNode } from '../snapshot/cluster-change.ts';
 import type { ChangeCollector } from './change-collector.ts';

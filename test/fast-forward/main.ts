@@ -37,5 +37,9 @@ if (positionals.length === 0) {
   for (let i = 1; i <= Number(values.random); i++) compare(`random story ${i}`, randomStory(i), seeds);
 }
 for (const name of positionals.length > 0 ? positionals : experimentNames()) compare(name, shippedStory(name), seeds);
-console.log(Object.entries(counts).map(([result, count]) => `${count} ${result}`).join(', '));
+console.log(
+  Object.entries(counts)
+    .map(([result, count]) => `${count} ${result}`)
+    .join(', '),
+);
 process.exitCode = counts.differs > 0 ? 1 : 0;

@@ -62,7 +62,10 @@ const silentFailures: Record<string, [fault: object, controlPlane?: object]> = {
     },
     { etcd: 3, 'kube-scheduler': 2 },
   ],
-  'an API server is cut off': [{ cut: { component: 'kube-apiserver', replica: 0 }, for: '70s' }, { 'kube-apiserver': 2 }],
+  'an API server is cut off': [
+    { cut: { component: 'kube-apiserver', replica: 0 }, for: '70s' },
+    { 'kube-apiserver': 2 },
+  ],
 };
 
 export const silentFailureNames = Object.keys(silentFailures);

@@ -18,8 +18,8 @@ interface ProbeFailure {
   readonly workload?: ContainerProgram;
   readonly container?: Partial<Container>;
   readonly spec?: Partial<Pod['spec']>;
-  /** The program of a second pod, `other`, which has a Service too. */
-  readonly other?: ContainerProgram;
+  /** The program or the command of a second pod, `other`, which has a Service too. */
+  readonly other?: ContainerProgram | { readonly command: string[] };
   readonly settings?: Settings;
   /** Requests per second to a Service, from the time of the failure on. */
   readonly traffic?: readonly [service: string, rate: number];
@@ -115,6 +115,11 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
       traffic: ['other', 20],
       says: timeout,
     },
+    'a neighbour in endless loops': {
+      workload: { cpuMsPerRequest: 60 },
+      other: script('QUIET; for i in 1 2 3; do while :; do :; done & done; wait'),
+      says: timeout,
+    },
     'a conntrack table that is full': {
       isAlwaysSent: true,
       settings: { network: { 'conntrack-min': 200, 'conntrack-max-per-core': 0 } },
@@ -153,7 +158,9 @@ export function playFailure(failure: ProbeFailure, quietMs: number, fastForward 
     cluster.create<Pod>({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...spec } });
   };
   const failsAt = engine.now() + quietMs;
-  if (other) create('other', other, { resources: { requests: { cpu: '1' } } }, { restartPolicy: 'Never' });
+  const resources = { requests: { cpu: '1' } };
+  if (other && 'command' in other) create('other', undefined, { resources, image: 'busybox', ...other });
+  else if (other) create('other', other, { resources }, { restartPolicy: 'Never' });
   create(
     'app',
     workload,

@@ -8,6 +8,7 @@ import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { printScaleOut } from './nats/scale-out.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
+import { measureQuietDay } from './quiet-day.ts';
 import { type Figures, measure } from './shared/measure.ts';
 import { soak } from './soak/main.ts';
 import { startEmpty, startPods } from './whole-cluster.ts';
@@ -248,6 +249,8 @@ if (requestedRow === 'growth') {
   const seconds = process.argv[4] === undefined ? undefined : Number(process.argv[4]);
   for (const name of requestedSize === '' ? Object.keys(flightCases) : [requestedSize])
     console.log(name, JSON.stringify(await measureFlightRecorder(name, seconds)));
+} else if (requestedRow === 'quiet-day') {
+  console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24), process.argv[4])));
 } else if (requestedRow === 'pull-requests') {
   process.exitCode = await judgePullRequests(requestedSize);
 } else if (requestedRow === 'soak') {
@@ -256,7 +259,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'pull-requests', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'quiet-day', 'pull-requests', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

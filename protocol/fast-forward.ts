@@ -1,6 +1,7 @@
 /** What an actor declares so that a run with `fastForward` can leave out its repetitions, and how such a run logs it. */
 
 import type { Self } from './actor.ts';
+import { getOrCreate } from './memoize.ts';
 
 /** A timer that repeats without changing anything. */
 export interface Repetition {
@@ -46,6 +47,13 @@ export interface Repetitions<Memory> {
   readonly isIdle?: (self: Self<Memory>, calmMs: number) => boolean;
   /** Whether the actor gets `fast-forward.switched`, because its state has times of heartbeats. */
   readonly isTold?: boolean;
+}
+
+const delays = new Map<string, string>();
+
+/** Returns the name of a timer's delay. XState names the timer `xstate.after.<delay>.<state>`. */
+export function delayOf(timer: string): string {
+  return getOrCreate(delays, timer, () => timer.split('.')[2] ?? '');
 }
 
 /** The messages of the log lines. `ended` has the fields `skippedMs` and `why`, and `refused` has `why`. */

@@ -8,6 +8,7 @@ import { lifecycleKinds, type RestartCount, RestartCounter } from '../../deploy/
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
+import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
@@ -48,10 +49,19 @@ interface TraceFindings {
   readonly restarts: readonly RestartCount[];
   /** The number of inputs of each kind, the most frequent first. */
   readonly inputs: ReadonlyMap<string, number>;
+  /** When messages that only repeat were left out; absent without the setting `fastForward`. */
+  readonly fastForwarded?: readonly LeftOutSpan[];
   readonly hosts: readonly HostStarted[];
   readonly gaps: readonly RecordsLost[];
   /** The blocks that cannot be read. */
   readonly damage: readonly BlockDamage[];
+}
+
+/** A time of fast-forwarding, and what ended it. */
+interface LeftOutSpan {
+  readonly fromMs: number;
+  toMs?: number;
+  why?: string;
 }
 
 /** Prints the summary of a trace. Returns the exit code: 1 if a part of the trace is missing. */
@@ -81,10 +91,22 @@ function readFindings(reader: TraceReader): TraceFindings {
     faults: faults.spans,
     restarts: restarts.all,
     inputs: new Map([...inputs].sort(([, many], [, more]) => more - many)),
+    ...(reader.header?.cluster.fastForward && { fastForwarded: readLeftOutSpans(reader) }),
     hosts,
     gaps: reader.gaps,
     damage: reader.verify(),
   };
+}
+
+function readLeftOutSpans(reader: TraceReader): LeftOutSpan[] {
+  const spans: LeftOutSpan[] = [];
+  for (const record of reader.records({ kinds: ['line.logged'] })) {
+    if (record.what !== 'line.logged') continue;
+    const { message, atMs, fields } = record;
+    if (message === fastForwardLogs.began) spans.push({ fromMs: atMs });
+    else if (message === fastForwardLogs.ended) Object.assign(spans.at(-1) ?? {}, { toMs: atMs, why: fields?.why });
+  }
+  return spans;
 }
 
 /** Returns the name of an input: `crash`, `ask object.create`. */
@@ -120,15 +142,21 @@ const shownInputs: Readonly<Record<string, string>> = { puppet: 'external actor'
 
 function summaryLines(reader: TraceReader, found: TraceFindings): string[] {
   const { index, beginMs } = reader;
-  const { faults, restarts, inputs, hosts } = found;
+  const { faults, restarts, inputs, hosts, fastForwarded = [] } = found;
   const atSecond = (ms: number) => formatSeconds(ms - beginMs);
   const faultRow = ({ what, fromMs, toMs }: FaultSpan) => [
     atSecond(fromMs),
     toMs === undefined ? 'no end' : toMs === fromMs ? '' : atSecond(toMs),
     what,
   ];
+  const leftOutRow = ({ fromMs, toMs, why = '' }: LeftOutSpan) => [
+    atSecond(fromMs),
+    toMs === undefined ? 'no end' : atSecond(toMs),
+    why,
+  ];
   const tables = [
     formatSection(['FAULT FROM', 'TO', 'WHAT'], faults.map(faultRow)),
+    formatSection(['FAST-FORWARD FROM', 'TO', 'ENDED BECAUSE'], fastForwarded.map(leftOutRow)),
     formatSection(['RESTARTED', 'KIND', 'RESTARTS', 'CRASHES', 'POD'], restarts.map(restartRow)),
     formatSection(['HOST', 'VERSION', 'LEVEL', 'ACTORS', 'SEED'], hosts.map(hostRow)),
     formatSection(
@@ -155,6 +183,7 @@ function headLines({ path, header, index, span }: TraceReader): string[] {
       ['seed', String(seed)],
     );
     if (cluster !== undefined) rows.push(['cluster', cluster.name]);
+    if (cluster?.fastForward) rows.push(['left out', 'probes and heartbeats that only repeat (fastForward)']);
     for (const module of cluster?.addons ?? [])
       rows.push(['add-on', `${module.names.join(', ')} in ${describeModule(module)}`]);
   }

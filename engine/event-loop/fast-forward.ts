@@ -44,6 +44,8 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   private told: ActorInstance[] = [];
   private calmSinceUs = 0;
   private notBeforeUs = settleUs;
+  /** Why it stays off for good. */
+  private refusal: string | undefined;
   private readonly lastingFaults = new Set<unknown>();
 
   /** `address` is that of its log lines. */
@@ -66,16 +68,20 @@ export class FastForward implements FastForwardHooks, CancellableTask {
       if (is === 'begin') this.lastingFaults.add(id);
       else this.lastingFaults.delete(id);
     }
-    this.#disturb('a step or a fault');
+    this.#disturb('a step or a fault begins');
   }
 
   handleSent(message: Message, sender: ActorInstance | undefined): void {
-    if (sender === undefined || this.notBeforeUs === Number.POSITIVE_INFINITY) return;
+    if (sender === undefined || this.refusal !== undefined) return;
     const found = this.rule(message, { kind: sender.slot.kind, process: sender.root.slot.kind });
     if (found === undefined) return;
     const { why, forMs = settleUs / 1000 } = found;
     this.#disturb(why, forMs * 1000);
-    if (forMs === Number.POSITIVE_INFINITY) this.#log(fastForwardLogs.refused, { why });
+    if (forMs !== Number.POSITIVE_INFINITY) return;
+    // It is logged by the next event, since not all recorders are there during the set-up.
+    this.refusal = why;
+    this.core.cancel(this);
+    this.core.schedule(this, this.core.nowUs, this.core.slotOf(this.address));
   }
 
   handleLife(instance: ActorInstance, isRoot: boolean): void {
@@ -106,7 +112,8 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   fire(): void {
     const { core } = this;
     this.handle = -1;
-    if (this.leftOut !== undefined) this.#disturb('the leases are renewed', refreshUs);
+    if (this.refusal !== undefined) this.#log(fastForwardLogs.refused, { why: this.refusal });
+    else if (this.leftOut !== undefined) this.#disturb('the Leases are renewed', refreshUs);
     else if (core.nowUs < this.notBeforeUs || !this.#isCalm()) this.#plan();
     else this.#begin();
   }

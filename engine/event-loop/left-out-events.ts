@@ -1,6 +1,6 @@
 /** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
 
-import { getOrCreate } from '../../protocol/memoize.ts';
+import { delayOf } from '../../protocol/fast-forward.ts';
 import { resumeCheck } from '../bus/client-stream.ts';
 import { recordKeepAlive } from '../bus/connection-health.ts';
 import { resumeKeepAlives } from '../bus/server-stream.ts';
@@ -48,7 +48,7 @@ export class LeftOutEvents {
     const { core } = this;
     const repetitions = instance.definition.fastForward;
     if (repetitions === undefined) return false;
-    const delay = delayOf(timer);
+    const delay = delayOf(timer.name);
     if (repetitions.stops?.includes(delay)) {
       core.schedule(timer, core.nowUs + farUs, instance.slot);
       return true;
@@ -63,7 +63,7 @@ export class LeftOutEvents {
     this.skipped.bringBackAll();
     for (const instance of this.stopped) {
       for (const timer of instance.timers?.values() ?? []) {
-        if (timer.handle < 0 || !instance.definition.fastForward?.stops?.includes(delayOf(timer))) continue;
+        if (timer.handle < 0 || !instance.definition.fastForward?.stops?.includes(delayOf(timer.name))) continue;
         this.#move(timer, (core.queue.timeOf(timer.handle) % farUs) + skippedUs, instance);
       }
     }
@@ -91,11 +91,4 @@ export class LeftOutEvents {
     this.core.cancel(timer);
     this.core.schedule(timer, dueUs, slot);
   }
-}
-
-const delays = new Map<string, string>();
-
-/** Returns the name of a timer's delay. XState names the timer `xstate.after.<delay>.<state>`. */
-function delayOf({ name }: Timer): string {
-  return getOrCreate(delays, name, () => name.split('.')[2] ?? '');
 }

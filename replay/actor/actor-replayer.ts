@@ -11,6 +11,7 @@ import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { Seed } from '../../engine/hash/random.ts';
 import { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import type { Chart } from '../../engine/statechart/chart.ts';
+import { delayOf } from '../../protocol/fast-forward.ts';
 import type {
   ActorSaved,
   ActorSpawned,
@@ -45,6 +46,8 @@ export interface ReplayContext {
   readonly epochMs: number;
   /** Whether the record also has the states and disk writes of actors. */
   readonly isFull: boolean;
+  /** Whether the run could leave out timers that only repeat. */
+  readonly isFastForward?: boolean | undefined;
   readonly numbersFrom?: number | undefined;
 }
 
@@ -169,19 +172,24 @@ export class ActorReplayer {
     });
   }
 
-  /** Fires a timer. It may be late only at the end of a pause. */
+  /** Fires a timer. It may be late only at the end of a pause, or if fast-forwarding has put it off. */
   fire(record: TimerFired, pauseEnds: Pick<PauseEnds, 'has'>): void {
     this.compareOutputs();
     this.#handle(record, (solo) => {
       const dueMs = solo.timers.get(record.timer)?.dueMs ?? record.atMs;
       // Times are whole µs; as ms since 1970 they are rounded.
       const laterUs = Math.round((dueMs - record.atMs) * 1000);
-      if (laterUs > 0 || (laterUs < 0 && !pauseEnds.has(record))) {
+      if (laterUs > 0 || (laterUs < 0 && !pauseEnds.has(record) && !this.#mayBePutOff(solo, record.timer))) {
         const when = `${Math.abs(laterUs) / 1000} ms ${laterUs > 0 ? 'later' : 'earlier'}`;
         this.#reportMismatch(record, `the timer "${record.timer}" now fires ${when}`);
       }
       if (!solo.fire(record.timer)) this.#reportMismatch(record, `it has not set a timer "${record.timer}"`);
     });
+  }
+
+  #mayBePutOff({ chart }: IsolatedActor, timer: string): boolean {
+    const { stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
+    return [...stops, ...Object.keys(skips)].includes(delayOf(timer));
   }
 
   /** Records what the actor did next in the record. */

@@ -59,8 +59,9 @@ export class TraceReplay {
     this.#options = options;
     this.#components = availableComponents(header);
     const { seed, epochMs, level } = header;
+    const isFastForward = header.cluster.fastForward;
     if (header.source === 'run')
-      this.#runs.set('', { host: '', seed: seedOf(seed), epochMs, isFull: level === 'full' });
+      this.#runs.set('', { host: '', seed: seedOf(seed), epochMs, isFull: level === 'full', isFastForward });
   }
 
   /** Handles the next record of the trace, or the next one that concerns any of the wanted actors. */

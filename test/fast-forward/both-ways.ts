@@ -73,7 +73,7 @@ function observe(story: PreparedStory): Run {
     },
     delivered: (message, _receiver, atMs) => note(signOf(message), atMs),
     logged: (address, level, message, fields, atMs) => {
-      if (message === fastForwardLogs.ended) run.wasInterrupted ||= fields?.why === 'a step or a fault';
+      if (message === fastForwardLogs.ended) run.wasInterrupted ||= fields?.why === 'a step or a fault begins';
       if (level !== 'debug' && !address.endsWith('fast-forward')) note(`log: ${message.slice(0, 40)}`, atMs);
     },
   };

@@ -20,6 +20,9 @@ export interface ServerAccess {
 /** A running server. */
 export interface LiveServer {
   readonly access: ServerAccess;
+  readonly pid: number;
+  /** Aborted when the process ends. */
+  readonly signal: AbortSignal;
   /** Seconds of real time from the start of the process until all nodes were Ready. */
   readonly readySeconds: number;
   stop(): Promise<void>;
@@ -29,19 +32,26 @@ export interface LiveServer {
 export async function startServer(nodes: number, more: readonly string[] = []): Promise<LiveServer> {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   const kubeconfig = join(folder, 'kubeconfig');
-  const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
+  // The variable names the `cli/main.js` of another version, to compare with.
+  const program = process.env.TROUPE_BENCH_PROGRAM ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
   const startedAt = performance.now();
   const args = ['up', '--nodes', String(nodes), '--port', '0', '--kubeconfig', kubeconfig, ...more];
   const child = spawn(process.execPath, [...heapOptions(), program, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'exit');
   let output = '';
-  for await (const chunk of child.stdout.setEncoding('utf8')) {
+  for await (const chunk of child.stdout.setEncoding('utf8').iterator({ destroyOnReturn: false })) {
     output += chunk;
     if (output.includes('Ctrl-C ends it')) break;
   }
   if (!output.includes('Ctrl-C ends it')) throw new Error(`troupe up ended before it was ready: ${output}`);
+  // It would end at its next line if nobody read it.
+  child.stdout.resume();
+  const exit = new AbortController();
+  void ended.then(([code, signal]) => exit.abort(new Error(`troupe up has ended (${signal ?? code})`)));
   return {
+    signal: exit.signal,
     access: readAccess(kubeconfig),
+    pid: child.pid ?? 0,
     readySeconds: (performance.now() - startedAt) / 1000,
     async stop() {
       child.kill('SIGTERM');

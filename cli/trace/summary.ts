@@ -91,7 +91,7 @@ function readFindings(reader: TraceReader): TraceFindings {
     faults: faults.spans,
     restarts: restarts.all,
     inputs: new Map([...inputs].sort(([, many], [, more]) => more - many)),
-    ...(reader.header?.cluster.fastForward && { fastForwarded: readLeftOutSpans(reader) }),
+    ...(reader.header?.cluster?.fastForward && { fastForwarded: readLeftOutSpans(reader) }),
     hosts,
     gaps: reader.gaps,
     damage: reader.verify(),

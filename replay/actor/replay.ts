@@ -59,7 +59,7 @@ export class TraceReplay {
     this.#options = options;
     this.#components = availableComponents(header);
     const { seed, epochMs, level } = header;
-    const isFastForward = header.cluster.fastForward;
+    const isFastForward = header.cluster?.fastForward;
     if (header.source === 'run')
       this.#runs.set('', { host: '', seed: seedOf(seed), epochMs, isFull: level === 'full', isFastForward });
   }

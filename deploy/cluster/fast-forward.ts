@@ -64,6 +64,8 @@ function checkWrite(message: Message, { kind, process }: Sender): Disturbance | 
   const { resource, subresource } = targetOf(message);
   if (routineResources.has(resource.split('.', 1)[0] as string)) return undefined;
   if (kind === 'kubelet' && subresource === 'status' && reportsReady(message)) return undefined;
+  // It only taints and cordons nodes.
+  if (kind === 'cluster-autoscaler' && resource === 'nodes' && message.type === 'object.patch') return undefined;
   // Each renewal would call the webhook, whose pods can fail.
   if (resource.endsWith('.admissionregistration.k8s.io') && mayMatchLeases(message.body))
     return { why: `${resource} may apply to Leases`, forMs: Number.POSITIVE_INFINITY };

@@ -206,7 +206,7 @@ export class EngineCore {
       const recorded = { atUs: this.nowUs, events: this.eventCount, deed: input };
       this.recorder.input(this.currentHandler === undefined ? recorded : { ...recorded, during: this.currentHandler });
     }
-    this.fastForward?.handleInput(input);
+    this.fastForward?.handleInput(input, this.isSettingUp);
   }
 
   /** Runs a task as the run's own set-up, which is not recorded as an input. */

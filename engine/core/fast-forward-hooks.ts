@@ -20,7 +20,7 @@ export type DisturbanceRule = (message: Message, sender: { kind: string; process
 export interface FastForwardHooks {
   readonly isOn: boolean;
   /** Called before an input takes effect. */
-  handleInput(input: EngineInput): void;
+  handleInput(input: EngineInput, isOfSetUp: boolean): void;
   handleSent(message: Message, sender: ActorInstance | undefined): void;
   /** Called when an actor has been spawned, or has ended. */
   handleLife(instance: ActorInstance, isRoot: boolean): void;

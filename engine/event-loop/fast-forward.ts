@@ -1,7 +1,7 @@
 /**
  * Fast-forwarding: while nothing disturbs a run, what only repeats is left out.
  *
- *   off ── calm for five minutes, no fault lasts, all actors are idle ──► on
+ *   off ── calm for some minutes, no fault lasts, all actors are idle ──► on
  *    ▲                                                                     │
  *    └───── any input, a process of a machine starts or ends, a message that the rule names, or an hour has passed
  *
@@ -23,8 +23,10 @@ import { type Random, splitRandom } from '../hash/random.ts';
 import { deliver } from './delivery.ts';
 import { LeftOutEvents } from './left-out-events.ts';
 
-/** µs after a disturbance. By then back-offs are over, and nodes that started together renew at different times. */
+/** µs after the start, a step or a fault. By then nodes that started together renew at different times. */
 const settleUs = 300_000_000;
+/** µs after what the run does by itself. By then silent streams and connections are closed. */
+const shortSettleUs = 90_000_000;
 /** µs after which heartbeats return by themselves, so that no Lease gets older, and for how long. */
 const longestUs = 3_600_000_000;
 const refreshUs = 30_000_000;
@@ -62,20 +64,21 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     return this.leftOut !== undefined;
   }
 
-  handleInput(input: EngineInput): void {
+  handleInput(input: EngineInput, isOfSetUp: boolean): void {
     if ('do' in input && input.do === 'tellFault') {
       const [, { id, is }] = input.args;
       if (is === 'begin') this.lastingFaults.add(id);
       else this.lastingFaults.delete(id);
     }
-    this.#disturb('a step or a fault begins');
+    if (isOfSetUp) this.#disturb('a machine or a process starts or ends');
+    else this.#disturb('a step or a fault begins', settleUs);
   }
 
   handleSent(message: Message, sender: ActorInstance | undefined): void {
     if (sender === undefined || this.refusal !== undefined) return;
     const found = this.rule(message, { kind: sender.slot.kind, process: sender.root.slot.kind });
     if (found === undefined) return;
-    const { why, forMs = settleUs / 1000 } = found;
+    const { why, forMs = shortSettleUs / 1000 } = found;
     this.#disturb(why, forMs * 1000);
     if (forMs !== Number.POSITIVE_INFINITY) return;
     // It is logged by the next event, since not all recorders are there during the set-up.
@@ -152,7 +155,7 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     this.#tell({ isOn: true, skippedMs: 0 });
   }
 
-  #disturb(why: string, forUs = settleUs): void {
+  #disturb(why: string, forUs = shortSettleUs): void {
     const { core, leftOut } = this;
     this.calmSinceUs = core.nowUs;
     this.notBeforeUs = Math.max(this.notBeforeUs, core.nowUs + forUs);

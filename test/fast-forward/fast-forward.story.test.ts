@@ -138,7 +138,7 @@ test('a live cluster refuses it', () => {
 const replicated = { ...cluster, controlPlane: { etcd: 3, 'kube-scheduler': 2 } };
 
 test('a recorded run is the same run, and its rerun and the replay of each actor repeat it', () => {
-  const story = smallStory({ cluster: replicated, manifests: web, story: [crash], end: '22m' });
+  const story = smallStory({ cluster: replicated, manifests: web, story: [crash], end: '24m' });
   const path = join(folder, 'run.troupe');
   const { fingerprint } = playStory(story, silentReporter, new StoryRecorder(story, { path, level: 'full' }, 'test'));
   expect(playStory(story, silentReporter).fingerprint).toBe(fingerprint);

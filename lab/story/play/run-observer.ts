@@ -7,7 +7,7 @@ import type { Engine } from '../../../engine/engine.ts';
 export interface RunObserver {
   /** Called before anything is set up. Returns a recorder for the run. */
   begin(engine: Engine): Recorder;
-  /** Called between two events, at least every 100 ms of virtual time. */
+  /** Called between two events, at least every 100 ms of virtual time; every second while nothing happens. */
   afterEvent?(engine: Engine): void;
   /** Called at the end; `hasFailed` where the failure of an actor stopped the run within an event. */
   end?(engine: Engine, hasFailed: boolean): void;

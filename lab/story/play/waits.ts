@@ -14,7 +14,15 @@ export type WaitGenerator = Generator<number, void>;
 /** Waits until the given ms after the start. Ends at once if that time is over. */
 export function* untilTime(context: Pick<ActionContext, 'engine' | 'startMs'>, ms: number): WaitGenerator {
   for (let leftMs = ms - elapsed(context); leftMs >= resolutionMs; leftMs = ms - elapsed(context))
-    yield Math.min(pollIntervalMs, leftMs);
+    yield Math.min(untilNextPollMs(context), leftMs);
+}
+
+/** A run that is fast-forwarding leaves out the polls before which nothing happens, except one in each second. */
+function untilNextPollMs(context: Pick<ActionContext, 'engine' | 'startMs'>): number {
+  const { engine } = context;
+  if (!engine.isFastForwarding) return pollIntervalMs;
+  const idleMs = Math.min(engine.nextAt() - engine.now(), 1000 - (Math.round(elapsed(context)) % 1000));
+  return Math.max(1, Math.ceil(idleMs / pollIntervalMs)) * pollIntervalMs;
 }
 
 /**

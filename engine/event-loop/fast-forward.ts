@@ -88,12 +88,10 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   }
 
   handleLife(instance: ActorInstance, isRoot: boolean): void {
-    const {
-      address,
-      definition: { fastForward },
-    } = instance;
+    const { fastForward } = instance.definition;
     this.leftOut?.skipped.handleChange(instance);
-    if (isRoot || fastForward?.stops !== undefined || fastForward?.isTold) this.#disturb(`${address} starts or ends`);
+    if (isRoot || fastForward?.stops !== undefined || fastForward?.isTold)
+      this.#disturb(`${instance.address} starts or ends`);
   }
 
   beforeStep(instance: ActorInstance): void {
@@ -163,7 +161,7 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     this.leftOut = undefined;
     const skippedMs = (core.nowUs - leftOut.sinceUs) / 1000;
     this.#log(fastForwardLogs.ended, { skippedMs, why });
-    leftOut.bringBackAll();
+    leftOut.bringBackAll(this.random);
     this.#plan();
     core.betweenSteps(() => this.#tell({ isOn: false, skippedMs }));
   }

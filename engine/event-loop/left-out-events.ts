@@ -4,12 +4,17 @@ import { delayOf } from '../../protocol/fast-forward.ts';
 import { resumeCheck } from '../bus/client-stream.ts';
 import { recordKeepAlive } from '../bus/connection-health.ts';
 import { resumeKeepAlives } from '../bus/server-stream.ts';
+import { keepAliveUs } from '../bus/stream-control.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
 import type { KeptConnection } from '../core/kept-connection.ts';
 import { ClientStream, ServerStream } from '../core/open-streams.ts';
 import { type QueuedEvent, Timer } from '../core/queued-event.ts';
+import type { Random } from '../hash/random.ts';
 import { farUs, SkippedTimers } from './skipped-timers.ts';
+
+/** The watches of components end at random times, spread over this long. */
+const reopenUs = 300_000_000;
 
 /** What is left out since a time. */
 export class LeftOutEvents {
@@ -57,7 +62,7 @@ export class LeftOutEvents {
   }
 
   /** Brings back everything. */
-  bringBackAll(): void {
+  bringBackAll(random: Random): void {
     const { core } = this;
     const skippedUs = core.nowUs - this.sinceUs;
     this.skipped.bringBackAll();
@@ -71,16 +76,19 @@ export class LeftOutEvents {
       connection.lastReadUs = Math.max(connection.lastReadUs, lastReadUs + skippedUs);
       connection.lastSignUs = Math.max(connection.lastSignUs, connection.lastReadUs);
     }
-    for (const [stream, server] of this.serverStreams) this.#bringBackStream(stream, server);
+    for (const [stream, server] of this.serverStreams) this.#bringBackStream(stream, server, random);
     for (const [stream, client] of this.clientStreams) resumeCheck(core, client, stream);
   }
 
   /** Brings both ends of a stream to where its last keep-alive would have left them. */
-  #bringBackStream(stream: ServerStream, server: ActorInstance): void {
+  #bringBackStream(stream: ServerStream, server: ActorInstance, random: Random): void {
     const { core } = this;
-    if (!resumeKeepAlives(core, server, stream)) return;
     const client = core.slotOf(stream.client).instance;
     const clientStream = client?.clientStreams?.get(stream.stream);
+    // A watch would have been reopened meanwhile, and got another phase. Without that, all keep that of the start.
+    if (clientStream?.to === core.servers?.subject && random.next() * reopenUs < core.nowUs - this.sinceUs)
+      stream.lastKeepAliveUs = core.nowUs - Math.floor(random.next() * keepAliveUs);
+    if (!resumeKeepAlives(core, server, stream)) return;
     if (client === undefined || clientStream === undefined) return;
     clientStream.lastReceivedUs = Math.max(clientStream.lastReceivedUs, stream.lastKeepAliveUs);
     const { connection } = client.root;

@@ -7,7 +7,7 @@ import { conditionFields } from './story-conditions.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';
 
 /** The settings whose effect depends on how many requests and revisions there are, or on when a Lease was renewed. */
-const countingSettings = /quota-backend|compaction|memory-limit|inflight|snapshot-count|old-behaviours/;
+const countingSettings = /quota-backend|compaction|memory-limit|cpu-limit|inflight|snapshot-count|old-behaviours/;
 
 /** The fields of steps whose values are texts for people, or objects for the cluster. */
 const otherFields = ['say', 'apply', 'patch'];

@@ -31,12 +31,17 @@ function compare(name: string, story: PreparedStory, seeds: number): void {
   console.log([`${name}: ${result} (${why ?? `${compared.length} observations`})`, ...differences].join('\n  '));
 }
 
+const unknown = positionals.find((name) => ![...silentFailureNames, ...experimentNames()].includes(name));
+if (unknown !== undefined) throw new Error(`there is no story "${unknown}"`);
+
 const seeds = Number(values.seeds);
+const isChosen = (name: string) => positionals.length === 0 || positionals.includes(name);
+for (const name of silentFailureNames.filter(isChosen))
+  compare(name, silentFailure(name), Number(values['failure-seeds']));
 if (positionals.length === 0) {
-  for (const name of silentFailureNames) compare(name, silentFailure(name), Number(values['failure-seeds']));
   for (let i = 1; i <= Number(values.random); i++) compare(`random story ${i}`, randomStory(i), seeds);
 }
-for (const name of positionals.length > 0 ? positionals : experimentNames()) compare(name, shippedStory(name), seeds);
+for (const name of experimentNames().filter(isChosen)) compare(name, shippedStory(name), seeds);
 console.log(
   Object.entries(counts)
     .map(([result, count]) => `${count} ${result}`)

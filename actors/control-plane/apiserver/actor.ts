@@ -113,7 +113,8 @@ export const apiserver = defineActor({
   initialState: initialState,
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
-  fastForward: { isTold: true },
+  // A server with limits can be too busy for the renewal of a Lease.
+  fastForward: { isIdle: ({ state }) => state.load === undefined, isTold: true },
   implementations: {
     actions: {
       switchWatches,

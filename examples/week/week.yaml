@@ -9,6 +9,11 @@ cluster:
   nodes: 1
   nodeGroups:
     - { name: workers, max: 6, capacity: { cpu: 2, memory: 8Gi }, labels: { pool: workers }, price: 0.096 }
+  # The autoscalers look once a minute instead of every 10 or 15 s, which makes the run much faster.
+  settings:
+    cluster-autoscaler: { scan-interval: 1m, write-status-configmap: false }
+    kube-controller-manager: { horizontal-pod-autoscaler-sync-period: 1m }
+    metrics-server: { metric-resolution: 1m }
   images:
     - image: example.com/reports
       workload: { startupMs: 5000, cpuMsPerRequest: 2000 }

@@ -349,6 +349,8 @@ function forgetMachine(core: EngineCore, machine: Machine): void {
 
 /** Returns the slots of all actors that ever lived on a machine, in order of address. */
 function slotsOn(core: EngineCore, machine: Machine): ActorSlot[] {
-  const slots = [...core.slots.values()].filter((slot) => slot.machine === machine);
-  return slots.sort((a, b) => (a.address < b.address ? -1 : 1));
+  return [...new Set(machine.addresses)]
+    .sort()
+    .map((address) => core.slotOf(address))
+    .filter((slot) => slot.machine === machine);
 }

@@ -11,11 +11,11 @@ import { type MeasuredCluster, type PhaseCost, runWorkload } from './workload.ts
 export async function printPeer(folders: readonly string[]): Promise<number> {
   try {
     const programs = folders.length === 0 ? undefined : findPrograms(folders);
+    const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
     const ours = await measureOn('Troupe', async () => {
       const server = await startServer(0);
       return { ...server, pids: [server.pid] };
     });
-    const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
     const titles = ['phase', 'CPU time: KWOK ÷ Troupe', 'Troupe: CPU, wall time, memory', 'KWOK: the same'];
     const rows = ours.map((one, i) => {
       const other = theirs?.[i];

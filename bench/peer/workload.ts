@@ -107,7 +107,7 @@ function phasesOf(
 /** Returns the objects of a collection by name, and keeps them up to date. It watches again when a watch ends. */
 function watch<Item extends Node | Pod>(session: ClientHttp2Session, path: string): Map<string, Item> {
   const objects = new Map<string, Item>();
-  let version = '';
+  let version = '0';
   const open = () => {
     const stream = session.request({ ':path': `${path}?watch=1&resourceVersion=${version}` }, { endStream: true });
     stream.on('close', () => session.destroyed || open());

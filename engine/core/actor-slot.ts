@@ -269,4 +269,10 @@ export class ActorSlot implements EventOrigin {
     this.lastLink = undefined;
     this.ejectedMembers = undefined;
   }
+
+  /** Sets its machine, which lists it from then on. */
+  moveTo(machine: Machine | undefined): void {
+    if (machine !== this.machine) machine?.addresses.push(this.address);
+    this.machine = machine;
+  }
 }

@@ -240,7 +240,7 @@ export class EngineCore {
     if (transport === undefined) return new ActorSlot(address, false, lastUsedNumber);
     const slot = new ActorSlot(address, !transport.isLocal(address), lastUsedNumber);
     const machine = slot.isRemote ? transport.machineOf(address) : undefined;
-    if (machine !== undefined) slot.machine = this.machineNamed(machine);
+    if (machine !== undefined) slot.moveTo(this.machineNamed(machine));
     return slot;
   }
 

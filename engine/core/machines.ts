@@ -82,6 +82,8 @@ export class Machine {
   readonly disk: DiskSettings = { ...healthyDisk };
   /** How many cores its processor has; by default enough for everything. */
   cores = Number.POSITIVE_INFINITY;
+  /** Each address that has come to it. Some may be on another machine by now. */
+  readonly addresses: string[] = [];
   /** Made at its first use, and anew after each boot. */
   processor: MachineProcessor | undefined;
   /** The certificates that were written during the run, by name, the oldest first. */

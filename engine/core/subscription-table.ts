@@ -51,7 +51,7 @@ export class SubscriptionTable {
     if (list.length === 0) this.transport?.unsubscribe(pattern);
     if (hasWildcard(pattern)) this.patternCount--;
     // The machine of a group's last member decides whether a request to the empty group is refused or lost.
-    else if (list.length === 0) this.slotOf(pattern).machine = instance.slot.machine;
+    else if (list.length === 0) this.slotOf(pattern).moveTo(instance.slot.machine);
   }
 
   /** Ends all subscriptions of an actor. */

@@ -266,7 +266,7 @@ export function spawnActor(
   const state = chart.definition.initialState(input);
   slot.kind = kind;
   slot.input = input;
-  slot.machine = machine;
+  slot.moveTo(machine);
   slot.parent = spec.parent;
   slot.isDetached = spec.isDetached;
   slot.isRoot = spec.isRoot;

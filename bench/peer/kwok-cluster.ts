@@ -31,6 +31,8 @@ export async function startKwokCluster(programs: Programs): Promise<MeasuredClus
   const folder = mkdtempSync(join(tmpdir(), 'troupe-peer-'));
   const running: { pid: number; kill(): void; ended: Promise<unknown> }[] = [];
   const failure = new AbortController();
+  const interrupt = () => failure.abort(new Error('interrupted'));
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const start = (name: keyof Programs, flags: Record<string, string | number | boolean>) => {
     const logFile = join(folder, `${name}.log`);
     const log = openSync(logFile, 'w');
@@ -42,6 +44,7 @@ export async function startKwokCluster(programs: Programs): Promise<MeasuredClus
     running.push({ pid: child.pid ?? 0, kill: () => child.kill('SIGKILL'), ended });
   };
   const stop = async () => {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
     for (const { kill } of running) kill();
     await Promise.all(running.map(({ ended }) => ended));
     rmSync(folder, { recursive: true, force: true });

@@ -52,7 +52,6 @@ export async function runWorkload({ access, pids, signal }: MeasuredCluster): Pr
       deadline = AbortSignal.timeout(phaseTimeoutMs);
       const [usedBefore, startedAt] = [sum(usedSeconds), performance.now()];
       await run();
-      signal.throwIfAborted();
       const wallSeconds = (performance.now() - startedAt) / 1000;
       costs.push({ name, processorSeconds: sum(usedSeconds) - usedBefore, wallSeconds, memoryMiB: sum(residentMiB) });
       process.stderr.write(`  ${name}: ${wallSeconds.toFixed(1)} s\n`);
@@ -91,7 +90,10 @@ function phasesOf(
       await deploy('POST', deploymentsPath, 'example.com/web:1');
       await deploy('PUT', `${deploymentsPath}/web`, 'example.com/web:2');
     },
-    'rest for a minute': () => delay(restSeconds),
+    'rest for a minute': () => {
+      const endMs = performance.now() + restSeconds * 1000;
+      return until(() => performance.now() >= endMs);
+    },
     'delete the pods': async () => {
       await client.request('DELETE', `${deploymentsPath}/web`);
       await measureRequestRate(count, (i) => client.request('DELETE', `${podsPath}/pod-${i}`));

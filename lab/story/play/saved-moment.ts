@@ -43,7 +43,9 @@ export function momentSaver(observed: ObservedRun, { untilMs, onSaved }: MomentR
   let isOver = false;
   return (ms) => {
     const leftMs = untilMs - elapsed(run.context);
-    if (isOver || leftMs - ms >= resolutionMs) return;
+    // While fast-forwarding, the length of a pass depends on what is due within the next second.
+    const aheadMs = run.context.engine.isFastForwarding ? Math.max(ms, 1000) : ms;
+    if (isOver || leftMs - aheadMs >= resolutionMs) return;
     isOver = true;
     run.claims.history = undefined;
     if (leftMs >= resolutionMs && run.canBeSaved && invariants?.violations[0] === undefined)

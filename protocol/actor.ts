@@ -325,7 +325,7 @@ export interface ActorDefinition<Memory = any, Input = any, Context = any> {
    */
   readonly nextHop?: (state: Memory, message: AnyEvent) => string | undefined;
   /** What a run with `fastForward` may leave out. */
-  readonly fastForward?: Repetitions<Memory> | undefined;
+  readonly fastForward?: Repetitions<Self<Memory>> | undefined;
   /** What others may read of its state, by name: plain data. A reading must not change or send anything. */
   readonly readings?: Readonly<Record<string, (self: Self<Memory, Context>, nowMs: number) => unknown>>;
 }

@@ -1,6 +1,5 @@
 /** What an actor declares so that a run with `fastForward` can leave out its repetitions, and how such a run logs it. */
 
-import type { Self } from './actor.ts';
 import { getOrCreate } from './memoize.ts';
 
 /** A timer that repeats without changing anything. */
@@ -30,7 +29,7 @@ export interface SteadyAnswer {
 }
 
 /** The repetitions of an actor. Timers are named by their delays. No function may change or send anything. */
-export interface Repetitions<Memory> {
+export interface Repetitions<Self> {
   /**
    * Heartbeats, and the timeouts that wait for them. All of them stand still together, and then continue with the time
    * that they had left. So a failure is detected after as long as it is otherwise.
@@ -40,11 +39,11 @@ export interface Repetitions<Memory> {
    * Timers that nobody waits for. Each function is asked when its timer is due; undefined lets it fire. A timer that is
    * left out returns at its own phase, as soon as the actor gets any other event or fast-forwarding ends.
    */
-  readonly skips?: Readonly<Record<string, (self: Self<Memory>) => Repetition | undefined>>;
+  readonly skips?: Readonly<Record<string, (self: Self) => Repetition | undefined>>;
   /** Returns how it answers a repeated question until its next event; undefined if the answer may change or be late. */
-  readonly answers?: (self: Self<Memory>, question: Question, chartState: unknown) => SteadyAnswer | undefined;
+  readonly answers?: (self: Self, question: Question, chartState: unknown) => SteadyAnswer | undefined;
   /** Returns whether fast-forwarding may begin. `calmMs` is the time since the last disturbance. */
-  readonly isIdle?: (self: Self<Memory>, calmMs: number) => boolean;
+  readonly isIdle?: (self: Self, calmMs: number) => boolean;
   /** Whether the actor gets `fast-forward.switched`, because its state has times of heartbeats. */
   readonly isTold?: boolean;
 }

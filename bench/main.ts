@@ -7,7 +7,9 @@ import { heapOptions, stopPretenuring } from '../deploy/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { printScaleOut } from './nats/scale-out.ts';
+import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
+import { measureQuietDay } from './quiet-day.ts';
 import { type Figures, measure } from './shared/measure.ts';
 import { soak } from './soak/main.ts';
 import { startEmpty, startPods } from './whole-cluster.ts';
@@ -185,6 +187,10 @@ function makeTable(): string {
     ...hostLines(runAlone('hosts')),
     ...traceLines(runAlone('traces')),
     ...trialLines(runAlone('trials')),
+    [
+      'five variants that differ after minute 10 of 12: as fast as from the start',
+      `${formatFigure(runAlone('variants'), 'speedup', hundredths)} ×`,
+    ],
     ...workerLines(runAlone('workers')),
     ...pageLines(runAlone('page')),
     ...tabLines(runAlone('tab')),
@@ -244,15 +250,19 @@ if (requestedRow === 'growth') {
   const seconds = process.argv[4] === undefined ? undefined : Number(process.argv[4]);
   for (const name of requestedSize === '' ? Object.keys(flightCases) : [requestedSize])
     console.log(name, JSON.stringify(await measureFlightRecorder(name, seconds)));
+} else if (requestedRow === 'quiet-day') {
+  console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24), process.argv[4])));
 } else if (requestedRow === 'pull-requests') {
   process.exitCode = await judgePullRequests(requestedSize);
+} else if (requestedRow === 'peer') {
+  process.exitCode = await printPeer(process.argv.slice(3));
 } else if (requestedRow === 'soak') {
   process.exitCode = await soak(process.argv.slice(3));
 } else if (requestedRow !== undefined && requestedRow in benchmarks) {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'pull-requests', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'quiet-day', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

@@ -9,6 +9,7 @@ import { FileError } from '../../deploy/file-error.ts';
 import { describeMistake, InputError, type Mistake } from '../../deploy/input-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { refuseFastForward } from '../../lab/story/fast-forward.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { withAddonPaths } from '../../lab/story/story-addons.ts';
@@ -82,6 +83,7 @@ export function parseClusterOptions(options: ClusterOptions, stored: StoryCluste
       { set: fieldAssignments(options, text), isStored: options.config === undefined },
     ),
   );
+  refuseFastForward(file, story.cluster);
   const requested = withMoreImages(story.cluster ?? {}, options);
   return { requested, spec: clusterSpecOf({ ...story, cluster: requested }) };
 }

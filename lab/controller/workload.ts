@@ -14,6 +14,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import { compile } from '../invariants/custom/expression.ts';
 import { objectConditions } from '../story/conditions/clients-see.ts';
+import { refuseFastForward } from '../story/fast-forward.ts';
 import type { YamlPath } from '../story/field-path.ts';
 import type { Claim, Condition, Expectation } from '../story/format/condition.ts';
 import type { Step } from '../story/format/step.ts';
@@ -170,6 +171,7 @@ class WorkloadReader {
     for (const [i, claim] of expect.entries()) this.#checkCondition(claim, ['expect', i]);
     for (const [i, claim] of always.entries()) this.#checkCondition(claim, ['always', i]);
     throwAll(this.#mistakes);
+    refuseFastForward(file, cluster);
     return { file, cluster: clusterSpecOf(parsed.story), first, steps, expect, always };
   }
 

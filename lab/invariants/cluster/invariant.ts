@@ -19,6 +19,8 @@ export interface InvariantContext {
   now(): number;
   /** Returns the state of a living actor. It is read-only. */
   stateOf(address: string): unknown;
+  /** Returns an object, which a saved moment then includes. All that an invariant remembers must be in such objects. */
+  keep<State extends object>(state: State): State;
 }
 
 /** Receives the results of an invariant. */
@@ -44,7 +46,7 @@ export interface InvariantHooks {
   logged?(address: string, message: string, fields: Readonly<Record<string, unknown>> | undefined): void;
   /** Handlers for delivered messages, by message type. */
   readonly delivered?: Readonly<Record<string, (message: Message, receiver: string) => void>>;
-  /** Called after time has passed, at least every 100 ms, and after the writes until then. */
+  /** Called after time has passed, at least every 100 ms in which an actor has run, and after the writes until then. */
   passed?(): void;
 }
 

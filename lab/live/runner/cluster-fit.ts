@@ -12,6 +12,7 @@ import type { NodeConfig } from '../../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../../protocol/objects.ts';
 import { controlPlaneGroup } from '../../../protocol/subjects.ts';
 import { newestVersion } from '../../../protocol/versions.ts';
+import { fastForwardIsVirtual } from '../../story/fast-forward.ts';
 import { fieldOf } from '../../story/field-path.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { LiveRun } from '../../story/outcome.ts';
@@ -54,6 +55,7 @@ export function findMisfits(story: Story, found: FoundCluster): Misfit[] {
   if (story.date !== undefined) refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
   if (story.cluster?.servers !== undefined)
     refuse('cluster.servers', 'a live cluster calls real servers, not functions of a story', inVirtualTime);
+  if (story.cluster?.fastForward) refuse('cluster.fastForward', fastForwardIsVirtual, inVirtualTime);
   if (hosts.some(({ speed }) => speed === 'max'))
     refuse('story', 'no runner can follow a cluster at speed max', 'set a number: troupe cluster speed 10');
   const version = wanted.version ?? newestVersion;

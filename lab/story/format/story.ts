@@ -86,6 +86,8 @@ export interface StoryCluster {
   images?: readonly RegistryImage[];
   /** When certificates end, counted from the start of the cluster. */
   certificates?: Partial<Record<CertificateName, DurationText>>;
+  /** Whether probes and heartbeats that only repeat are left out while nothing disturbs the cluster. */
+  fastForward?: boolean;
   /** Functions that answer the requests to servers outside the cluster, such as webhooks: `hooks.ts#check`. */
   servers?: Readonly<Record<string, string>>;
 }
@@ -124,7 +126,8 @@ export interface StoryNodeGroup {
 export interface TrafficPlan {
   name: string;
   to: string;
-  rate: string;
+  /** One rate, or rates by the time of day: `{ '03:00': '6/m', '18:00': '2/s' }`. */
+  rate: string | Readonly<Record<string, string>>;
   /** Whether requests come at equal intervals instead of random ones. */
   steady?: boolean;
   from?: DurationText;

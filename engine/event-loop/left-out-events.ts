@@ -1,6 +1,7 @@
 /** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
 
 import { delayOf } from '../../protocol/fast-forward.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { resumeCheck } from '../bus/client-stream.ts';
 import { recordKeepAlive } from '../bus/connection-health.ts';
 import { resumeKeepAlives } from '../bus/server-stream.ts';
@@ -25,6 +26,8 @@ export class LeftOutEvents {
   private readonly stopped: readonly ActorInstance[];
   /** The connections that carry their heartbeats, with the time of the last read. */
   private readonly lastReads = new Map<KeptConnection, number>();
+  /** The last read of each connection, before its keep-alives were brought back. */
+  private readonly realReads = new Map<KeptConnection, number>();
   private readonly serverStreams = new Map<ServerStream, ActorInstance>();
   private readonly clientStreams = new Map<ClientStream, ActorInstance>();
 
@@ -86,13 +89,18 @@ export class LeftOutEvents {
     const client = core.slotOf(stream.client).instance;
     const clientStream = client?.clientStreams?.get(stream.stream);
     // A watch would have been reopened meanwhile, and got another phase. Without that, all keep that of the start.
-    if (clientStream?.to === core.servers?.subject && random.next() * reopenUs < core.nowUs - this.sinceUs)
-      stream.lastKeepAliveUs = core.nowUs - Math.floor(random.next() * keepAliveUs);
+    const isReopened =
+      clientStream?.to === core.servers?.subject && random.next() * reopenUs < core.nowUs - this.sinceUs;
+    if (isReopened) stream.lastKeepAliveUs = core.nowUs - Math.floor(random.next() * keepAliveUs);
     if (!resumeKeepAlives(core, server, stream)) return;
     if (client === undefined || clientStream === undefined) return;
     clientStream.lastReceivedUs = Math.max(clientStream.lastReceivedUs, stream.lastKeepAliveUs);
     const { connection } = client.root;
-    if (connection?.server === server.address) recordKeepAlive(connection, stream.lastKeepAliveUs);
+    if (connection?.server !== server.address) return;
+    // The pings of a connection without heartbeats count from the last bookmark of a reopened watch.
+    const readUs = getOrCreate(this.realReads, connection, () => connection.lastReadUs);
+    if (isReopened && !this.lastReads.has(connection)) connection.lastReadUs = Math.max(readUs, stream.lastKeepAliveUs);
+    recordKeepAlive(connection, stream.lastKeepAliveUs);
   }
 
   #move(timer: Timer, dueUs: number, { slot }: ActorInstance): void {

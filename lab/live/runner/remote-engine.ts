@@ -24,7 +24,7 @@ const [pollMs, hurriedPollMs] = [25, 1];
 /** For how many polls after a request the runner hurries. */
 const hurriedPolls = 20;
 /** The members of an engine that need no actors. */
-const inherited = ['seed', 'epochMs'];
+const inherited = ['seed', 'epochMs', 'isFastForwarding'];
 
 /** An engine whose actors are on live hosts. What it cannot do there stops the story, and never gives a wrong answer. */
 export class RemoteEngine extends Engine {

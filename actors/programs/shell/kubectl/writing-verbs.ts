@@ -169,7 +169,8 @@ function patchEach(
 }
 
 function patch(call: PodCall): void {
-  const { patch: text, type } = call.flags;
+  const { type } = call.flags;
+  const text = call.flags.patch;
   const format = type || 'strategic';
   if (format !== 'json' && format !== 'merge' && format !== 'strategic')
     throw new CommandError(`--type must be one of [json merge strategic], not "${type}"`);

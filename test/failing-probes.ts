@@ -41,7 +41,7 @@ const terminate: Fault = (engine, { container }) => {
   engine.inject(container, 'signal.send', { containerId, signal: 'SIGTERM' });
 };
 
-/** Returns the failures by their names. Those without a fault come by themselves, after `quietMs`. */
+/** Returns the failures by their names. Those without a fault begin after `quietMs`. */
 export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
   const failProbes = [{ match: '/', fromMs: quietMs }];
   const script = (text: string) => ({ command: ['sh', '-c', text.replace('QUIET', `sleep ${quietMs / 1000}`)] });

@@ -49,7 +49,7 @@ function targetOf({ body }: Message): RequestTarget {
   return body as RequestTarget;
 }
 
-/** Whoever else follows the Leases of nodes and leaders would take them for dead. */
+/** Any other client that watches the Leases of nodes and leaders would see them expire. */
 function checkLeaseRequest(message: Message, { kind, process }: Sender): Disturbance | undefined {
   if (kind === 'kubelet' || kind === 'leader-election') return undefined;
   const { namespace } = targetOf(message);

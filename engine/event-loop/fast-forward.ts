@@ -27,7 +27,7 @@ import { LeftOutEvents } from './left-out-events.ts';
 const settleUs = 300_000_000;
 /** µs after what the run does by itself. By then silent streams and connections are closed. */
 const shortSettleUs = 90_000_000;
-/** µs after which heartbeats return by themselves, so that no Lease gets older, and for how long. */
+/** The longest time without heartbeats, which limits the age of a Lease, and how long they then run. In µs. */
 const longestUs = 3_600_000_000;
 const refreshUs = 30_000_000;
 /** It begins at a random time within this many µs, so that the heartbeats stop at any phase. */

@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -64,6 +64,7 @@ async function bundleProgram(folder, entries) {
     entryFileNames: '[name].js',
     chunkFileNames: 'shared/[name]-[hash].js',
   });
+  cpSync(join(root, 'deploy/go/overlay'), join(folder, 'deploy/go/overlay'), { recursive: true });
   return modulesOf(written);
 }
 

@@ -38,7 +38,11 @@ export const libraryEdits: readonly SourceEdit[] = [
   },
   { file: 'os/signal/signal_unix.go', text: 'watchSignalLoop = loop', by: 'watchSignalLoop = func() {}' },
   { file: 'syscall/syscall_wasip1.go', text: 'return "wasip1", nil', by: 'return TroupeHostname(), nil' },
-  { file: 'os/exec/exec.go', text: command, by: `${command.trim()} runtime.TroupeOmit("starting the program " + name)\n` },
+  {
+    file: 'os/exec/exec.go',
+    text: command,
+    by: `${command.trim()} runtime.TroupeOmit("starting the program " + name)\n`,
+  },
   rename('net/dial.go', '(sd *sysDialer) ', 'dialSingle', 'goDialSingle'),
   rename('net/dial.go', '(lc *ListenConfig) ', 'Listen', 'goListen'),
   rename('net/lookup_unix.go', '(r *Resolver) ', 'lookupHost'),

@@ -1,0 +1,73 @@
+/** Builds a Go package into a binary that Troupe can run, unless the cache has it. */
+
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { InputError } from '../../input-error.ts';
+import { meterLoops } from '../wasm/metering.ts';
+import { hostInterface, markOf } from './binary.ts';
+import { cachedBinary, cachePath, storeBinary, writeCacheFile } from './cache.ts';
+import { overlayHash, writeOverlay } from './overlay.ts';
+import { listPackages, readOnlyFlags } from './packages.ts';
+import { type Sources, sourcesOf, stampOf } from './sources.ts';
+import { BuildFailure, findToolchain, GoError, runGo, type Toolchain, withOverlayableRoot } from './toolchain.ts';
+
+/** A binary in the cache. */
+export interface GoBinary {
+  readonly file: string;
+  readonly hash: string;
+}
+
+/** What a package was last built from, and the hash of the result. */
+interface LastBuild {
+  readonly sources: Sources;
+  readonly stamp: string;
+  readonly hash: string;
+}
+
+/** With these, the same source gives the same binary on every machine. */
+const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
+
+/** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
+export function buildGoPackage(folder: string): GoBinary {
+  try {
+    const go = findToolchain(realpathSync(folder));
+    const inputs = JSON.stringify([go.folder, go.settings, buildFlags, hostInterface(), overlayHash('modules')]);
+    const record = `${createHash('sha256').update(inputs).digest('hex').slice(0, 24)}.json`;
+    const last = readLastBuild(record);
+    const file = last && stampOf(last.sources) === last.stamp ? cachedBinary(last.hash) : undefined;
+    if (last !== undefined && file !== undefined) return { file, hash: last.hash };
+    process.stderr.write(`Building ${folder} with ${go.settings.GOVERSION}\n`);
+    const built = build(go);
+    writeCacheFile(record, JSON.stringify(built));
+    return { file: cachePath(`${built.hash}.wasm`), hash: built.hash };
+  } catch (error) {
+    if (!(error instanceof BuildFailure || error instanceof GoError)) throw error;
+    throw new InputError([{ file: folder, what: error.message }]);
+  }
+}
+
+function readLastBuild(record: string): LastBuild | undefined {
+  try {
+    return JSON.parse(readFileSync(cachePath(record), 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+function build(found: Toolchain): LastBuild {
+  const scratch = mkdtempSync(join(tmpdir(), 'troupe-go-'));
+  try {
+    const go = withOverlayableRoot(found, scratch);
+    const packages = listPackages(go);
+    const sources = sourcesOf(go, packages);
+    // Taken first, so that a file that is saved during the build counts as changed.
+    const stamp = stampOf(sources);
+    const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
+    runGo(go, ['build', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.']);
+    return { sources, stamp, hash: storeBinary(Buffer.concat([meterLoops(readFileSync(linked)), markOf()])) };
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}

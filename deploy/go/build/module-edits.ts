@@ -1,0 +1,20 @@
+/**
+ * The edits of dependencies that do not build or run for WebAssembly. The files in `../overlay/modules/MODULE/` are added
+ * to a module, or take the place of its own.
+ */
+
+import type { SourceEdit } from './library-edits.ts';
+
+/** What changes in a module, if a program uses it. */
+export interface ModuleEdit {
+  readonly module: string;
+  /** Matches the files that are left out, by their path in the module. */
+  readonly omits?: RegExp;
+  /** An edit of a package that the program does not import is skipped. */
+  readonly edits?: readonly SourceEdit[];
+}
+
+export const moduleEdits: readonly ModuleEdit[] = [
+  // Its backends differ with each release, but its API has only grown. So the whole package is replaced.
+  { module: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
+];

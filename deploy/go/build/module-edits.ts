@@ -17,4 +17,9 @@ export interface ModuleEdit {
 export const moduleEdits: readonly ModuleEdit[] = [
   // Its backends differ with each release, but its API has only grown. So the whole package is replaced.
   { module: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
+  // For k8s.io/apiserver, and for moby/term, which k8s.io/component-base and kubectl import.
+  { module: 'golang.org/x/sys', omits: /\.s$/ },
+  // For the client of Vault.
+  { module: 'github.com/hashicorp/go-sockaddr' },
+  { module: 'github.com/sirupsen/logrus', omits: /^terminal_check_/ },
 ];

@@ -159,6 +159,10 @@ export const cluster = objectSchema('The cluster of the story.', {
         { ...integerSchema(`Replicas of ${name}.`, 1), maximum: maxReplicas },
       ]),
     ),
+    'kube-scheduler': {
+      ...integerSchema('Replicas of kube-scheduler; 0 if a scheduler in a pod takes its place.', 0),
+      maximum: maxReplicas,
+    },
     etcd: { ...integerSchema('Members of etcd: 1, 3 or 5. A majority of them must run.', 1), maximum: 7 },
   }),
   addons: {

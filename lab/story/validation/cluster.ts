@@ -39,6 +39,19 @@ export function checkCluster(validator: StoryValidator): void {
   for (const [address, server] of Object.entries(cluster?.servers ?? {}))
     validator.expectExpression(['cluster', 'servers', address], server, 'truth');
   checkSettings(validator);
+  if (cluster?.controlPlane?.['kube-scheduler'] === 0) checkWithoutScheduler(validator);
+}
+
+/** Refuses what only the built-in scheduler would act on. */
+function checkWithoutScheduler(validator: StoryValidator): void {
+  const why = 'would have no effect, because kube-scheduler has 0 replicas';
+  if (validator.story.cluster?.settings?.['kube-scheduler'] !== undefined) {
+    const fix = 'for a scheduler in a pod, put the flags into its args';
+    validator.refuse(['cluster', 'settings', 'kube-scheduler'], `these flags ${why}`, fix, 'key');
+  }
+  for (const { name, schedulerPlugins } of validator.components.addons)
+    if (schedulerPlugins !== undefined)
+      validator.refuse(['cluster', 'addons'], `the scheduler plugins of ${name} ${why}`, 'remove the add-on');
 }
 
 /** Checks a group of nodes. `prefixField` is the field that their names begin with. */

@@ -98,7 +98,9 @@ function checkComponent(validator: StoryValidator, path: YamlPath, component: st
   if (on !== 'control-plane' && replica !== undefined)
     validator.refuse([...path, 'replica'], `${component} has no replicas`, fix, 'key');
   const count = replicasOf(validator, component);
-  if (on === 'control-plane' && typeof replica === 'number' && replica >= count) {
+  if (on === 'control-plane' && count === 0) {
+    validator.refuse([...path, 'component'], `${component} has 0 replicas`, 'for one that runs in a pod, name the pod');
+  } else if (on === 'control-plane' && typeof replica === 'number' && replica >= count) {
     validator.refuse(
       [...path, 'replica'],
       `there ${count === 1 ? 'is 1 replica' : `are ${count} replicas`} of ${component}, counted from 0`,

@@ -1,5 +1,88 @@
-// Package troupe connects a program to the simulated cluster.
+// Package troupe connects a program to the simulated cluster. It exchanges frames with its host: see process/frames.ts.
+//
+// There is one thread and no preemption, so nothing here needs a lock.
 package troupe
 
-// Initialized is called after all packages are initialized.
-func Initialized() {}
+import (
+	"encoding/binary"
+	"os"
+	"os/signal"
+	"runtime"
+	"syscall"
+	_ "time/tzdata" // Even distroless images have time zones.
+	"unsafe"
+)
+
+const (
+	frameRequest = iota + 1
+	frameResponse
+	frameData
+	frameEnd
+	frameClose
+	frameDial
+	frameOpen
+	frameListen
+	frameUnlisten
+	frameAccept
+	frameLookup
+	frameSignal
+	frameFileChanged
+)
+
+//go:wasmimport troupe send
+//go:noescape
+func hostSend(kind, id uint32, head string, body unsafe.Pointer, size uint32)
+
+//go:wasmimport troupe take
+//go:noescape
+func hostTake(into unsafe.Pointer)
+
+//go:wasmimport troupe writable
+func hostWritable(from uint32)
+
+// hostTick is called by the loops of all functions: see wasm/metering.ts.
+//
+//go:wasmimport troupe tick
+func hostTick(block, function uint32) uint32
+
+func send(kind, id uint32, head string, body []byte) {
+	hostSend(kind, id, head, unsafe.Pointer(unsafe.SliceData(body)), uint32(len(body)))
+}
+
+func init() {
+	hostWritable(runtime.TroupeWritable())
+	// The linker keeps only the imports that Go code calls.
+	hostTick(0, 0)
+	go readFrames()
+}
+
+// Initialized is called after all packages are initialized. The host may keep this moment, and start from it again.
+func Initialized() { runtime.TroupeRestart() }
+
+func readFrames() {
+	for {
+		frame := make([]byte, runtime.TroupeAwait())
+		hostTake(unsafe.Pointer(&frame[0]))
+		number := func(i int) uint32 { return binary.LittleEndian.Uint32(frame[4*i:]) }
+		kind, id, head, body := number(0), number(1), string(frame[12:12+number(2)]), frame[12+number(2):]
+		switch kind {
+		case frameSignal:
+			// The first process of a container cannot die of its signal, so Go's runtime exits with 2.
+			if !signal.TroupeDeliver(syscall.SIGTERM) {
+				os.Exit(2)
+			}
+		case frameFileChanged:
+			for _, watcher := range syscall.TroupeFileWatchers {
+				watcher(head)
+			}
+		case frameRequest:
+			go serve(id, head, body)
+		case frameAccept:
+			accept(id, head)
+		default:
+			if s := streams[id]; s != nil {
+				s.receive(kind, head, body)
+			}
+		}
+	}
+}

@@ -1,49 +1,45 @@
-/** The handler of the Kubernetes REST API: it turns an HTTP request into a response and uses no sockets. */
+/** The handler of the Kubernetes REST API: it takes a request through `api-core.ts`, and waits for the cluster's replies. */
 
-import { apiVersionOf, groupResource, type ResourceKind } from '../protocol/kubernetes/resources.ts';
-import { isConnection } from '../protocol/kubernetes/served-verbs.ts';
 import { failure } from '../protocol/kubernetes/status.ts';
 import type { Message } from '../protocol/message.ts';
 import type {
-  AccessCheck,
   Authorization,
   DeleteOptions,
   ObjectWatch,
-  PathCheck,
   Requester,
-  RequestRefused,
   RequestSucceeded,
-  WatchOpened,
 } from '../protocol/messages/api.ts';
-import { type ApiCall, apiCallOf } from '../protocol/rest/api-calls.ts';
+import { allFormats } from '../protocol/rest/all-formats.ts';
+import type { ApiCall } from '../protocol/rest/api-calls.ts';
+import {
+  accessCheckOf,
+  errorResponse,
+  infoOf,
+  isConnecting,
+  maxRequestMs,
+  planRequest,
+  type RequestPlan,
+  statusErrorOf,
+  successOf,
+  successResponse,
+  warningsOf,
+} from '../protocol/rest/api-core.ts';
 import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
-import { isPretty, type MediaType, statusFormat } from '../protocol/rest/negotiation.ts';
-import { timeoutOption } from '../protocol/rest/options.ts';
-import { type Representation, toRepresentation } from '../protocol/rest/representation.ts';
 import {
   isKnownMethod,
   type PathRequest,
   type RequestInfo,
   type ResourceRequest,
-  requestInfo,
 } from '../protocol/rest/request-attributes.ts';
-import {
-  contentTypes,
-  deprecationsOf,
-  mediaTypeOf,
-  notFound,
-  representationOf,
-  withWarnings,
-} from '../protocol/rest/responses.ts';
-import { errorStatusOf, StatusError } from '../protocol/rest/status-error.ts';
+import { notFound, withWarnings } from '../protocol/rest/responses.ts';
+import { StatusError } from '../protocol/rest/status-error.ts';
+import { eventEncoder } from '../protocol/rest/watch-events.ts';
 import type { AuditedExchange, Auditor } from './audit/auditor.ts';
 import type { Authenticate } from './authentication/authentication.ts';
 import type { ClusterClient } from './cluster/cluster-client.ts';
 import type { ObjectClient } from './cluster/faulty-client.ts';
-import { bodyReadersOf, hasMessage } from './http/body-readers.ts';
-import type { RestMapper, ServedKind } from './kinds/served-kinds.ts';
-import { eventEncoder } from './responses/encode-events.ts';
-import { encodeResponse, encodeStatus } from './responses/encoding.ts';
+import { formatsOf } from './http/body-readers.ts';
+import type { RestMapper } from './kinds/served-kinds.ts';
 import { encodeLargeList } from './responses/large-list.ts';
 import { watchResponse } from './watch-response.ts';
 
@@ -55,7 +51,6 @@ export type DocumentHandler = (
 /** Answers a request that connects to a pod, Service or node: `log`, `exec`, `proxy` and the like. */
 export type ConnectHandler = (
   info: ResourceRequest,
-  kind: ResourceKind,
   requester: Requester,
   request: HttpRequest,
   exchange: AuditedExchange | undefined,
@@ -82,9 +77,6 @@ export interface ApiHandlerOptions {
   readonly onResponse?: (info: RequestInfo, request: HttpRequest, code: number, seconds: number) => void;
 }
 
-/** Longest time of a request in ms, unless the request sets a shorter `timeout` (`--request-timeout`). */
-const maxRequestMs = 60_000;
-
 /** Handles API requests. One instance serves as all API servers of a cluster. */
 export class ApiHandler {
   readonly #options: ApiHandlerOptions;
@@ -100,8 +92,12 @@ export class ApiHandler {
 
   /** Handles a request. Never rejects: every error becomes a Status. */
   async handle(request: HttpRequest): Promise<HttpResponse> {
-    const info = requestInfo(request.method, request.url);
-    if (info === undefined) return encodeStatus(failure.badRequest(`invalid path: ${JSON.stringify(request.url)}`));
+    let info: RequestInfo;
+    try {
+      info = infoOf(request);
+    } catch (error) {
+      return errorResponse(error, request, allFormats);
+    }
     const began = performance.now();
     const response = await this.#handleRequest(info, request);
     this.#options.onResponse?.(info, request, response.status, (performance.now() - began) / 1000);
@@ -120,11 +116,9 @@ export class ApiHandler {
         : this.#handlePath(info, authenticated));
       return (await exchange?.observeResponse(response)) ?? response;
     } catch (error) {
-      const status = error instanceof StatusError ? error.status : failure.internalError(String(error));
-      exchange?.recordResponseObject(status);
-      const encoded = encodeStatus(status, statusFormat(request.headers.accept), isPretty(info.query, request));
-      const errorResponse = withWarnings(encoded, error instanceof StatusError ? error.warnings : []);
-      return (await exchange?.observeResponse(errorResponse)) ?? errorResponse;
+      exchange?.recordResponseObject(statusErrorOf(error).status);
+      const response = errorResponse(error, request, allFormats);
+      return (await exchange?.observeResponse(response)) ?? response;
     }
   }
 
@@ -139,87 +133,55 @@ export class ApiHandler {
     }
   }
 
-  async #handlePath(info: PathRequest, { requester, request, exchange }: AuthenticatedRequest): Promise<HttpResponse> {
-    const { client, apiserver, handleDocument } = this.#options;
-    const body = { ...requester, verb: info.verb, path: info.path };
-    const reply = await client.request<PathCheck>(apiserver, 'path.check', body, { deadlineMs: maxRequestMs });
-    exchange?.recordAuthorization(authorizationOf(reply));
-    if (reply.type !== 'request.succeeded') throw new StatusError(errorStatusOf(reply));
-    return (await handleDocument(info, request)) ?? notFound;
+  async #handlePath(info: PathRequest, authenticated: AuthenticatedRequest): Promise<HttpResponse> {
+    await this.#authorize(info, authenticated);
+    return (await this.#options.handleDocument(info, authenticated.request)) ?? notFound;
   }
 
   async #handleResource(info: ResourceRequest, authenticated: AuthenticatedRequest): Promise<HttpResponse> {
     const { requester, request, exchange } = authenticated;
-    const kind = this.#options.kinds.find(info.group, info.version, info.resource);
+    const { kinds, client, clientFor, apiserver } = this.#options;
+    const kind = kinds.find(info.group, info.version, info.resource);
     // The API server also authorizes requests that it does not answer itself.
     const isForeign = kind?.server !== undefined || kind?.forward !== undefined;
     if (kind === undefined || isForeign) await this.#authorize(info, authenticated);
     if (kind === undefined) throw new StatusError(failure.noSuchResource());
     if (kind.forward !== undefined) return kind.forward(requester, request);
-    if (isConnection(groupResource(kind), info.subresource))
-      return this.#options.handleConnect(info, kind, requester, request, exchange);
-    const media = mediaTypeOf(info, kind, request, hasMessage(apiVersionOf(kind), kind.kind));
-    const call = apiCallOf(info, kind, requester, request, await bodyReadersOf(request));
-    exchange?.recordRequestObject(requestObjectOf(call));
-    const representation = representationOf(info, kind, media);
-    return info.verb === 'watch'
-      ? this.#watch(call, representation, media, authenticated)
-      : this.#callApi(call, representation, media, info, authenticated);
+    if (isConnecting(info)) return this.#options.handleConnect(info, requester, request, exchange);
+    const plan = planRequest(info, kind, requester, request, await formatsOf(request));
+    exchange?.recordRequestObject(requestObjectOf(plan.call));
+    const link = clientFor?.(requester, request) ?? client;
+    if (info.verb !== 'watch') return this.#callApi(link, kind.server ?? apiserver, plan, exchange);
+    const stream = link.openStream<ObjectWatch>(apiserver, 'object.watch', plan.call.body as ObjectWatch['body']);
+    request.signal?.addEventListener('abort', () => stream.close(), { once: true });
+    const write = eventEncoder(plan.form.representation, plan.form.format, () => link.now());
+    return watchResponse(stream, plan.form, write, (opened) => exchange?.recordAuthorization(authorizationOf(opened)));
   }
 
   /** Checks that the user may send a request. @throws StatusError 403 */
-  async #authorize(info: ResourceRequest, { requester, exchange }: AuthenticatedRequest): Promise<void> {
+  async #authorize(info: RequestInfo, { requester, exchange }: AuthenticatedRequest): Promise<void> {
     const { client, apiserver } = this.#options;
-    const { verb, namespace, name, subresource } = info;
-    const body = { ...requester, verb, resource: groupResource(info), namespace, name, subresource };
-    const reply = await client.request<AccessCheck>(apiserver, 'access.check', body, { deadlineMs: maxRequestMs });
+    const { type, body } = accessCheckOf(info, requester);
+    const reply = await client.request<Message>(apiserver, type, body, { deadlineMs: maxRequestMs });
     exchange?.recordAuthorization(authorizationOf(reply));
-    if (reply.type !== 'request.succeeded') throw new StatusError(errorStatusOf(reply));
+    successOf(reply);
   }
 
   async #callApi(
-    call: ApiCall,
-    representation: ServedRepresentation,
-    media: MediaType,
-    info: ResourceRequest,
-    { requester, request, exchange }: AuthenticatedRequest,
+    link: ObjectClient,
+    server: string,
+    { call, deadlineMs, form }: RequestPlan,
+    exchange: AuditedExchange | undefined,
   ): Promise<HttpResponse> {
-    const { client, clientFor, apiserver, completeReply } = this.#options;
-    const link = clientFor?.(requester, request) ?? client;
-    const deadlineMs = Math.min(timeoutOption(info.query) ?? maxRequestMs, maxRequestMs);
-    const to = representation.kind.server ?? apiserver;
-    const reply = await link.request<Message>(to, call.type, call.body, { deadlineMs });
+    const reply = await link.request<Message>(server, call.type, call.body, { deadlineMs });
     exchange?.recordAuthorization(authorizationOf(reply));
-    const deprecations = deprecationsOf(representation.kind);
-    if (reply.type !== 'request.succeeded')
-      throw new StatusError(errorStatusOf(reply), [...deprecations, ...warningsOf(reply)]);
-    const { body } = reply as RequestSucceeded;
-    const { code, object, warnings } = (await completeReply?.(call, body)) ?? body;
+    const body = successOf(reply, form);
+    const result = (await this.#options.completeReply?.(call, body)) ?? body;
+    const { code, object, warnings } = result;
     exchange?.recordResponseObject(object);
-    const [nowMs, pretty] = [link.now(), isPretty(info.query, request)];
-    const response =
-      (await encodeLargeList(code, object, representation, nowMs, media.format, pretty)) ??
-      encodeResponse(code, toRepresentation(object, representation, nowMs), media.format, pretty);
-    return withWarnings(response, [...deprecations, ...(warnings ?? [])]);
-  }
-
-  async #watch(
-    call: ApiCall,
-    representation: ServedRepresentation,
-    { format }: MediaType,
-    { requester, request, exchange }: AuthenticatedRequest,
-  ): Promise<HttpResponse> {
-    const { client, clientFor, apiserver } = this.#options;
-    const link = clientFor?.(requester, request) ?? client;
-    const stream = link.openStream<ObjectWatch>(apiserver, 'object.watch', call.body as ObjectWatch['body']);
-    request.signal?.addEventListener('abort', () => stream.close(), { once: true });
-    const write = eventEncoder(representation, format, () => link.now());
-    // As in kube-apiserver, which adds `stream=watch` to all formats except JSON.
-    const type = format === 'json' ? contentTypes.json : `${contentTypes[format]};stream=watch`;
-    const response = await watchResponse(stream, write, type, (opened) =>
-      exchange?.recordAuthorization((opened.body as WatchOpened['body'])?.authorization),
-    );
-    return withWarnings(response, deprecationsOf(representation.kind));
+    const nowMs = link.now();
+    const large = await encodeLargeList(code, object, form.representation, nowMs, form.format, form.isPretty);
+    return large ? withWarnings(large, warningsOf(form, warnings)) : successResponse(result, form, nowMs, allFormats);
   }
 }
 
@@ -230,15 +192,8 @@ interface AuthenticatedRequest {
   readonly exchange: AuditedExchange | undefined;
 }
 
-/** The representation of a response, with the served kind it is about. */
-type ServedRepresentation = Representation & { readonly kind: ServedKind };
-
 function authorizationOf({ body }: Message): Authorization | undefined {
   return (body as { authorization?: Authorization } | undefined)?.authorization;
-}
-
-function warningsOf({ body }: Message): readonly string[] {
-  return (body as RequestRefused['body'] | undefined)?.warnings ?? [];
 }
 
 /** Returns the object that a request carries, for the audit log. */

@@ -16,12 +16,12 @@ import { gzip } from 'node:zlib';
 import { failure } from '../protocol/kubernetes/status.ts';
 import type { HttpRequest, HttpResponse } from '../protocol/rest/http.ts';
 import { maxBodyBytes } from '../protocol/rest/request-body.ts';
+import { encodeStatus } from '../protocol/rest/responses.ts';
 import { isSocketWatch, serveSocketWatch } from './connect/watch-socket.ts';
 import { Http1Exchange, Http2Exchange, type HttpExchange, requestOfHttp1 } from './http/http-exchange.ts';
 import { OpenConnections } from './http/open-connections.ts';
 import { peerOf } from './http/peer.ts';
 import { nextTurn } from './json/next-turn.ts';
-import { encodeStatus } from './responses/encoding.ts';
 
 /** Options of a `GatewayServer`. Keys and certificates are in PEM. */
 export interface GatewayServerOptions {

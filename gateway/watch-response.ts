@@ -1,49 +1,32 @@
 /** Watches over HTTP: the events of a watch in the cluster, sent as they arrive. */
 
 import { joinBytes } from '../protocol/byte-text.ts';
-import { failure } from '../protocol/kubernetes/status.ts';
 import type { Message } from '../protocol/message.ts';
 import type { ObjectChanged } from '../protocol/messages/api.ts';
-import type { Status } from '../protocol/objects.ts';
+import type { ResponseForm } from '../protocol/rest/api-core.ts';
 import type { HttpResponse } from '../protocol/rest/http.ts';
-import { commonHeaders } from '../protocol/rest/responses.ts';
-import { StatusError } from '../protocol/rest/status-error.ts';
+import { type EncodeEvent, watchHead } from '../protocol/rest/watch-events.ts';
 import type { IncomingStream } from './cluster/cluster-client.ts';
 import { nextTurn } from './json/next-turn.ts';
-import type { EncodeEvent } from './responses/encode-events.ts';
 
-/**
- * Returns the response to a watch, once the API server has opened it.
- *
- * If the requested version is too old, the first event of the response says so, as in kube-apiserver. Every other
- * refusal is the response itself.
- *
- * @throws StatusError if the watch is refused
- */
+/** Returns the response to a watch, once the API server has opened it. @throws StatusError if the watch is refused */
 export async function watchResponse(
   stream: IncomingStream,
+  form: ResponseForm,
   write: EncodeEvent,
-  type: string,
   /** Called with the message that confirms the watch. */
   opened?: (message: Message) => void,
 ): Promise<HttpResponse> {
   const messages = await stream.next();
   const [first] = messages;
-  if (first === undefined)
-    throw new StatusError(failure.serviceUnavailable(`the watch could not be opened: ${stream.endReason}`));
-  const refusal = errorStatusIn(first);
-  if (refusal !== undefined && refusal.reason !== 'Expired') {
+  try {
+    const head = watchHead(first, form, stream.endReason);
+    if (first?.type === 'watch.opened') opened?.(first);
+    return { ...head, body: encodeChunks(stream, messages, write) };
+  } catch (error) {
     stream.close();
-    throw new StatusError(refusal);
+    throw error;
   }
-  if (first.type === 'watch.opened') opened?.(first);
-  const headers = { ...commonHeaders, 'content-type': type };
-  return { status: 200, headers, body: encodeChunks(stream, messages, write) };
-}
-
-function errorStatusIn(message: Message): Status | undefined {
-  const body = message.body as ObjectChanged['body'] | undefined;
-  return message.type === 'object.changed' && body?.type === 'ERROR' ? (body.object as unknown as Status) : undefined;
 }
 
 /**

@@ -5,18 +5,32 @@
 
 import type { RequestOptions, Self, StreamKey } from '../../protocol/actor.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
-import type { ObjectList, WriteOptions } from '../../protocol/messages/api.ts';
+import type {
+  ObjectChanged,
+  ObjectConnected,
+  ObjectList,
+  RequestRouted,
+  WatchOpened,
+  WriteOptions,
+} from '../../protocol/messages/api.ts';
 import type { CommandAnswer, ContainerInput } from '../../protocol/messages/container.ts';
 import type { ContainerExec } from '../../protocol/messages/cri.ts';
 import type { DnsQuestion } from '../../protocol/messages/dns-records.ts';
 import type { InformerChanged, InformerInput } from '../../protocol/messages/informer.ts';
 import type { Lookup, Packet, Payload } from '../../protocol/messages/network.ts';
-import type { AttachRun } from '../../protocol/messages/streaming.ts';
+import type {
+  AttachRun,
+  CommandEnded,
+  ContainerFound,
+  ContainerUnfound,
+  LogWritten,
+  OutputWritten,
+} from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
 import type { Invocation, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
-import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Timer } from './program.ts';
+import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
 
 /** A request in progress, with its start in ms on the monotonic clock. */
 export interface ServedRequest extends HttpRequest {
@@ -70,7 +84,21 @@ export type MessageNote =
   | { readonly session: number; readonly pid: number }
   | { readonly reader: StreamKey }
   | { readonly lookup: Lookup }
-  | { readonly forwarded: ServedRequest };
+  | { readonly forwarded: ServedRequest }
+  | { readonly exchange: number }
+  | { readonly ping: string };
+
+/** The replies and streams of a program that is a client of the API itself, besides those of `callApi`. */
+export type ApiClientMessage =
+  | RequestRouted
+  | WatchOpened
+  | ObjectChanged
+  | ObjectConnected
+  | ContainerFound
+  | ContainerUnfound
+  | LogWritten
+  | OutputWritten
+  | CommandEnded;
 
 /** The process as a built-in program sees it. */
 export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Process<State, Note>, 'useCertificate'> {
@@ -89,6 +117,8 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
 
   /** The sockets of the port get the note. */
   listen(port: number, protocol?: PortProtocol, ip?: string, note?: Note): void;
+  /** Returns the address of the actor that has accepted a socket. */
+  serverOf(socket: Socket): string | undefined;
   /** Closes ports and sockets of the program. */
   closeSockets(isMeant: (note: Note | undefined) => boolean): void;
   /** Hands a request to the other programs of the process. Returns false if none of them serves requests. */

@@ -1,7 +1,7 @@
 /** Describes the requests by which a client changes the cluster, as kubectl would name them. */
 
-import { readEnvelope } from '../../gateway/protobuf/envelope.ts';
 import { type HttpRequest, type HttpResponse, protobufType } from '../../protocol/rest/http.ts';
+import { readEnvelope } from '../../protocol/rest/protobuf/envelope.ts';
 import { requestInfo } from '../../protocol/rest/request-attributes.ts';
 
 /** Requests that only ask, and what a controller writes all the time. */

@@ -5,14 +5,6 @@ import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 import type { HttpRequest } from '../../protocol/rest/http.ts';
 
-/** The subprotocols, the preferred one first. The empty one is for clients that name none. */
-export const execProtocols = [
-  'v5.channel.k8s.io',
-  'v4.channel.k8s.io',
-  'v4.base64.channel.k8s.io',
-  'channel.k8s.io',
-  'base64.channel.k8s.io',
-] as const;
 export const portProtocols = ['v4.channel.k8s.io', 'v4.base64.channel.k8s.io'] as const;
 export const tunnelProtocols = ['SPDY/3.1+portforward.k8s.io'] as const;
 
@@ -30,18 +22,6 @@ type UpgradeRequest = IncomingMessage & { taken: readonly string[] };
 function chooseProtocol(offered: ReadonlySet<string>, supported: readonly string[]): string | false {
   for (const protocol of offered) if (supported.includes(protocol)) return protocol;
   return false;
-}
-
-/** Returns whether a request asks for a WebSocket. */
-export function isWebSocket({ headers }: HttpRequest): boolean {
-  return headers.upgrade?.toLowerCase() === 'websocket';
-}
-
-/** Returns the protocol that both sides support; undefined if there is none. */
-export function agreedProtocol({ headers }: HttpRequest, supported: readonly string[]): string | undefined {
-  const offered = (headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim());
-  if (offered.length === 1 && offered[0] === '') return '';
-  return offered.find((one) => supported.includes(one));
 }
 
 /** Accepts an upgrade to a WebSocket. */

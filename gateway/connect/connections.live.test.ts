@@ -5,10 +5,10 @@ import { Duplex } from 'node:stream';
 import { setImmediate as turn } from 'node:timers/promises';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { readFrames, type SpdyFrame, writeFrame } from '../../protocol/rest/connect/spdy-frames.ts';
 import { Auditor } from '../audit/auditor.ts';
 import { defaultPolicy } from '../audit/policy.ts';
 import { RestMapper } from '../kinds/served-kinds.ts';
-import { FrameReader, type SpdyFrame, writeFrame } from '../spdy/frames.ts';
 import { HeaderPacker } from '../spdy/headers.ts';
 import { requestOf, VirtualGateway } from '../testing/virtual-gateway.ts';
 import { BalancerPorts } from './balancer-ports.ts';
@@ -138,7 +138,7 @@ class Client {
   head = '';
   readonly frames: SpdyFrame[] = [];
   readonly #packer = new HeaderPacker();
-  readonly #reader = new FrameReader();
+  readonly #unread = { pieces: [], missing: 0 };
   readonly #socket: Duplex;
 
   constructor(url: string, headers: Record<string, string>) {
@@ -155,7 +155,7 @@ class Client {
 
   #take(bytes: Buffer): void {
     if (this.head.includes('\r\n\r\n') && this.head.startsWith('HTTP/1.1 101'))
-      this.frames.push(...this.#reader.push(bytes));
+      this.frames.push(...readFrames(this.#unread, bytes));
     else this.head += bytes;
   }
 

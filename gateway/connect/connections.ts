@@ -1,32 +1,45 @@
 /** Requests that connect to a pod, Service or node: logs, commands, forwarded ports and proxies. */
 
 import type { Duplex } from 'node:stream';
-import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { isConnection } from '../../protocol/kubernetes/served-verbs.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Requester } from '../../protocol/messages/api.ts';
+import { statusErrorOf } from '../../protocol/rest/api-core.ts';
+import { execOptions, type SessionOptions } from '../../protocol/rest/connect/exec-options.ts';
+import {
+  agreedChannelProtocol,
+  agreedProtocol,
+  agreedSpdyProtocol,
+  checkStreams,
+  execProtocols,
+  isSpdy,
+  isWebSocket,
+  lateFailureOf,
+  spdyExecProtocols,
+} from '../../protocol/rest/connect/exec-protocols.ts';
+import { logOptions } from '../../protocol/rest/connect/log-text.ts';
+import { KubeletError, kubeletErrorResponse, type PodRoute } from '../../protocol/rest/connect/route.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { type ResourceRequest, requestInfo } from '../../protocol/rest/request-attributes.ts';
+import { encodeStatus } from '../../protocol/rest/responses.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 import type { AuditedExchange, Auditor } from '../audit/auditor.ts';
 import type { Authenticate } from '../authentication/authentication.ts';
 import type { ClusterClient } from '../cluster/cluster-client.ts';
 import type { RestMapper } from '../kinds/served-kinds.ts';
-import { encodeStatus } from '../responses/encoding.ts';
 import { SpdyConnection } from '../spdy/connection.ts';
-import { acceptWebSocket, agreedProtocol, ChannelSocket, execProtocols, isWebSocket } from './channels.ts';
+import { acceptWebSocket, ChannelSocket } from './channels.ts';
 import { execByChannels, execBySpdy, failByChannels } from './exec.ts';
-import { execOptions } from './exec-options.ts';
-import { logOptions, logResponse, type ReadOutside } from './log.ts';
+import { logResponse, type ReadOutside } from './log.ts';
 import { serveLogSocket } from './log-socket.ts';
 import { connectOutside, findOutsideKubelet, readOutsideLog } from './outside-kubelet.ts';
 import { PacketClient } from './packets.ts';
 import { forwardPorts } from './port-forward.ts';
 import { proxyRequest } from './proxy.ts';
 import { refuseUpgrade } from './refuse-upgrade.ts';
-import { findContainer, findRoute, KubeletError, type PodRoute, type RouteSender } from './route.ts';
-import { type SessionOptions, Sessions } from './sessions.ts';
-import { agreedSpdyProtocol, isSpdy, upgradeToSpdy } from './spdy-upgrade.ts';
+import { findContainer, findRoute, type RouteSender } from './route.ts';
+import { Sessions } from './sessions.ts';
+import { upgradeToSpdy } from './spdy-upgrade.ts';
 
 /** Options of `Connections`. */
 export interface ConnectionOptions {
@@ -37,14 +50,6 @@ export interface ConnectionOptions {
   /** Writes the audit log. There is none by default. */
   readonly auditor?: Auditor | undefined;
 }
-
-const spdyExecProtocols = [
-  'v5.channel.k8s.io',
-  'v4.channel.k8s.io',
-  'v3.channel.k8s.io',
-  'v2.channel.k8s.io',
-  'channel.k8s.io',
-];
 
 /** A request to upgrade a connection, with its socket. */
 interface Upgrade {
@@ -69,27 +74,26 @@ export class Connections {
   /** Answers a request without an upgrade; a `ConnectHandler`. @throws StatusError */
   async handle(
     info: ResourceRequest,
-    kind: ResourceKind,
     requester: Requester,
     request: HttpRequest,
     exchange: AuditedExchange | undefined,
   ): Promise<HttpResponse> {
     const { subresource } = info;
     const sender = { requester, exchange };
-    if (subresource === 'log') return this.#readLog(info, kind, sender, request);
+    if (subresource === 'log') return this.#readLog(info, sender, request);
     if (subresource === 'proxy') {
-      const route = await findRoute(this.#options, info, kind, sender, {});
+      const route = await findRoute(this.#options, info, sender);
       if (route.to === 'address') return proxyRequest(this.#options, this.packets, info, route, request);
     }
     // `exec`, `attach` and `portforward` need an upgrade. The route is only requested for the API
     // server's errors.
-    await findRoute(this.#options, info, kind, sender, optionsOf(info));
+    await findRoute(this.#options, info, sender);
     throw new StatusError(failure.badRequest('Upgrade request required'));
   }
 
-  async #readLog(info: ResourceRequest, kind: ResourceKind, sender: RouteSender, request: HttpRequest) {
+  async #readLog(info: ResourceRequest, sender: RouteSender, request: HttpRequest) {
     const options = logOptions(info.query);
-    const route = await findRoute(this.#options, info, kind, sender, { ...options });
+    const route = await findRoute(this.#options, info, sender);
     return logResponse(this.#options, route as PodRoute, options, request, this.#readOutside);
   }
 
@@ -137,16 +141,16 @@ export class Connections {
   }
 
   async #connect(info: ResourceRequest, sender: RouteSender, upgrade: Upgrade): Promise<void> {
-    const kind = this.#options.kinds.find(info.group, info.version, info.resource);
-    if (kind === undefined) throw new StatusError(failure.noSuchResource());
+    if (this.#options.kinds.find(info.group, info.version, info.resource) === undefined)
+      throw new StatusError(failure.noSuchResource());
     const { request, socket, head } = upgrade;
     if (info.subresource === 'log' && isWebSocket(request)) {
-      return serveLogSocket(await this.#readLog(info, kind, sender, request), request, socket, head);
+      return serveLogSocket(await this.#readLog(info, sender, request), request, socket, head);
     }
     if (info.subresource === 'log' || info.subresource === 'proxy') {
       throw new StatusError(failure.badRequest('this path does not support upgrades'));
     }
-    const route = (await findRoute(this.#options, info, kind, sender, optionsOf(info))) as PodRoute;
+    const route = (await findRoute(this.#options, info, sender)) as PodRoute;
     const kubelet = await findOutsideKubelet(this.#options, route.node, request);
     if (kubelet !== undefined) await connectOutside(kubelet, info, route, upgrade);
     else if (info.subresource === 'portforward') {
@@ -158,9 +162,7 @@ export class Connections {
   async #exec(info: ResourceRequest, route: PodRoute, upgrade: Upgrade): Promise<void> {
     const purpose = info.subresource === 'exec' ? 'exec' : 'attach';
     const { container, ...options } = execOptions(info.query, purpose === 'exec');
-    if (!options.stdin && !options.stdout && !options.stderr) {
-      throw new KubeletError(400, 'you must specify at least 1 of stdin, stdout, stderr');
-    }
+    checkStreams(options);
     const { request } = upgrade;
     const isVersion5 = isWebSocket(request) && agreedProtocol(request, execProtocols) === 'v5.channel.k8s.io';
     try {
@@ -169,8 +171,7 @@ export class Connections {
     } catch (error) {
       if (!isVersion5 || !(error instanceof KubeletError)) throw error;
       // In a real cluster the API server has accepted the upgrade before it asks the kubelet.
-      const status = failure.internalError(`unable to upgrade connection: ${error.message}`);
-      this.#acceptChannels(upgrade, (socket) => failByChannels(socket, status));
+      this.#acceptChannels(upgrade, (socket) => failByChannels(socket, lateFailureOf(error)));
     }
   }
 
@@ -186,31 +187,11 @@ export class Connections {
   }
 
   #acceptChannels({ request, socket, head }: Upgrade, then: (socket: ChannelSocket) => void): void {
-    if (agreedProtocol(request, execProtocols) === undefined) {
-      throw new KubeletError(
-        400,
-        `unable to upgrade websocket connection: ${request.headers['sec-websocket-protocol']}`,
-      );
-    }
+    agreedChannelProtocol(request, execProtocols);
     acceptWebSocket(request, socket, head, execProtocols, (webSocket) => then(new ChannelSocket(webSocket)));
   }
 }
 
-function optionsOf({ query, subresource }: ResourceRequest): Record<string, unknown> {
-  if (subresource === 'portforward') return { ports: query.getAll('ports') };
-  const { container, command, ...options } = execOptions(query, subresource === 'exec');
-  return {
-    ...options,
-    ...(container !== '' && { container }),
-    ...(command !== undefined && { command: [...command] }),
-  };
-}
-
 function errorResponseOf(error: unknown): HttpResponse {
-  if (error instanceof StatusError) return encodeStatus(error.status);
-  if (error instanceof KubeletError) {
-    const headers = { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' };
-    return { status: error.code, headers, body: `${error.message}\n` };
-  }
-  return encodeStatus(failure.internalError(String(error)));
+  return error instanceof KubeletError ? kubeletErrorResponse(error) : encodeStatus(statusErrorOf(error).status);
 }

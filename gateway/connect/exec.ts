@@ -1,19 +1,18 @@
 /** `pods/exec` and `pods/attach`: sessions over the channels of a WebSocket or the streams of SPDY. */
 
-import { decodeBytes, encodeBytes, joinBytes, openLength } from '../../protocol/byte-text.ts';
+import { encodeBytes } from '../../protocol/byte-text.ts';
+import type { SessionEnd, SessionOptions } from '../../protocol/rest/connect/exec-options.ts';
+import { channels, endText, readInput, spdyStreamsOf } from '../../protocol/rest/connect/exec-protocols.ts';
 import type { SpdyConnection, SpdyStream } from '../spdy/connection.ts';
 import type { ChannelSocket } from './channels.ts';
-import { endStatus } from './exec-options.ts';
-import type { Session, SessionEnd, SessionOptions, SessionOutput } from './sessions.ts';
+import type { Session, SessionOutput } from './sessions.ts';
 
 /** Starts the session once its output has a receiver. */
 export type StartSession = (output: SessionOutput) => Session;
 
-const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
-
 /** Runs a session over a WebSocket. */
 export function execByChannels(socket: ChannelSocket, options: SessionOptions, begin: StartSession): void {
-  const input = new ByteReader();
+  const input = { rest: new Uint8Array() };
   const session = begin({
     onOutput: (stream, text) => socket.send(channels[stream], encodeBytes(text)),
     onEnd: (ending) => {
@@ -22,10 +21,10 @@ export function execByChannels(socket: ChannelSocket, options: SessionOptions, b
     },
   });
   socket.onMessage = (channel, bytes) => {
-    if (channel === channels.stdin) session.writeInput(input.write(bytes));
+    if (channel === channels.stdin) session.writeInput(readInput(input, bytes));
     // Only version 5 can close the input alone.
     else if (channel === channels.close && bytes[0] === channels.stdin) {
-      session.writeInput(input.end());
+      session.writeInput(readInput(input));
       session.closeInput();
     }
   };
@@ -37,9 +36,8 @@ export function execByChannels(socket: ChannelSocket, options: SessionOptions, b
 }
 
 function sendEnd(socket: ChannelSocket, { command }: SessionOptions, ending: SessionEnd): void {
-  const status = endStatus(ending, command);
-  if (socket.isVersion4) socket.send(channels.error, JSON.stringify(status));
-  else if (status.status !== 'Success') socket.send(channels.error, status.message ?? '');
+  const text = endText(ending, command, socket.isVersion4);
+  if (text !== '') socket.send(channels.error, text);
 }
 
 /** Reports on a WebSocket of version 5 that a session could not start. */
@@ -61,14 +59,13 @@ export function execBySpdy(
   protocol: string,
   begin: StartSession,
 ): void {
-  const missing = new Set(['error', ...(['stdin', 'stdout', 'stderr'] as const).filter((name) => options[name])]);
-  if (options.tty && /^v[345]/.test(protocol)) missing.add('resize');
+  const missing = spdyStreamsOf(options, protocol);
   const streams = new Map<string, SpdyStream>();
   const late = setTimeout(() => connection.close(), streamCreationTimeoutMs);
   let session: Session | undefined;
   connection.onStream = (stream) => {
     streams.set(stream.headers.streamtype ?? '', stream);
-    if (session !== undefined || [...missing].some((name) => !streams.has(name))) return;
+    if (session !== undefined || missing.some((name) => !streams.has(name))) return;
     clearTimeout(late);
     session = runSession(connection, streams, options, protocol, begin);
   };
@@ -85,23 +82,20 @@ function runSession(
   protocol: string,
   begin: StartSession,
 ): Session {
-  const input = new ByteReader();
+  const input = { rest: new Uint8Array() };
   const session = begin({
     onOutput: (stream, text) => streams.get(stream)?.write(encodeBytes(text)),
     onEnd: (ending) => {
-      const status = endStatus(ending, options.command);
-      const isNew = /^v[45]/.test(protocol);
-      if (isNew) streams.get('error')?.write(JSON.stringify(status));
-      else if (status.status !== 'Success') streams.get('error')?.write(status.message ?? '');
+      streams.get('error')?.write(endText(ending, options.command, /^v[45]/.test(protocol)));
       for (const stream of streams.values()) stream.end();
       connection.close();
     },
   });
   const stdin = streams.get('stdin');
   if (stdin !== undefined) {
-    stdin.onBytes = (bytes) => session.writeInput(input.write(bytes));
+    stdin.onBytes = (bytes) => session.writeInput(readInput(input, bytes));
     stdin.onEnd = () => {
-      session.writeInput(input.end());
+      session.writeInput(readInput(input));
       session.closeInput();
     };
     stdin.onReset = () => session.closeInput();
@@ -110,24 +104,4 @@ function runSession(
   // The size of the terminal does not change the output.
   if (resize !== undefined) resize.onBytes = () => {};
   return session;
-}
-
-/** Reads bytes that come in pieces as text. It keeps the beginning of a character until its rest comes. */
-class ByteReader {
-  #open: Uint8Array = new Uint8Array();
-
-  /** Returns the text of all complete characters. */
-  write(bytes: Uint8Array): string {
-    const all = this.#open.length === 0 ? bytes : joinBytes([this.#open, bytes]);
-    const end = all.length - openLength(all);
-    this.#open = all.slice(end);
-    return decodeBytes(all.subarray(0, end));
-  }
-
-  /** Returns what is left at the end. */
-  end(): string {
-    const rest = decodeBytes(this.#open);
-    this.#open = new Uint8Array();
-    return rest;
-  }
 }

@@ -2,8 +2,9 @@
 
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
+import { agreedProtocol } from '../../protocol/rest/connect/exec-protocols.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
-import { acceptWebSocket, agreedProtocol } from './channels.ts';
+import { acceptWebSocket } from './channels.ts';
 import { refuseUpgrade } from './refuse-upgrade.ts';
 
 const logProtocols = ['binary.k8s.io', 'base64.binary.k8s.io'] as const;

@@ -11,10 +11,11 @@ import { connect } from 'node:tls';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { ObjectGet } from '../../protocol/messages/api.ts';
 import type { Node } from '../../protocol/objects.ts';
+import { KubeletError, type PodRoute } from '../../protocol/rest/connect/route.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
-import { KubeletError, type PodRoute, type RouteOptions } from './route.ts';
+import type { RouteOptions } from './route.ts';
 
 /** The address and port of a kubelet, as its node's status names them. */
 export interface OutsideKubelet {

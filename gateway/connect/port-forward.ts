@@ -3,22 +3,15 @@
 import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { decodeBytes, encodeBytes } from '../../protocol/byte-text.ts';
+import { agreedProtocol, agreedSpdyProtocol, isSpdy, isWebSocket } from '../../protocol/rest/connect/exec-protocols.ts';
+import { KubeletError } from '../../protocol/rest/connect/route.ts';
 import type { HttpRequest } from '../../protocol/rest/http.ts';
 import { bytesOfContent, contentOf } from '../http/content.ts';
 import { SpdyConnection, type SpdyStream } from '../spdy/connection.ts';
-import {
-  acceptWebSocket,
-  agreedProtocol,
-  bytesOf,
-  ChannelSocket,
-  isWebSocket,
-  portProtocols,
-  tunnelProtocols,
-} from './channels.ts';
+import { acceptWebSocket, bytesOf, ChannelSocket, portProtocols, tunnelProtocols } from './channels.ts';
 import { RequestReader, type TunnelledRequest, writeResponse } from './http-parser.ts';
 import type { ByteWriter, PacketClient, PacketRequest } from './packets.ts';
-import { KubeletError } from './route.ts';
-import { agreedSpdyProtocol, isSpdy, upgradeToSpdy } from './spdy-upgrade.ts';
+import { upgradeToSpdy } from './spdy-upgrade.ts';
 
 /** The network namespace of a pod. */
 interface Namespace {

@@ -1,6 +1,7 @@
 /** `proxy` of pods, Services and nodes: it forwards a request to an address in the cluster and returns the response. */
 
 import { failure } from '../../protocol/kubernetes/status.ts';
+import type { AddressRoute } from '../../protocol/rest/connect/route.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import type { ResourceRequest } from '../../protocol/rest/request-attributes.ts';
 import { commonHeaders } from '../../protocol/rest/responses.ts';
@@ -11,7 +12,7 @@ import { kubeletResponse } from './kubelet-pages.ts';
 import type { PacketClient } from './packets.ts';
 import { rewriteResponse } from './proxy-links.ts';
 import { responseBody } from './response-body.ts';
-import type { AddressRoute, RouteOptions } from './route.ts';
+import type { RouteOptions } from './route.ts';
 
 /** The address of the API servers' machine as nodes see it: the gateway of their network. */
 const sourceAddress = '172.18.0.1';

@@ -1,31 +1,14 @@
 /** Sessions with commands in containers: one stream brings their output, another takes their input. */
 
 import type { Message } from '../../protocol/message.ts';
-import type {
-  AttachRun,
-  CommandEnded,
-  ExecRun,
-  InputOpen,
-  InputTyped,
-  OutputWritten,
-} from '../../protocol/messages/streaming.ts';
+import type { CommandEnded, InputOpen, InputTyped, OutputWritten } from '../../protocol/messages/streaming.ts';
+import {
+  runCallOf,
+  type SessionEnd,
+  type SessionOptions,
+  sessionEndOf,
+} from '../../protocol/rest/connect/exec-options.ts';
 import type { ClusterClient, IncomingStream, OutgoingStream } from '../cluster/cluster-client.ts';
-
-/** The command of a session, and which of its streams are connected. */
-export interface SessionOptions {
-  readonly stdin: boolean;
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly tty: boolean;
-  /** Absent: attaches to the container's own process. */
-  readonly command?: readonly string[];
-}
-
-/** How a session ended. Without an exit code the connection was lost, or the attached process ended. */
-export interface SessionEnd {
-  readonly exitCode?: number;
-  readonly error?: string;
-}
 
 /** Receives the output of a session, and how it ended. */
 export interface SessionOutput {
@@ -65,14 +48,10 @@ export class Sessions {
   ): Session {
     this.#count += 1;
     const session = this.#count;
-    const { stdin, stdout, stderr, tty, command } = options;
-    const body = { containerId, session, stdin, stdout, stderr, tty };
-    const stream =
-      command === undefined
-        ? this.#client.openStream<AttachRun>(address, 'attach.run', body)
-        : this.#client.openStream<ExecRun>(address, 'exec.run', { ...body, command });
+    const { type, body } = runCallOf(containerId, session, options);
+    const stream = this.#client.openStream<Message>(address, type, body);
     const input = new InputBuffer();
-    if (stdin) this.#inputs.set(session, input);
+    if (options.stdin) this.#inputs.set(session, input);
     void handleOutput(stream, options, output).finally(() => {
       input.close();
       this.#inputs.delete(session);
@@ -91,8 +70,7 @@ async function handleOutput(stream: IncomingStream, options: SessionOptions, out
     if (message.type === 'command.ended') ending = (message as CommandEnded).body;
     else writeOutput(message, options, output);
   }
-  const isAttached = options.command === undefined;
-  output.onEnd(ending ?? (isAttached && stream.endReason === 'ended' ? { exitCode: 0 } : {}));
+  output.onEnd(ending ?? sessionEndOf(options, stream.endReason));
 }
 
 function writeOutput(message: Message, { stdout, stderr }: SessionOptions, output: SessionOutput): void {

@@ -3,9 +3,10 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { isTokenProtocol } from '../../protocol/rest/authentication/bearer-token.ts';
+import { isWebSocket } from '../../protocol/rest/connect/exec-protocols.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { requestInfo } from '../../protocol/rest/request-attributes.ts';
-import { acceptWebSocket, isWebSocket } from './channels.ts';
+import { acceptWebSocket } from './channels.ts';
 import { refuseUpgrade } from './refuse-upgrade.ts';
 
 /** Returns whether a request opens a watch over a WebSocket. */

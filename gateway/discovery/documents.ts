@@ -3,6 +3,8 @@
 import type { MetricFamily, MetricLabels } from '../../deploy/metrics/metric-family.ts';
 import { formatMetrics, prometheusContentType } from '../../deploy/metrics/prometheus-text.ts';
 import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import { memoizeByObject } from '../../protocol/memoize.ts';
+import { Discovery } from '../../protocol/rest/discovery/discovery.ts';
 import { groupResources } from '../../protocol/rest/discovery/group-priority.ts';
 import {
   type HealthCheck,
@@ -16,10 +18,10 @@ import { servedResource } from '../../protocol/rest/discovery/served-resource.ts
 import { gitVersion, serverVersion } from '../../protocol/rest/discovery/server-version.ts';
 import { issuerPaths, issuerResponse, type TokenIssuer } from '../../protocol/rest/discovery/token-issuer.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { DocumentBytes } from '../http/document-bytes.ts';
 import { FieldDocs, type ReadDocs } from '../openapi/field-docs.ts';
 import { OpenApi } from '../openapi/open-api.ts';
 import { flagzResponse, statuszResponse } from './component-pages.ts';
-import { Discovery } from './discovery.ts';
 import type { RequestMetrics } from './request-metrics.ts';
 
 /** Options of `Documents`. */
@@ -119,7 +121,9 @@ export class Documents {
     if (path === '/statusz')
       return statuszResponse(request, startTimeSeconds, nowSeconds(), this.#paths(), this.#options.version?.());
     if (path.startsWith('/openapi/')) return this.#openApi.respond(path, query, request);
-    return this.#discovery.respond(path, query, request);
+    const found = this.#discovery.respond(path, query, request);
+    const isCached = found?.headers['cache-control'] === 'public';
+    return isCached ? withEtag(found).respond(request, { 'cache-control': 'public' }) : found;
   }
 
   #refresh(): void {
@@ -151,6 +155,10 @@ export class Documents {
     return [...this.#discovery.paths, ...issuerPaths, ...health, ...documents].sort();
   }
 }
+
+const withEtag = memoizeByObject(
+  ({ headers, body }: HttpResponse) => new DocumentBytes(headers['content-type'] as string, body as string),
+);
 
 function withoutLastSlash(path: string): string {
   return path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;

@@ -2,9 +2,9 @@
 
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { encodeStatus } from '../../protocol/rest/responses.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
 import type { Authenticate } from '../authentication/authentication.ts';
-import { encodeStatus } from '../responses/encoding.ts';
 
 /** A path, and what answers its requests. */
 export interface OwnPath {

@@ -3,8 +3,9 @@
 import { expect, test } from 'vitest';
 import type { KubernetesList } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { allFormats } from '../../protocol/rest/all-formats.ts';
+import { encodeResponse } from '../../protocol/rest/api-core.ts';
 import { type Representation, toRepresentation } from '../../protocol/rest/representation.ts';
-import { encodeResponse } from './encoding.ts';
 import { encodeLargeList } from './large-list.ts';
 
 const kind = { group: '', version: 'v1', kind: 'Pod' };
@@ -33,7 +34,7 @@ test.each([
 ] as const)('in %s as "%s", indented: %s', async (format, as, isPretty) => {
   const pods = podsOf(301);
   const parts = await encodeLargeList(200, pods, shown(as), 0, format, isPretty);
-  const whole = encodeResponse(200, toRepresentation(pods, shown(as), 0), format, isPretty);
+  const whole = encodeResponse(200, toRepresentation(pods, shown(as), 0), { format, isPretty }, allFormats);
   expect(parts?.headers).toEqual(whole.headers);
   expect(Buffer.from(parts?.body as Uint8Array).equals(Buffer.from(whole.body as string))).toBe(true);
 });

@@ -7,10 +7,10 @@ import type { KubernetesObject, Status } from '../../protocol/objects.ts';
 import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { isList } from '../../protocol/rest/metadata.ts';
 import type { MediaType } from '../../protocol/rest/negotiation.ts';
+import { wrapMessage, writeListPart } from '../../protocol/rest/protobuf/envelope.ts';
 import { type Representation, toRepresentation } from '../../protocol/rest/representation.ts';
 import { commonHeaders, contentTypes, toText } from '../../protocol/rest/responses.ts';
 import { nextTurn } from '../json/next-turn.ts';
-import { wrapMessage, writeListPart } from '../protobuf/envelope.ts';
 
 /** The number of items in the first part. The size of the later ones depends on how large these items are. */
 const firstItems = 4;

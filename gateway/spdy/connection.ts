@@ -1,8 +1,9 @@
 /** The server side of a SPDY/3.1 connection over any duplex stream. The client opens its streams. */
 
 import type { Duplex } from 'node:stream';
-import { FrameReader, type SpdyFrame, writeFrame } from './frames.ts';
-import { HeaderPacker, type Headers, HeaderUnpacker } from './headers.ts';
+import { readFrames, type SpdyFrame, type UnreadBytes, writeFrame } from '../../protocol/rest/connect/spdy-frames.ts';
+import type { Headers } from '../../protocol/rest/connect/spdy-headers.ts';
+import { HeaderPacker, HeaderUnpacker } from './headers.ts';
 
 /** A stream that the client has opened. */
 export interface SpdyStream {
@@ -31,7 +32,7 @@ export class SpdyConnection {
   /** Called once when the connection is closed. */
   onClose: (() => void) | undefined;
   readonly #socket: Duplex;
-  readonly #reader = new FrameReader();
+  readonly #unread: UnreadBytes = { pieces: [], missing: 0 };
   readonly #unpacker = new HeaderUnpacker();
   readonly #packer = new HeaderPacker();
   readonly #streams = new Map<number, Stream>();
@@ -65,7 +66,7 @@ export class SpdyConnection {
   #handleBytes(bytes: Uint8Array): void {
     let frames: SpdyFrame[];
     try {
-      frames = this.#reader.push(bytes);
+      frames = readFrames(this.#unread, bytes);
     } catch {
       this.close();
       return;

@@ -2,10 +2,11 @@ import { Duplex } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { headerDictionary } from '../../protocol/rest/connect/spdy-dictionary.ts';
+import { readFrames, type SpdyFrame, writeFrame } from '../../protocol/rest/connect/spdy-frames.ts';
+import { readBlock, writeBlock } from '../../protocol/rest/connect/spdy-headers.ts';
 import { SpdyConnection, type SpdyStream } from './connection.ts';
-import { FrameReader, type SpdyFrame, writeFrame } from './frames.ts';
-import { headerDictionary } from './header-dictionary.ts';
-import { HeaderPacker, HeaderUnpacker, readBlock, writeBlock } from './headers.ts';
+import { HeaderPacker, HeaderUnpacker } from './headers.ts';
 
 const stream = fc.integer({ min: 1, max: 0x7fff_ffff });
 const word = fc.integer({ min: 0, max: 0xffff_ffff });
@@ -34,9 +35,9 @@ describe('frames', () => {
     fc.assert(
       fc.property(fc.array(frame, { maxLength: 8 }), fc.integer({ min: 1, max: 50 }), (frames, size) => {
         const all = Buffer.concat(frames.map(writeFrame));
-        const reader = new FrameReader();
+        const unread = { pieces: [], missing: 0 };
         const read: SpdyFrame[] = [];
-        for (let at = 0; at < all.length; at += size) read.push(...reader.push(all.subarray(at, at + size)));
+        for (let at = 0; at < all.length; at += size) read.push(...readFrames(unread, all.subarray(at, at + size)));
         expect(read).toEqual(frames);
       }),
     );
@@ -46,9 +47,9 @@ describe('frames', () => {
     // Regression: all bytes of a frame were copied for each piece that arrived.
     const large: SpdyFrame = { kind: 'data', stream: 1, isLast: true, bytes: Buffer.alloc(1024 * 1024, 'x') };
     const all = writeFrame(large);
-    const reader = new FrameReader();
+    const unread = { pieces: [], missing: 0 };
     const read: SpdyFrame[] = [];
-    for (let at = 0; at < all.length; at += 8) read.push(...reader.push(all.subarray(at, at + 8)));
+    for (let at = 0; at < all.length; at += 8) read.push(...readFrames(unread, all.subarray(at, at + 8)));
     // Vitest compares a million bytes one by one.
     expect(isDeepStrictEqual(read, [large])).toBe(true);
   });
@@ -57,7 +58,7 @@ describe('frames', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
         try {
-          new FrameReader().push(noise);
+          readFrames({ pieces: [], missing: 0 }, noise);
         } catch (error) {
           expect((error as Error).constructor.name).toBe('SpdyError');
         }
@@ -114,11 +115,11 @@ class Peer {
   readonly #socket: Duplex;
 
   constructor() {
-    const reader = new FrameReader();
+    const unread = { pieces: [], missing: 0 };
     this.#socket = new Duplex({
       read: () => {},
       write: (chunk: Buffer, _encoding, done) => {
-        this.sent.push(...reader.push(chunk));
+        this.sent.push(...readFrames(unread, chunk));
         done();
       },
     });

@@ -9,11 +9,11 @@ import { Engine } from '../../engine/engine.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
+import { encodeStatus } from '../../protocol/rest/responses.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
 import { ApiHandler, type ApiHandlerOptions } from '../api-handler.ts';
 import { ClusterClient } from '../cluster/cluster-client.ts';
 import { RestMapper } from '../kinds/served-kinds.ts';
-import { encodeStatus } from '../responses/encoding.ts';
 
 const administrator: UserInfo = { name: 'admin', groups: ['system:masters', 'system:authenticated'] };
 

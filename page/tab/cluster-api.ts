@@ -6,9 +6,8 @@ import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
 import type { ExternalActorHandler } from '../../engine/external-actor.ts';
 import { ApiHandler } from '../../gateway/api-handler.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
-import { endStatus, execOptions } from '../../gateway/connect/exec-options.ts';
-import { logOptions, logResponse } from '../../gateway/connect/log.ts';
-import { findContainer, findRoute, KubeletError, type PodRoute } from '../../gateway/connect/route.ts';
+import { logResponse } from '../../gateway/connect/log.ts';
+import { findContainer, findRoute } from '../../gateway/connect/route.ts';
 import { type Session, Sessions } from '../../gateway/connect/sessions.ts';
 import { Documents } from '../../gateway/discovery/documents.ts';
 import { RequestMetrics } from '../../gateway/discovery/request-metrics.ts';
@@ -16,13 +15,16 @@ import { metricsKinds, RestMapper } from '../../gateway/kinds/served-kinds.ts';
 import { type ApplyAnswer, type ApplyRequest, answerApply } from '../../gateway/live/answer-apply.ts';
 import { flagTexts } from '../../protocol/flags.ts';
 import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
-import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { collectionPrefix } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { ObjectList, Requester, UserInfo } from '../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
+import { withToken } from '../../protocol/rest/api-core.ts';
 import { impersonatedBy } from '../../protocol/rest/authentication/impersonation.ts';
 import { signSimulated, simulatedKey } from '../../protocol/rest/authentication/jwt.ts';
+import { endStatus, execOptions } from '../../protocol/rest/connect/exec-options.ts';
+import { logOptions } from '../../protocol/rest/connect/log-text.ts';
+import { KubeletError, type PodRoute } from '../../protocol/rest/connect/route.ts';
 import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
 import { type ResourceRequest, requestInfo } from '../../protocol/rest/request-attributes.ts';
@@ -104,7 +106,7 @@ export class ClusterApi {
     });
     const info = requestInfo('GET', url);
     const options = execOptions(new URL(url, 'https://localhost').searchParams, info?.path.endsWith('/exec') === true);
-    const begun = this.#findContainer(info as ResourceRequest, options).then(
+    const begun = this.#findContainer(info as ResourceRequest).then(
       (found): Session =>
         this.#connect().sessions.begin(found, options, {
           onOutput: (stream, text) => onOutput(text, stream),
@@ -122,30 +124,17 @@ export class ClusterApi {
     } satisfies ContainerSession;
   };
 
-  async #findContainer(info: ResourceRequest, { container, ...options }: ReturnType<typeof execOptions>) {
-    const kind = this.#kinds.find(info.group, info.version, info.resource);
-    if (kind === undefined) throw new StatusError(failure.noSuchResource());
-    const { command, ...streams } = options;
-    const asked = {
-      ...streams,
-      ...(container !== '' && { container }),
-      ...(command !== undefined && { command: [...command] }),
-    };
+  async #findContainer(info: ResourceRequest) {
     const sender = { requester: { user: administrator }, exchange: undefined };
-    const route = await findRoute(this.#routeOptions, info, kind, sender, asked);
+    const route = await findRoute(this.#routeOptions, info, sender);
     return findContainer(this.#routeOptions, route as PodRoute, info.subresource === 'exec' ? 'exec' : 'attach');
   }
 
   /** Answers a request that connects to a pod, Service or node. */
-  async #handleConnect(
-    info: ResourceRequest,
-    kind: ResourceKind,
-    requester: Requester,
-    request: HttpRequest,
-  ): Promise<HttpResponse> {
+  async #handleConnect(info: ResourceRequest, requester: Requester, request: HttpRequest): Promise<HttpResponse> {
     if (info.subresource !== 'log') throw new StatusError(failure.badRequest('Upgrade request required'));
     const options = logOptions(info.query);
-    const route = await findRoute(this.#routeOptions, info, kind, { requester, exchange: undefined }, { ...options });
+    const route = await findRoute(this.#routeOptions, info, { requester, exchange: undefined });
     return logResponse(this.#routeOptions, route as PodRoute, options, request);
   }
 
@@ -180,13 +169,9 @@ export class ClusterApi {
       apiserver: this.#cluster.apiserver,
       kinds: this.#kinds,
       authenticate: authenticateViewer,
-      completeReply: async (_, reply) => {
-        if (reply.claims === undefined) return reply;
-        const status = { ...(reply.object as { status?: object }).status, token: signSimulated(reply.claims) };
-        return { ...reply, object: { ...reply.object, status } as KubernetesObject };
-      },
+      completeReply: async (_, reply) => (reply.claims ? withToken(reply, signSimulated(reply.claims)) : reply),
       handleDocument: ({ path, query }, request) => this.#documents.respond(path, query, request),
-      handleConnect: (info, kind, requester, request) => this.#handleConnect(info, kind, requester, request),
+      handleConnect: (info, requester, request) => this.#handleConnect(info, requester, request),
     });
   }
 

@@ -238,6 +238,29 @@ export type PathCheck = Message<'path.check', Requester & { verb: string; path: 
  */
 export type AccessCheck = Message<'access.check', RequestTarget & { verb: string }>;
 
+/**
+ * Passes on the head of an HTTP request, for a client in a pod that sends the messages about objects itself. Reply:
+ * `request.routed`.
+ *
+ * @internal
+ */
+export type RequestRoute = Message<
+  'request.route',
+  { method: string; path: string; headers: Readonly<Record<string, string | undefined>> }
+>;
+/**
+ * The user and the kind of a request about objects. Any other request, and one that is refused, gets its response.
+ *
+ * @internal
+ */
+export type RequestRouted = Message<
+  'request.routed',
+  Requester & {
+    kind?: object;
+    response?: { status: number; headers: Readonly<Record<string, string>>; content: string };
+  }
+>;
+
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
 /** The next event of a watch. The `object` of an `ERROR` is a `Status`; after 410 `Expired`, list again. */
 export type ObjectChanged = Message<'object.changed', { type: WatchEventType; object: KubernetesObject }>;

@@ -27,7 +27,8 @@ export type TokenProjected = Message<
 >;
 
 /**
- * Asks the egress for the public key of the cluster's tokens, and to sign these claims. Reply: `token.signed`.
+ * Asks the egress for the public key of the cluster's tokens, and to sign these claims. Reply: `token.signed`. An API
+ * server passes the claims on, and replies with `token.projected`.
  *
  * @internal
  */

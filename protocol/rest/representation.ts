@@ -77,8 +77,9 @@ export interface RepresentedEvent {
  */
 export function representEvents(
   representation: Representation,
+  isNew = true,
 ): (event: ObjectChanged['body'], nowMs: number) => RepresentedEvent {
-  let isFirst = true;
+  let isFirst = isNew;
   return ({ type, object }, nowMs) => {
     const noHeaders = !isFirst;
     isFirst = false;

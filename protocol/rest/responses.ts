@@ -1,14 +1,11 @@
-/** Responses in JSON or YAML with their headers, and the choice of their form. */
+/** Responses in JSON or YAML with their headers. */
 
 import { findBuiltInKind } from '../kubernetes/kinds/registry.ts';
 import { groupResource, type ResourceKind } from '../kubernetes/resources.ts';
 import { writeYaml } from '../kubernetes/write-yaml.ts';
 import type { Status } from '../objects.ts';
-import { type HttpRequest, type HttpResponse, protobufType } from './http.ts';
-import { isMediaType, type MediaType, negotiate, negotiateStream } from './negotiation.ts';
-import { includeObjectOption, type Representation } from './representation.ts';
-import type { ResourceRequest } from './request-attributes.ts';
-import { StatusError } from './status-error.ts';
+import { type HttpResponse, protobufType } from './http.ts';
+import type { MediaType } from './negotiation.ts';
 
 /** A response whose body is a text. */
 export type TextResponse = HttpResponse & { readonly body: string };
@@ -46,6 +43,11 @@ export function withRetryAfter(response: HttpResponse, { details }: Status): Htt
   return seconds <= 0 ? response : { ...response, headers: { ...response.headers, 'retry-after': String(seconds) } };
 }
 
+/** Encodes an error as JSON, whatever the client accepts. */
+export function encodeStatus(status: Status): HttpResponse {
+  return withRetryAfter(textResponse(status.code ?? 500, status, 'json', false), status);
+}
+
 /** Adds a `Warning` header for each warning. */
 export function withWarnings(response: HttpResponse, warnings: readonly string[] | undefined): HttpResponse {
   if (warnings === undefined || warnings.length === 0) return response;
@@ -61,29 +63,6 @@ function quote(text: string): string {
 export function deprecationsOf(kind: ResourceKind): readonly string[] {
   const deprecation = findBuiltInKind(groupResource(kind))?.deprecation;
   return deprecation === undefined ? [] : [deprecation];
-}
-
-/** Negotiates the media type of the response. `hasMessage`: whether it can be protobuf. @throws StatusError 406 */
-export function mediaTypeOf(
-  { verb }: ResourceRequest,
-  kind: ResourceKind,
-  { headers }: HttpRequest,
-  hasMessage: boolean,
-): MediaType {
-  const choose = verb === 'watch' ? negotiateStream : negotiate;
-  const media = choose(headers.accept, { hasMessage, hasTable: kind.verbs?.join() !== 'create' });
-  if (!isMediaType(media)) throw new StatusError(media);
-  return media;
-}
-
-/** Returns the representation that the client asks for. @throws StatusError 400 */
-export function representationOf<Kind extends ResourceKind & Pick<Representation, 'columns'>>(
-  { query }: ResourceRequest,
-  kind: Kind,
-  { as, asVersion }: MediaType,
-): Representation & { readonly kind: Kind } {
-  const includeObject = as === 'Table' ? includeObjectOption(query) : 'Metadata';
-  return { as, asVersion, includeObject, kind, ...(kind.columns && { columns: kind.columns }) };
 }
 
 /** The response for an unknown path, as Go's HTTP server writes it. */

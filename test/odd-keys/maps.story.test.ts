@@ -11,7 +11,6 @@ import { stringify } from 'yaml';
 import { ValueReader } from '../../deploy/trace/format/value-reader.ts';
 import { ValueWriter } from '../../deploy/trace/format/value-writer.ts';
 import { decodePayload, encodeFrame, headerBytes } from '../../engine/disk/journal-frames.ts';
-import { writeEnvelope } from '../../gateway/protobuf/envelope.ts';
 import { exampleObject } from '../../gateway/testing/example-objects.ts';
 import { VirtualGateway } from '../../gateway/testing/virtual-gateway.ts';
 import { Codec } from '../../protocol/codec.ts';
@@ -20,6 +19,7 @@ import { type SchemaNode, schemaOf } from '../../protocol/kubernetes/schema/sche
 import type { WireMessage } from '../../protocol/message.ts';
 import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';
 import { protobufType } from '../../protocol/rest/http.ts';
+import { writeEnvelope } from '../../protocol/rest/protobuf/envelope.ts';
 import { dataWords, labelWords, withTwins } from './odd-words.ts';
 
 /** With `TROUPE_FUZZ_OBJECTS` each map is written in all ways, and otherwise in one that the seed chooses. */

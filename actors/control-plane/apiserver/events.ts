@@ -13,7 +13,7 @@ import type {
   StreamClosed,
   WorkDone,
 } from '../../../protocol/messages/system.ts';
-import type { TokenProject, TokenProjected, TokenSigned } from '../../../protocol/messages/tokens.ts';
+import type { TokenProject, TokenProjected, TokenSign, TokenSigned } from '../../../protocol/messages/tokens.ts';
 
 /** The note of a health check: the component, and the ID of the request that waits for it. */
 export interface HealthNote {
@@ -40,12 +40,19 @@ export type ServerCallNote =
   | PodRequestNote
   | { readonly webhook: CallNumber };
 
+/** An HTTP request of a pod, or its head. */
+export type PodRequest = PacketForward | api.RequestRoute;
+
 /** A request of a pod, and what it waits for. */
 export type PodRequestNote =
-  | { readonly stage: 'key'; readonly question: PacketForward }
-  | { readonly stage: 'reply'; readonly question: PacketForward }
-  | { readonly stage: 'signature'; readonly question: PacketForward; readonly reply: api.RequestSucceeded['body'] }
-  | { readonly stage: 'projection'; readonly question: TokenProject; readonly projected: TokenProjected['body'] };
+  | { readonly stage: 'key'; readonly question: PodRequest }
+  | { readonly stage: 'reply'; readonly question: PodRequest }
+  | { readonly stage: 'signature'; readonly question: PodRequest; readonly reply: api.RequestSucceeded['body'] }
+  | {
+      readonly stage: 'projection';
+      readonly question: TokenProject | TokenSign;
+      readonly projected: TokenProjected['body'];
+    };
 
 /** The note of the processor time for a reply, with the ID of its request. */
 export interface AnswerNote {
@@ -94,7 +101,9 @@ export type ApiServerEvent =
   | ClientRequest
   | api.ServerDrain
   | api.CacheLag
+  | api.RequestRoute
   | TokenProject
+  | TokenSign
   | CallReply<etcd.KvRanged | etcd.KvCommitted | etcd.LeaseGranted | etcd.LeaseDescribed | etcd.EtcdRefused>
   | CallReply<api.RequestSucceeded | api.RequestRefused | HealthReported | TokenSigned>
   | WebhookReply

@@ -81,6 +81,7 @@ const unavailable = {
   ...onRequest('refuseUnavailable'),
   'path.check': { actions: 'refuseUnavailable' },
   'access.check': { actions: 'refuseUnavailable' },
+  'request.route': { actions: 'refuseUnavailable' },
   'object.watch': { actions: 'refuseWatch' },
   'packet.forward': { guard: 'isFromClient', actions: 'refusePod' },
 } as const;
@@ -171,7 +172,9 @@ export const machine = setup({
         'access.check': { actions: 'checkAccess' },
         'object.watch': { actions: 'openWatch' },
         'stream.closed': { actions: 'dropWatch' },
+        'request.route': { actions: 'servePod' },
         'token.project': { actions: 'serveToken' },
+        'token.sign': { actions: 'serveToken' },
         'server.drain': 'draining',
         'cache.lag': { actions: 'setCacheLag' },
         'events.unconverted': { actions: 'convertEvents' },

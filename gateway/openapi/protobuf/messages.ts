@@ -1,8 +1,8 @@
 /** Conversion of OpenAPI documents to protobuf: message layouts, and the parts that both versions share. */
 
 import protobuf from 'protobufjs';
+import { lengthDelimited } from '../../../protocol/rest/protobuf/wire-tags.ts';
 import { nextTurn } from '../../json/next-turn.ts';
-import { lengthDelimited } from '../../protobuf/wire-tags.ts';
 
 /** A message as plain data, with the field names of its layout. */
 export type MessageFields = Record<string, unknown>;

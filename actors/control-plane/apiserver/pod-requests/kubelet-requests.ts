@@ -1,7 +1,6 @@
 /** Requests of pods to a kubelet's port. The kubelet has them authenticated and authorized by the API server. */
 
 import { failure } from '../../../../protocol/kubernetes/status.ts';
-import type { Packet, PacketForward } from '../../../../protocol/messages/network.ts';
 import type { ApiCall } from '../../../../protocol/rest/api-calls.ts';
 import { bearerToken } from '../../../../protocol/rest/authentication/bearer-token.ts';
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
@@ -9,6 +8,7 @@ import { StatusError } from '../../../../protocol/rest/status-error.ts';
 import { nodeOf } from '../../../../protocol/subjects.ts';
 import { kubeletPort } from '../../../node/network/direct-server.ts';
 import { authorize } from '../authorization/authorize.ts';
+import type { PodRequest } from '../events.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { authenticate, NotSimulatedError } from './http-requests.ts';
 
@@ -24,12 +24,12 @@ const subresources = new Map(
   }),
 );
 
-export function isForKubelet({ dst }: Packet): boolean {
-  return dst.port === kubeletPort;
+export function isForKubelet({ type, body }: PodRequest): boolean {
+  return type === 'packet.forward' && body.dst.port === kubeletPort;
 }
 
 /** Returns the check of access for a request. As kubeadm sets it up, the kubelet refuses anonymous ones. @throws StatusError 401 */
-export function kubeletCheckOf(self: ApiServerSelf, { from }: PacketForward, request: HttpRequest): ApiCall {
+export function kubeletCheckOf(self: ApiServerSelf, { from }: PodRequest, request: HttpRequest): ApiCall {
   if (bearerToken(request) === undefined) throw new StatusError(failure.unauthorized());
   const { user } = authenticate(self, request);
   const own = subresources.get(request.url.split(/[/?]/)[1] ?? '') ?? 'proxy';

@@ -8,33 +8,41 @@
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../../protocol/message.ts';
-import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
-import type { PacketForward, Payload } from '../../../../protocol/messages/network.ts';
+import type { RequestRouted, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { TokenProject, TokenProjected, TokenSign, TokenSigned } from '../../../../protocol/messages/tokens.ts';
-import type { KubernetesObject } from '../../../../protocol/objects.ts';
+import { errorResponse, statusErrorOf, successOf, withToken } from '../../../../protocol/rest/api-core.ts';
 import { type JwtClaims, signSimulated, simulatedKey } from '../../../../protocol/rest/authentication/jwt.ts';
+import type { ServedResource } from '../../../../protocol/rest/discovery/served-resource.ts';
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
 import { errorStatusOf, StatusError } from '../../../../protocol/rest/status-error.ts';
 import { clusterOf, egressAddress } from '../../../../protocol/subjects.ts';
 import { acceptDirectly, answerDirectly } from '../../../node/network/direct-server.ts';
-import type { PodRequestNote } from '../events.ts';
+import type { PodRequest, PodRequestNote } from '../events.ts';
 import type { ApiServerSelf } from '../state.ts';
-import { callOf, httpRequestOf, NotSimulatedError, refusalOf, responseOf } from './http-requests.ts';
+import {
+  authenticate,
+  callOf,
+  formats,
+  httpRequestOf,
+  NotSimulatedError,
+  responseOf,
+  servedKindOf,
+} from './http-requests.ts';
 import { isForKubelet, kubeletCheckOf, kubeletRefusalOf, kubeletResponseOf } from './kubelet-requests.ts';
 import { projectToken } from './tokens.ts';
 
 const signerDeadlineMs = 30_000;
 
-/** Handles a packet of a client. */
-export function servePod(self: ApiServerSelf, question: PacketForward): void {
-  if (acceptDirectly(self, question)) return;
+/** Handles a packet of a client, or the head of a request. */
+export function servePod(self: ApiServerSelf, question: PodRequest): void {
+  if (question.type === 'packet.forward' && acceptDirectly(self, question)) return;
   if (self.state.tokenKey === undefined) askSigner(self, { stage: 'key', question });
   else callSelf(self, question);
 }
 
-/** Handles a container that needs a token. */
-export function serveToken(self: ApiServerSelf, question: TokenProject): void {
-  const projected = projectToken(self, question);
+/** Handles a container that needs a token, for its volume or for the reply to a TokenRequest. */
+export function serveToken(self: ApiServerSelf, question: TokenProject | TokenSign): void {
+  const projected = question.type === 'token.sign' ? question.body : projectToken(self, question);
   if (projected.claims === undefined) self.reply<TokenProjected>(question, 'token.projected', projected);
   else askSigner(self, { stage: 'projection', question, projected }, projected.claims);
 }
@@ -65,71 +73,72 @@ function continueSigned(self: ApiServerSelf, note: PodRequestNote, token: string
     const { claims, ...rest } = note.projected;
     self.reply<TokenProjected>(note.question, 'token.projected', token ? { ...rest, token } : note.projected);
   } else if (note.stage === 'signature') {
-    const { object, claims = {} } = note.reply;
-    const status = { ...(object as { status?: object }).status, token: token ?? signSimulated(claims) };
-    succeed(self, note.question, { ...note.reply, object: { ...object, status } as KubernetesObject });
+    succeed(self, note.question, withToken(note.reply, token ?? signSimulated(note.reply.claims ?? {})));
   } else callSelf(self, note.question);
 }
 
-function callSelf(self: ApiServerSelf, question: PacketForward): void {
+function callSelf(self: ApiServerSelf, question: PodRequest): void {
   attempt(self, question, (request) => {
-    const { type, body } = isForKubelet(question.body)
-      ? kubeletCheckOf(self, question, request)
-      : callOf(self, request);
+    const kind = question.type === 'request.route' && servedKindOf(self, request, true);
+    if (kind) {
+      // The schema of a custom kind is large, and the client has no use for it.
+      const { custom, ...rest } = kind as ServedResource;
+      self.reply<RequestRouted>(question, 'request.routed', { ...authenticate(self, request), kind: rest });
+      return;
+    }
+    const { type, body } = isForKubelet(question) ? kubeletCheckOf(self, question, request) : callOf(self, request);
     const deadlineMs = self.state.config['request-timeout'];
     self.request<Message>(self.address, type, body, { note: { stage: 'reply', question }, deadlineMs });
   });
 }
 
-function handleReply(self: ApiServerSelf, question: PacketForward, event: Message): void {
-  const reply = (event as RequestSucceeded).body;
-  if (event.type !== 'request.succeeded')
-    refuse(self, question, new StatusError(errorStatusOf(event), (event as RequestRefused).body.warnings));
-  else if (reply.claims === undefined) succeed(self, question, reply);
-  else askSigner(self, { stage: 'signature', question, reply }, reply.claims);
+function handleReply(self: ApiServerSelf, question: PodRequest, event: Message): void {
+  attempt(self, question, () => {
+    const reply = successOf(event);
+    if (reply.claims === undefined) succeed(self, question, reply);
+    else askSigner(self, { stage: 'signature', question, reply }, reply.claims);
+  });
 }
 
-function succeed(self: ApiServerSelf, question: PacketForward, reply: RequestSucceeded['body']): void {
+function succeed(self: ApiServerSelf, question: PodRequest, reply: RequestSucceeded['body']): void {
   attempt(self, question, (request) => {
     respond(
       self,
       question,
-      isForKubelet(question.body) ? kubeletResponseOf(request) : responseOf(self, request, reply),
+      isForKubelet(question)
+        ? kubeletResponseOf(request)
+        : responseOf(self, request, reply, question.type === 'request.route'),
     );
   });
 }
 
 /** Does a step of a request. Whatever it throws becomes the response. */
-function attempt(self: ApiServerSelf, question: PacketForward, step: (request: HttpRequest) => void): void {
+function attempt(self: ApiServerSelf, question: PodRequest, step: (request: HttpRequest) => void): void {
   try {
-    step(httpRequestOf(question.body));
+    step(httpRequestOf(question));
   } catch (error) {
     if (error instanceof NotSimulatedError) {
       const text = `${error.message} is not simulated for clients in pods: the request fails with 501`;
       reportOmission(self, { name: 'commands', subject: error.message, text });
       const status = { ...failure.plain(`Troupe does not simulate ${error.message} for clients in pods`), code: 501 };
       refuse(self, question, new StatusError(status));
-    } else
-      refuse(
-        self,
-        question,
-        error instanceof StatusError ? error : new StatusError(failure.internalError(String(error))),
-      );
+    } else refuse(self, question, statusErrorOf(error));
   }
 }
 
-function refuse(self: ApiServerSelf, question: PacketForward, error: StatusError): void {
-  const response = isForKubelet(question.body)
+function refuse(self: ApiServerSelf, question: PodRequest, error: StatusError): void {
+  const response = isForKubelet(question)
     ? kubeletRefusalOf(error)
-    : refusalOf(httpRequestOf(question.body), error);
+    : errorResponse(error, httpRequestOf(question), formats);
   respond(self, question, response);
 }
 
-function respond(self: ApiServerSelf, question: PacketForward, response: HttpResponse): void {
+function respond(self: ApiServerSelf, question: PodRequest, response: HttpResponse): void {
   const headers = Object.fromEntries(
     Object.entries(response.headers).map(([name, value]) => [name, [value].flat().join(', ')]),
   );
-  const content = response.body as string;
-  const payload: Payload = { kind: 'response', status: response.status, bytes: 128 + content.length, headers, content };
-  answerDirectly(self, question, payload);
+  const [{ status }, content] = [response, response.body as string];
+  if (question.type === 'request.route')
+    self.reply<RequestRouted>(question, 'request.routed', { response: { status, headers, content } });
+  else answerDirectly(self, question, { kind: 'response', status, bytes: 128 + content.length, headers, content });
 }

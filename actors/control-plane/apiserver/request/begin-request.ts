@@ -84,4 +84,5 @@ export function checkAccess(self: ApiServerSelf, request: Message): void {
   sendReply(self, request, reply, user);
 }
 
-const accessStatus = success() as unknown as KubernetesObject;
+/** The object in the reply to a check of access. */
+export const accessStatus = success() as unknown as KubernetesObject;

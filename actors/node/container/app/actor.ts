@@ -1,7 +1,7 @@
 /** The app container's actor definition: it passes each event to the function that handles it. */
 
 import { defineActor } from '../../../../protocol/actor.ts';
-import type { WithNote } from '../../../../protocol/message.ts';
+import type { Message, WithNote } from '../../../../protocol/message.ts';
 import type {
   ContainerInput,
   MemoryLeak,
@@ -99,7 +99,9 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         requestTokens: (self) => {
           for (const path of tokenPaths(self)) awaitsToken(self, path);
         },
-        storeToken,
+        storeToken: inKernel((kernel, event: Message) =>
+          Object.hasOwn(event.note as object, 'token') ? storeToken(kernel.self, event) : passMessage(kernel, event),
+        ),
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),

@@ -7,7 +7,7 @@ import { expireAccepted } from './accepted-connections.ts';
 import { measureDisks, stopDisk } from './claimed-disks.ts';
 import { beginTask } from './cpu.ts';
 import { saveFiles, storeVolumes } from './file-writes.ts';
-import { continueProgram, type Kernel, passMessage } from './kernel.ts';
+import { continueProgram, type Kernel } from './kernel.ts';
 import { sendDueLines } from './log.ts';
 import { handleDnsSilence, retryCall, runConnections, timeOutCall } from './outgoing-calls.ts';
 import { continueAfterCall, continueAfterCalls, handleApiReply } from './program-calls.ts';
@@ -35,10 +35,7 @@ export function handleTimeout(kernel: Kernel, event: RequestExpired): void {
   if (call !== undefined) continueAfterCall(kernel, handleDnsSilence(kernel.self, event));
   else if (volumes !== undefined) continueProgram(kernel, 'onSynced', volumes);
   else if ((event.note as TokenNote | undefined)?.token !== undefined) storeToken(kernel.self, event);
-  else {
-    handleApiReply(kernel, event);
-    passMessage(kernel, event);
-  }
+  else handleApiReply(kernel, event);
 }
 
 /** Stores the contents of the volumes, and continues the program that has asked for them. */

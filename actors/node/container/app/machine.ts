@@ -30,7 +30,7 @@ import type {
   PortRefused,
   PortsListed,
 } from '../../../../protocol/messages/network.ts';
-import type { AttachRun, ExecRun, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
+import type { AttachRun, ExecRun, InputOpen, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
 import type {
   ProcessorMeasured,
   RequestExpired,
@@ -43,7 +43,7 @@ import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
 import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import { setup } from '../../../../protocol/setup.ts';
 import type { PoolHastened } from '../../../network/http/pool-state.ts';
-import type { MessageNote } from '../../../programs/built-in-program.ts';
+import type { ApiClientMessage, MessageNote } from '../../../programs/built-in-program.ts';
 import type { ApiNote, CountersNote, LookupNote, TokenNote, VolumesNote, WorkPurpose } from './state.ts';
 
 /** Events that a container raises to itself. */
@@ -53,6 +53,21 @@ type InternalEvent =
   | { type: 'memory.reckoned' }
   | { type: 'plan.made' }
   | { type: 'shutdown.begun' };
+
+/** What a program gets that is a client of the API itself. */
+const passed = { actions: 'passMessage' } as const;
+const clientMessages = {
+  'request.routed': passed,
+  'watch.opened': passed,
+  'object.changed': passed,
+  'object.connected': passed,
+  'container.found': passed,
+  'container.unfound': passed,
+  'log.written': passed,
+  'output.written': passed,
+  'command.ended': passed,
+  'input.open': passed,
+};
 
 export const machine = setup({
   types: {
@@ -89,12 +104,14 @@ export const machine = setup({
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
-      | WithNote<RequestSucceeded | RequestRefused, ApiNote>
+      | WithNote<RequestSucceeded | RequestRefused, ApiNote | MessageNote>
       | WithNote<
           ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed,
           MessageNote
         >
-      | WithNote<TokenProjected, TokenNote>
+      | WithNote<TokenProjected, TokenNote | MessageNote>
+      | WithNote<ApiClientMessage, MessageNote>
+      | InputOpen
       | LogRead
       | ExecRun
       | AttachRun
@@ -280,6 +297,7 @@ export const machine = setup({
         'attach.run': { actions: 'attach' },
         'input.typed': { actions: 'passMessage' },
         'stream.broken': { actions: 'passMessage' },
+        ...clientMessages,
       },
       states: {
         program: {

@@ -10,7 +10,7 @@ import type { BuiltInProcess, WholeApiRequest, WholeCallResult } from '../../../
 import { apiserverOf, userOf } from '../../../programs/pod-access.ts';
 import type { ApiReply, HttpCall } from '../../../programs/program.ts';
 import { targetOf } from '../../../programs/workload/dependency.ts';
-import { type Kernel, ownerOf } from './kernel.ts';
+import { type Kernel, ownerOf, passMessage } from './kernel.ts';
 import { startCall } from './outgoing-calls.ts';
 import type { Purpose } from './purpose.ts';
 import { dialSocket, socketLookup } from './sockets/socket-calls.ts';
@@ -83,10 +83,13 @@ export function callApi(
 
 const timeout: Status = { status: 'Failure', code: 504, reason: 'Timeout', message: 'the API server does not answer' };
 
-/** Hands the reply of the API server to the program that has asked. */
+/** Hands the reply of the API server to the program that has called `callApi`, or else to all that take such messages. */
 export function handleApiReply(kernel: Kernel, event: RequestSucceeded | RequestRefused | RequestExpired): void {
   const { api } = (event.note ?? {}) as Partial<ApiNote>;
-  if (api === undefined) return;
+  if (api === undefined) {
+    passMessage(kernel, event);
+    return;
+  }
   const reply: ApiReply =
     event.type === 'request.succeeded'
       ? { object: event.body.object }

@@ -182,6 +182,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   close({ id }: Socket) {
     sockets.close(this.self, this.self.state.sockets?.get(id));
   }
+  serverOf({ id }: Socket) {
+    return this.self.state.sockets?.get(id)?.packet?.connection?.server;
+  }
   closeSockets(isMeant: (note: unknown) => boolean) {
     sockets.closeSockets(this.self, ({ program, note }) => program === this.program.name && isMeant(note));
   }

@@ -1,8 +1,8 @@
 /** Requests in protobuf: they work like JSON for all kinds that have messages. */
 
 import { beforeAll, expect, test } from 'vitest';
-import { RestMapper } from '../kinds/served-kinds.ts';
-import { VirtualGateway } from '../testing/virtual-gateway.ts';
+import { RestMapper } from '../../../gateway/kinds/served-kinds.ts';
+import { VirtualGateway } from '../../../gateway/testing/virtual-gateway.ts';
 import { captures } from './testing/captures.ts';
 
 const headers = { 'content-type': 'application/vnd.kubernetes.protobuf' };

@@ -3,9 +3,9 @@
  */
 
 import type { Writer } from 'protobufjs';
-import { parseQuantity, QuantityError } from '../../protocol/kubernetes/quantity.ts';
-import { parseJson } from '../../protocol/rest/json/parse-json.ts';
-import { fromRfc3339, toRfc3339 } from '../../protocol/time.ts';
+import { parseQuantity, QuantityError } from '../../kubernetes/quantity.ts';
+import { fromRfc3339, toRfc3339 } from '../../time.ts';
+import { parseJson } from '../json/parse-json.ts';
 import { readPlain, WireFormatError, wireType } from './wire-reader.ts';
 import { lengthDelimited, varint } from './wire-tags.ts';
 

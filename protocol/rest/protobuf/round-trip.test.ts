@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import { resourceKinds } from '../../protocol/kubernetes/resources.ts';
-import { kinds } from '../../protocol/kubernetes/schema/openapi-fields.ts';
+import { resourceKinds } from '../../kubernetes/resources.ts';
+import { kinds } from '../../kubernetes/schema/openapi-fields.ts';
 import { readEnvelope, writeEnvelope } from './envelope.ts';
 import { messageNameOf } from './layout.ts';
 import { captures } from './testing/captures.ts';

@@ -4,7 +4,7 @@
  */
 
 import protobuf from 'protobufjs';
-import type { DecodeError, TypeMeta } from '../../protocol/rest/request-body.ts';
+import type { DecodeError, TypeMeta } from '../request-body.ts';
 import { layoutOf, layoutOfKind, layoutOfList, type MessageLayout } from './layout.ts';
 import { readMessage } from './message-reader.ts';
 import { writeMessage } from './message-writer.ts';

@@ -2,8 +2,8 @@
 
 import { beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { RestMapper } from '../kinds/served-kinds.ts';
-import { VirtualGateway } from '../testing/virtual-gateway.ts';
+import { RestMapper } from '../../../gateway/kinds/served-kinds.ts';
+import { VirtualGateway } from '../../../gateway/testing/virtual-gateway.ts';
 import { readEnvelope } from './envelope.ts';
 import { readPlain, wireType } from './wire-reader.ts';
 

@@ -1,8 +1,8 @@
 /** The message layouts match the schema of the API. */
 
 import { expect, test } from 'vitest';
-import { resourceKinds } from '../../protocol/kubernetes/resources.ts';
-import { types } from '../../protocol/kubernetes/schema/openapi-fields.ts';
+import { resourceKinds } from '../../kubernetes/resources.ts';
+import { types } from '../../kubernetes/schema/openapi-fields.ts';
 import { type FieldType, layoutOf, layoutOfKind, messageNames } from './layout.ts';
 
 /** Parts of schemas that are messages with two fields in protobuf. */

@@ -1,7 +1,7 @@
 /** Watch events in protobuf: each is a `metav1.WatchEvent` after its length in four bytes. */
 
 import protobuf from 'protobufjs';
-import { getOrCreate } from '../../protocol/memoize.ts';
+import { getOrCreate } from '../../memoize.ts';
 import { writeEnvelope } from './envelope.ts';
 import { lengthDelimited } from './wire-tags.ts';
 

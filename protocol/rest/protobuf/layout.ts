@@ -1,8 +1,8 @@
 /** Protobuf layouts of the API's types, parsed from `messages.ts` on first use. */
 
-import { kinds } from '../../protocol/kubernetes/schema/openapi-fields.ts';
-import { messages } from '../../protocol/kubernetes/schema/protobuf-messages.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
+import { kinds } from '../../kubernetes/schema/openapi-fields.ts';
+import { messages } from '../../kubernetes/schema/protobuf-messages.ts';
+import { getOrCreate } from '../../memoize.ts';
 
 /** A value that is not a list, a map or a message with its own fields. Some of them are messages on the wire. */
 export type Scalar =

@@ -3,7 +3,7 @@
  * tab, and speaks JSON.
  */
 
-import type { DecodeError } from '../../protocol/rest/request-body.ts';
+import type { DecodeError } from '../request-body.ts';
 
 export function readEnvelope(): DecodeError {
   return { problem: 'protobuf is not supported in a browser' };

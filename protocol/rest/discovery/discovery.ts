@@ -1,15 +1,14 @@
 /** Discovery: the documents that tell clients which resources the API serves. */
 
-import { failure } from '../../protocol/kubernetes/status.ts';
-import { writeYaml } from '../../protocol/kubernetes/write-yaml.ts';
-import { getOrCreate } from '../../protocol/memoize.ts';
-import type { ServedGroup, ServedVersion } from '../../protocol/rest/discovery/group-priority.ts';
-import type { ServedResource } from '../../protocol/rest/discovery/served-resource.ts';
-import { documentsOf } from '../../protocol/rest/discovery/unaggregated.ts';
-import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';
-import { isPretty, readRanges } from '../../protocol/rest/negotiation.ts';
-import { StatusError } from '../../protocol/rest/status-error.ts';
-import { DocumentBytes } from '../http/document-bytes.ts';
+import { failure } from '../../kubernetes/status.ts';
+import { getOrCreate } from '../../memoize.ts';
+import type { HttpRequest, HttpResponse } from '../http.ts';
+import { isPretty, readRanges } from '../negotiation.ts';
+import { textResponse, toText } from '../responses.ts';
+import { StatusError } from '../status-error.ts';
+import type { ServedGroup, ServedVersion } from './group-priority.ts';
+import type { ServedResource } from './served-resource.ts';
+import { documentsOf } from './unaggregated.ts';
 
 /** The format of a discovery document. */
 interface DocumentFormat {
@@ -29,8 +28,7 @@ const formats: ReadonlyMap<string, DocumentFormat['format']> = new Map([
 export class Discovery {
   readonly #groups: readonly ServedGroup[];
   readonly #documents: ReadonlyMap<string, () => object>;
-  readonly #plain = new Map<string, string>();
-  readonly #aggregated = new Map<string, DocumentBytes>();
+  readonly #responses = new Map<string, HttpResponse>();
 
   /** Makes the documents. `serverAddress` is the host and port at which clients reach the API server. */
   constructor(groups: readonly ServedGroup[], serverAddress: string) {
@@ -43,27 +41,21 @@ export class Discovery {
     return [...this.#documents.keys()];
   }
 
-  /** Answers a path without its last slash; undefined if there is no document. @throws StatusError 406 */
-  async respond(path: string, query: URLSearchParams, request: HttpRequest): Promise<HttpResponse | undefined> {
+  /**
+   * Answers a path without its last slash; undefined if there is no document. Equal requests get the same response.
+   * @throws StatusError 406
+   */
+  respond(path: string, query: URLSearchParams, request: HttpRequest): HttpResponse | undefined {
     const make = this.#documents.get(path);
     if (make === undefined) return undefined;
     const { format, aggregated } = formatOf(request.headers.accept, path === '/api' || path === '/apis');
-    if (aggregated !== undefined)
-      return this.#aggregatedDocument(path, format, aggregated).respond(request, { 'cache-control': 'public' });
-    const indent = isPretty(query, request) ? 2 : 0;
-    const headers = { 'cache-control': 'no-cache, private', 'content-type': `application/${format}` };
-    return {
-      status: 200,
-      headers,
-      body: getOrCreate(this.#plain, `${format} ${indent} ${path}`, () => write(make(), format, indent)),
-    };
-  }
-
-  #aggregatedDocument(path: string, format: DocumentFormat['format'], version: AggregatedVersion): DocumentBytes {
-    return getOrCreate(this.#aggregated, `${format} ${version} ${path}`, () => {
+    const pretty = aggregated === undefined && isPretty(query, request);
+    return getOrCreate(this.#responses, `${format} ${aggregated ?? pretty} ${path}`, () => {
+      if (aggregated === undefined) return textResponse(200, make(), format, pretty);
       const groups = this.#groups.filter(({ name }) => (name === '') === (path === '/api'));
-      const type = `application/${format};g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
-      return new DocumentBytes(type, write(aggregatedDiscovery(groups, version), format));
+      const type = `application/${format};g=apidiscovery.k8s.io;v=${aggregated};as=APIGroupDiscoveryList`;
+      const body = toText(aggregatedDiscovery(groups, aggregated), format, false);
+      return { status: 200, headers: { 'cache-control': 'public', 'content-type': type }, body };
     });
   }
 }
@@ -86,10 +78,6 @@ function formatOf(accept: string | undefined, isRoot: boolean): DocumentFormat {
   throw new StatusError(
     failure.notAcceptable('only the following media types are accepted: application/json, application/yaml'),
   );
-}
-
-function write(document: object, format: DocumentFormat['format'], indent = 0): string {
-  return format === 'json' ? `${JSON.stringify(document, undefined, indent)}\n` : writeYaml(document);
 }
 
 /** The versions of the document. They differ only in name. */

@@ -1,7 +1,7 @@
 /** An encoder from JSON objects of the API to protobuf messages, byte for byte as Kubernetes writes them. */
 
 import protobuf from 'protobufjs';
-import type { JsonObject } from '../../protocol/json-object.ts';
+import type { JsonObject } from '../../json-object.ts';
 import { type FieldLayout, type FieldType, layoutOf, type MessageLayout, type OrderedFields } from './layout.ts';
 import { unionToMessage } from './schema-unions.ts';
 import { writeSpecial } from './special-values.ts';

@@ -1,13 +1,14 @@
 /** Encoding of watch events, which is done once for all watches that send the same. */
 
 import { describe, expect, it } from 'vitest';
-import type { Message } from '../../protocol/message.ts';
-import type { ObjectChanged } from '../../protocol/messages/api.ts';
-import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { Representation } from '../../protocol/rest/representation.ts';
-import type { IncomingStream } from '../cluster/cluster-client.ts';
-import { watchResponse } from '../watch-response.ts';
-import { eventEncoder } from './encode-events.ts';
+import type { IncomingStream } from '../../gateway/cluster/cluster-client.ts';
+import { watchResponse } from '../../gateway/watch-response.ts';
+import type { Message } from '../message.ts';
+import type { ObjectChanged } from '../messages/api.ts';
+import type { KubernetesObject } from '../objects.ts';
+import type { ResponseForm } from './api-core.ts';
+import type { Representation } from './representation.ts';
+import { eventEncoder } from './watch-events.ts';
 
 const plain: Representation = {
   as: '',
@@ -16,6 +17,7 @@ const plain: Representation = {
   kind: { group: '', version: 'v1', kind: 'ConfigMap' },
 };
 const table: Representation = { ...plain, as: 'Table', asVersion: 'v1' };
+const form = { format: 'json', isPretty: false, representation: plain } as ResponseForm;
 const now = () => 0;
 
 function added(name: string): ObjectChanged['body'] {
@@ -61,7 +63,7 @@ describe('a slow watch', () => {
   it('sends all pending events at once, in order, and so does the next one', async () => {
     const [a, b, c] = [added('a'), added('b'), added('c')];
     const sentEvents = async (events: readonly ObjectChanged['body'][]) => {
-      const { body } = await watchResponse(streamOf(events), eventEncoder(plain, 'json', now), 'application/json');
+      const { body } = await watchResponse(streamOf(events), form, eventEncoder(plain, 'json', now));
       const all: string[] = [];
       for await (const piece of body as AsyncIterable<Uint8Array>) all.push(text(piece));
       const lines = all
@@ -85,7 +87,7 @@ describe('a watch that begins with large objects', () => {
       return eventEncoder(plain, 'json', now)(event);
     };
     const events = ['a', 'b', 'c'].map((name) => ({ type: 'ADDED' as const, object: largeObject(name) }));
-    const { body } = await watchResponse(streamOf(events), write, 'application/json');
+    const { body } = await watchResponse(streamOf(events), form, write);
     const sent: string[] = [];
     for await (const piece of body as AsyncIterable<Uint8Array>) {
       sent.push(JSON.parse(text(piece)).object.metadata.name);

@@ -37,39 +37,31 @@ const idMask = 0x7fff_ffff;
 /** Thrown for bytes that are not valid SPDY/3.1. */
 export class SpdyError extends Error {}
 
-/** Splits a stream of bytes into frames. */
-export class FrameReader {
-  /** The bytes of the frame that is not complete yet, as they came. */
-  #pieces: Buffer[] = [];
-  #bytes = 0;
-  /** How many bytes must be there until it is worth looking again. */
-  #wanted = headBytes;
+/** The bytes of a frame that is not complete yet. */
+export interface UnreadBytes {
+  pieces: Uint8Array[];
+  /** How many more must come until it is worth looking again. */
+  missing: number;
+}
 
-  /**
-   * Adds bytes and returns the frames that are now complete. Frames of an unknown type are skipped. @throws SpdyError
-   */
-  push(bytes: Uint8Array): SpdyFrame[] {
-    this.#pieces.push(Buffer.from(bytes));
-    this.#bytes += bytes.length;
-    if (this.#bytes < this.#wanted) return [];
-    const all = Buffer.concat(this.#pieces);
-    const frames: SpdyFrame[] = [];
-    let at = 0;
-    this.#wanted = headBytes;
-    while (all.length - at >= headBytes) {
-      const length = all.readUIntBE(at + 5, 3);
-      if (length > maxPayloadBytes) throw new SpdyError(`a frame of ${length} bytes`);
-      this.#wanted = headBytes + length;
-      if (all.length - at < this.#wanted) break;
-      const frame = parse(all.subarray(at, at + this.#wanted));
-      if (frame !== undefined) frames.push(frame);
-      at += this.#wanted;
-      this.#wanted = headBytes;
-    }
-    this.#pieces = [all.subarray(at)];
-    this.#bytes = all.length - at;
-    return frames;
+/** Adds bytes and returns the frames that are now complete. Frames of an unknown type are skipped. @throws SpdyError */
+export function readFrames(unread: UnreadBytes, bytes: Uint8Array): SpdyFrame[] {
+  unread.pieces.push(Buffer.from(bytes));
+  unread.missing -= bytes.length;
+  if (unread.missing > 0) return [];
+  let rest = Buffer.concat(unread.pieces);
+  const frames: SpdyFrame[] = [];
+  while (rest.length >= headBytes) {
+    const length = rest.readUIntBE(5, 3);
+    if (length > maxPayloadBytes) throw new SpdyError(`a frame of ${length} bytes`);
+    unread.missing = headBytes + length - rest.length;
+    if (unread.missing > 0) break;
+    const frame = parse(rest.subarray(0, headBytes + length));
+    if (frame !== undefined) frames.push(frame);
+    rest = rest.subarray(headBytes + length);
   }
+  unread.pieces = [rest];
+  return frames;
 }
 
 function parse(frame: Buffer): SpdyFrame | undefined {

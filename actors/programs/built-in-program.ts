@@ -16,7 +16,10 @@ import type { HttpClient } from '../network/http/http-client.ts';
 import type { Invocation, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
-import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Timer } from './program.ts';
+import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
+
+/** With `both`, simulated clients send whole requests to the port, and sockets send bytes. */
+export type ListenProtocol = PortProtocol | 'both';
 
 /** A request in progress, with its start in ms on the monotonic clock. */
 export interface ServedRequest extends HttpRequest {
@@ -88,7 +91,11 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   readonly isDiskFull: boolean;
 
   /** The sockets of the port get the note. */
-  listen(port: number, protocol?: PortProtocol, ip?: string, note?: Note): void;
+  listen(port: number, protocol?: ListenProtocol, ip?: string, note?: Note): void;
+  /** Returns whether the other end of a socket is simulated, and speaks only HTTP without TLS. */
+  carriesHttp(socket: Socket): boolean;
+  /** From now on the log has only what the program prints, and no lines about its requests or its end. */
+  takeOverLog(): void;
   /** Closes ports and sockets of the program. */
   closeSockets(isMeant: (note: Note | undefined) => boolean): void;
   /** Hands a request to the other programs of the process. Returns false if none of them serves requests. */

@@ -1,5 +1,7 @@
 /** A WeakMap that `SavedState` can restore, although nobody can list its entries. */
 
+import { SavesItself } from './saved-state.ts';
+
 /** The entries that were written between two saves. A deleted one is `undefined`. */
 interface Layer<Key extends object, Value> {
   readonly entries: WeakMap<Key, Value | undefined>;
@@ -7,7 +9,7 @@ interface Layer<Key extends object, Value> {
 }
 
 /** A WeakMap whose values never change, although others may take their place. */
-export class SavableWeakMap<Key extends object, Value> {
+export class SavableWeakMap<Key extends object, Value> extends SavesItself {
   #layer: Layer<Key, Value> = { entries: new WeakMap(), earlier: undefined };
 
   get(key: Key): Value | undefined {

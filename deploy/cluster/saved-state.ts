@@ -9,7 +9,6 @@
 
 import { Envelope } from '../../engine/core/envelope.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { SavableWeakMap } from './savable-weak-map.ts';
 
 /** The fields of requests and actors whose values never change, although another value may take their place. */
 const constantFields: readonly string[] = ['body', 'chartState'];
@@ -28,8 +27,13 @@ export function keep<State extends object>(engine: object, state: State): State 
 }
 
 /** What one object held. */
-interface SavedObject {
+export interface SavedObject {
   restore(): void;
+}
+
+/** An object whose state is not in plain fields. */
+export abstract class SavesItself {
+  abstract save(): SavedObject;
 }
 
 /** Saves an object, and adds all that it holds to `held`. */
@@ -69,7 +73,7 @@ function saverOf(object: object): SaveObject {
   if (Array.isArray(object)) return saveList as SaveObject;
   if (object instanceof Map) return saveMap as SaveObject;
   if (object instanceof Set) return saveSet as SaveObject;
-  if (object instanceof SavableWeakMap) return () => object.save();
+  if (object instanceof SavesItself) return () => object.save();
   return ArrayBuffer.isView(object) ? (saveNumbers as SaveObject) : saveFields;
 }
 

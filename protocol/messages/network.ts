@@ -191,8 +191,8 @@ export type PortListen = Message<
     hostPort?: HostPort;
     moreHostPorts?: readonly HostPort[];
     tracksConnections?: true;
-    /** Set if the program reads bytes, and not HTTP. */
-    protocol?: 'tcp' | 'udp';
+    /** Set if the program reads bytes, and not HTTP. With `both`, it reads bytes only from clients that send them. */
+    protocol?: 'tcp' | 'udp' | 'both';
     /** The only address at which it listens. */
     ip?: string;
   }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { overlayHash } from './overlay.ts';
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
-const meteringVersion = 1;
+const meteringVersion = 2;
 const sectionName = 'troupe';
 let current: string | undefined;
 

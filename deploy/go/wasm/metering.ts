@@ -1,6 +1,119 @@
-/** Makes the loops of a Go binary count their rounds. */
+/**
+ * Makes the loops of a Go binary count their rounds, so that the host can stop one that never blocks at the same place
+ * in every run. Go compiles each function to one `loop` at its start, which every call and backward jump passes.
+ */
 
-/** Returns the binary that Troupe runs, from the output of Go's linker. */
+/** The globals of Go's linker that the host reads, and the counter that is added after them. */
+const globals = { sp: 0, g: 2, rounds: 8 } as const;
+const sections = { import: 2, global: 6, export: 7, code: 10 } as const;
+/** The number that Go gives the first function in its program counters. */
+const firstFunction = 0x1000;
+/** `global.get SP, local.set 1`, and then `loop`, alone or within a `block`. */
+const loopStarts = [
+  [0x23, 0, 0x21, 1, 0x03, 0x40],
+  [0x23, 0, 0x21, 1, 0x02, 0x40, 0x03, 0x40],
+];
+
+/** Reads the numbers of a binary, which are in LEB128. */
+class Reader {
+  readonly bytes: Buffer;
+  at = 0;
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  number(): number {
+    let value = 0;
+    for (let factor = 1; ; factor *= 128) {
+      const byte = this.bytes.readUInt8(this.at++);
+      value += (byte & 0x7f) * factor;
+      if (byte < 0x80) return value;
+    }
+  }
+
+  /** Reads bytes after their count. */
+  sized(): Buffer {
+    const size = this.number();
+    this.at += size;
+    return this.bytes.subarray(this.at - size, this.at);
+  }
+
+  rest(): Buffer {
+    return this.bytes.subarray(this.at);
+  }
+}
+
+/** Returns a number in a form of LEB128 that is right both with and without a sign. */
+function encode(value: number): number[] {
+  return value < 64 ? [value] : [(value % 128) | 0x80, ...encode(Math.floor(value / 128))];
+}
+
+/** Returns the binary that Troupe runs, from the output of Go's linker. @throws Error if that has another form */
 export function meterLoops(linked: Uint8Array): Uint8Array {
-  return linked;
+  const reader = new Reader(linked);
+  reader.at = 8;
+  const parts: Uint8Array[] = [linked.subarray(0, 8)];
+  let tick = -1;
+  while (reader.at < linked.length) {
+    const id = reader.number();
+    let content: Uint8Array = reader.sized();
+    if (id === sections.import) tick = importIndex(new Reader(content), 'tick');
+    else if (id === sections.global) content = withCounter(new Reader(content));
+    else if (id === sections.export) content = withExports(new Reader(content));
+    else if (id === sections.code) content = withTicks(new Reader(content), tick);
+    parts.push(Uint8Array.of(id, ...encode(content.length)), content);
+  }
+  return Buffer.concat(parts);
+}
+
+function importIndex(reader: Reader, wanted: string): number {
+  for (let i = 0, count = reader.number(); i < count; i++) {
+    const name = `${reader.sized()}.${reader.sized()}`;
+    if (name === `troupe.${wanted}`) return i;
+    reader.at++;
+    reader.number();
+  }
+  throw new Error('the binary does not import the package troupe');
+}
+
+function withCounter(reader: Reader): Uint8Array {
+  if (reader.number() !== globals.rounds) throw new Error("Go's linker has other registers than expected");
+  return Uint8Array.of(globals.rounds + 1, ...reader.rest(), 0x7f, 1, 0x41, 0, 0x0b);
+}
+
+function withExports(reader: Reader): Uint8Array {
+  const added = Object.entries(globals).map(([name, index]) => [name.length, ...Buffer.from(name), 3, index]);
+  return Uint8Array.of(...encode(reader.number() + added.length), ...reader.rest(), ...added.flat());
+}
+
+function withTicks(reader: Reader, tick: number): Uint8Array {
+  const count = reader.number();
+  const parts: Uint8Array[] = [Uint8Array.from(encode(count))];
+  let meteredCount = 0;
+  for (let i = 0; i < count; i++) {
+    const body = new Reader(reader.sized());
+    for (let groups = body.number(); groups > 0; groups--) {
+      body.number();
+      body.at++;
+    }
+    const start = loopStarts.find((codes) => codes.every((code, k) => body.bytes[body.at + k] === code));
+    const added = start === undefined ? [] : tickCode(firstFunction + i, tick);
+    const end = body.at + (start?.length ?? 0);
+    const head = [...encode(body.bytes.length + added.length), ...body.bytes.subarray(0, end), ...added];
+    parts.push(Uint8Array.from(head), body.bytes.subarray(end));
+    if (start !== undefined) meteredCount++;
+  }
+  if (meteredCount < count / 2) throw new Error("Go's functions begin in another way than expected");
+  return Buffer.concat(parts);
+}
+
+/** `if (rounds === 0) rounds = tick(block, function); rounds -= 1` */
+function tickCode(number: number, tick: number): number[] {
+  const [get, set] = [
+    [0x23, globals.rounds],
+    [0x24, globals.rounds],
+  ];
+  const call = [0x20, 0, 0x41, ...encode(number), 0x10, ...encode(tick)];
+  return [...get, 0x45, 0x04, 0x40, ...call, ...set, 0x0b, ...get, 0x41, 1, 0x6b, ...set];
 }

@@ -49,9 +49,9 @@ export function logRequest(
   status: number,
   tookMs: number,
 ): void {
-  const { plan, executables } = self.state;
+  const { plan, executables, hasOwnLog } = self.state;
   // An executable logs its requests itself.
-  if (executables !== undefined && (plan?.executable !== undefined || !plan?.isWhole)) return;
+  if (hasOwnLog || (executables !== undefined && (plan?.executable !== undefined || !plan?.isWhole))) return;
   writeLine(self, { at: self.now(), from: clientIp, method, path, status, tookMs });
 }
 

@@ -265,7 +265,8 @@ function logExit(
   self: AppContainerSelf,
   { exitCode, reason, message }: { exitCode: number; reason: string; message: string },
 ): void {
-  const { plan, input } = self.state;
+  const { plan, input, hasOwnLog } = self.state;
+  if (hasOwnLog) return;
   if (plan === undefined || plan.executable !== undefined || reason === 'OOMKilled' || exitCode === 137) return;
   if (commandOf(input.config) !== undefined && plan.startupMs === 0) return;
   if (exitCode === 0) log.writeLogLine(self, 'exiting');

@@ -251,6 +251,8 @@ export interface AppContainerState {
   /** Mounted files that have changed since the start. One without content is gone. */
   fileChanges: { path: string; content?: string }[] | undefined;
 
+  /** Whether the log has only what its program prints. */
+  hasOwnLog?: true;
   /** What its own command has printed since the last line end. */
   openLines?: Record<LogLine['stream'], string>;
   /** The latest lines of the log, and their size in bytes. */

@@ -12,6 +12,7 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
+  ListenProtocol,
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
@@ -142,6 +143,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     if (this.#child === undefined) logOutput(this.self, stream, text);
     else executables.printForParent(this.self, this.#child, stream, text);
   }
+  takeOverLog() {
+    if (this.#child === undefined) this.self.state.hasOwnLog = true;
+  }
   notSimulated(what: string) {
     const text = `${what} is not simulated in the container ${this.input.config.name}`;
     reportOmission(this.self, { name: 'commands', subject: what, text });
@@ -163,7 +167,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
     sendResponse(this, request, status, payload);
   }
-  listen(port: number, protocol: PortProtocol = 'http', ip = '0.0.0.0', note?: unknown) {
+  listen(port: number, protocol: ListenProtocol = 'http', ip = '0.0.0.0', note?: unknown) {
     listen(this.self, port, protocol, ip, this.purposeOf(note));
   }
   stopListening(port: number, protocol?: PortProtocol) {
@@ -181,6 +185,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   close({ id }: Socket) {
     sockets.close(this.self, this.self.state.sockets?.get(id));
+  }
+  carriesHttp({ id }: Socket) {
+    return this.self.state.sockets?.get(id)?.http !== undefined;
   }
   closeSockets(isMeant: (note: unknown) => boolean) {
     sockets.closeSockets(this.self, ({ program, note }) => program === this.program.name && isMeant(note));

@@ -143,7 +143,7 @@ function listen(self: PauseContainerSelf, event: PortListen): void {
   const key = portKey(port, protocol === 'udp');
   const owner = state.listeners.get(key);
   if (owner !== undefined && owner !== event.from) {
-    const message = `listen ${protocol ?? 'tcp'} :${port}: bind: address already in use`;
+    const message = `listen ${protocol === 'udp' ? 'udp' : 'tcp'} :${port}: bind: address already in use`;
     self.reply<PortRefused>(event, 'port.refused', { port: key, message });
     return;
   }
@@ -228,9 +228,10 @@ function sendToSocket(self: PauseContainerSelf, packet: Packet, server: string):
   const { payload, dst } = packet;
   if (!isToServer(packet)) return false;
   const { protocol, ip = dst.ip } = self.state.sockets?.get(portKey(dst.port, payload.kind === 'datagram')) ?? {};
-  const opens = payload.kind === 'open' || (payload.kind === 'request' && payload.isRaw === true);
+  const isRaw = (payload.kind === 'open' || payload.kind === 'request') && payload.isRaw === true;
   if (ip !== dst.ip || (protocol === 'tcp' && lookupOf(packet) !== undefined)) refusePacket(self, packet);
-  else if (protocol === 'tcp' && opens) passConnection(self, packet, server);
+  else if (protocol === 'tcp' ? isRaw || payload.kind === 'open' : protocol === 'both' && isRaw)
+    passConnection(self, packet, server);
   else return false;
   return true;
 }

@@ -38,6 +38,7 @@ export function callOf(handler: ProbeHandler, container: Container, podIP: strin
   const given = (httpGet?.httpHeaders ?? []).map(({ name, value }) => [name.toLowerCase(), value] as const);
   const { host = `${ip}:${port}`, ...headers } = Object.fromEntries(given);
   const payload = makeRequest('GET', path, host);
+  if (httpGet?.scheme === 'HTTPS') payload.tls = { serverName: ip, isUnchecked: true };
   return { ip, port, url, payload: Object.keys(headers).length > 0 ? { ...payload, headers } : payload };
 }
 

@@ -1,7 +1,7 @@
 /** The ports that programs open by themselves, in addition to those of the process's plan. */
 
 import type { PortClose, PortListen } from '../../../../../protocol/messages/network.ts';
-import type { PortProtocol } from '../../../../programs/program.ts';
+import type { ListenProtocol } from '../../../../programs/built-in-program.ts';
 import { hostPortKey, portKey } from '../../../network/host-ports.ts';
 import { systemCall } from '../../system-call.ts';
 import { trackConnections } from '../accepted-connections.ts';
@@ -25,12 +25,18 @@ export function openPort(self: AppContainerSelf, port: number, listener?: Listen
   if (moreHostPorts.length > 0) body.moreHostPorts = moreHostPorts;
   if (listener?.ip !== undefined) body.ip = listener.ip;
   if (listener !== undefined && listener.protocol !== 'http') body.protocol = listener.protocol;
-  else if (trackConnections(self)) body.tracksConnections = true;
+  if ((body.protocol ?? 'both') === 'both' && trackConnections(self)) body.tracksConnections = true;
   self.request<PortListen>(input.pause, 'port.listen', body, systemCall);
 }
 
 /** Opens a port for a program. It takes the port over if the plan has it. */
-export function listen(self: AppContainerSelf, port: number, protocol: PortProtocol, ip: string, owner: Purpose): void {
+export function listen(
+  self: AppContainerSelf,
+  port: number,
+  protocol: ListenProtocol,
+  ip: string,
+  owner: Purpose,
+): void {
   const key = portKey(port, protocol === 'udp');
   self.state.listeners ??= new Map();
   const known = self.state.listeners.get(key);

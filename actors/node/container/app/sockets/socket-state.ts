@@ -1,13 +1,14 @@
 /** The listeners and sockets of a process. */
 
 import type { Packet, SocketAddress } from '../../../../../protocol/messages/network.ts';
-import type { PortProtocol, Socket, SocketError } from '../../../../programs/program.ts';
+import type { ListenProtocol } from '../../../../programs/built-in-program.ts';
+import type { Socket, SocketError } from '../../../../programs/program.ts';
 import type { Purpose } from '../purpose.ts';
 
 /** A port that a program has opened. Without an owner it is closed again. */
 export interface Listener {
   owner: Purpose | undefined;
-  readonly protocol: PortProtocol;
+  readonly protocol: ListenProtocol;
   /** The only address at which it listens. */
   readonly ip?: string;
 }

@@ -1,0 +1,158 @@
+/** An instance of a Go binary. It runs from one idle moment to the next, and sees only what its `System` gives it. */
+
+import { RunawayWatch, type StackTop, stackBytesMax } from './runaway.ts';
+import { type WasmImports, type WasmMemory, type WasmModule, wasm } from './web-assembly.ts';
+
+/** The world during one run. */
+export interface System {
+  /** Makes a system call of WASI, or calls the host for the package troupe. */
+  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | undefined;
+  /** The most bytes that the heap may have. */
+  readonly heapBytesMax: number;
+}
+
+/** Thrown by a system call that ends the program. */
+export class Exit extends Error {
+  readonly code: number;
+
+  constructor(code: number) {
+    super('exit');
+    this.code = code;
+  }
+}
+
+/** How a run has ended, unless the program is idle. */
+export type Ending =
+  | { readonly is: 'exit'; readonly code: number; readonly isOutOfMemory: boolean }
+  | { readonly is: 'loop' | 'recursion'; readonly stack: StackTop }
+  | { readonly is: 'trap'; readonly message: string };
+
+/** The part of the linear memory that can change, at one moment. It is the whole state of a program that is idle. */
+export interface Image {
+  readonly from: number;
+  readonly bytes: Uint8Array;
+}
+
+/** What a binary exports. `metering.ts` adds the registers. */
+interface Exports {
+  _start(): void;
+  readonly memory: WasmMemory;
+  readonly sp: { readonly value: number };
+  readonly g: { readonly value: bigint };
+  readonly rounds: { value: number };
+}
+
+const pageBytes = 65_536;
+/** Growing is slow, and pages that nobody has written cost nothing. */
+const growthBytes = 32 * 1024 * 1024;
+const roundsPerTick = 1_000_000;
+const roundsPerSample = 10_007;
+
+export class GoInstance {
+  readonly #exports: Exports;
+  readonly #memory: WasmMemory;
+  /** The size of the memory before the first run. The heap begins near its end. */
+  readonly #heapStart: number;
+  #heapEnd: number;
+  #writableFrom = 0;
+  #buffer: Buffer = Buffer.alloc(0);
+  #system!: System;
+  #watch = new RunawayWatch();
+  #isOutOfMemory = false;
+
+  constructor(module: WasmModule) {
+    const imports: WasmImports = { wasi_snapshot_preview1: {}, troupe: {} };
+    for (const imported of wasm.Module.imports(module)) {
+      const { name } = imported;
+      (imports[imported.module] ?? {})[name] = (...args: (number | bigint)[]) => {
+        this.#watch.countCall();
+        return this.#system.call(name, this.#bytes, args);
+      };
+    }
+    Object.assign(imports.troupe ?? {}, {
+      tick: (block: number, number: number) => this.#tick(block, number),
+      mayGrow: (end: bigint) => this.#grow(Number(end)),
+      writable: (from: number) => {
+        this.#writableFrom = from;
+      },
+    });
+    this.#exports = new wasm.Instance(module, imports).exports as Exports;
+    this.#memory = this.#exports.memory;
+    this.#heapStart = this.#bytes.length;
+    this.#heapEnd = this.#heapStart;
+  }
+
+  /** The largest size that the heap has had. WebAssembly never returns memory. */
+  get heapBytes(): number {
+    return this.#heapEnd - this.#heapStart;
+  }
+
+  get #bytes(): Buffer {
+    // Growing detaches the old buffer.
+    if (this.#buffer.length === 0) this.#buffer = Buffer.from(this.#memory.buffer);
+    return this.#buffer;
+  }
+
+  /** Runs the program until no goroutine can continue. */
+  run(system: System): Ending | undefined {
+    this.#system = system;
+    this.#watch = new RunawayWatch();
+    this.#isOutOfMemory = false;
+    this.#exports.rounds.value = roundsPerTick;
+    try {
+      this.#exports._start();
+      return undefined;
+    } catch (error) {
+      if (error instanceof Exit) return { is: 'exit', code: error.code, isOutOfMemory: this.#isOutOfMemory };
+      if (error === this.#watch) return { is: 'loop', stack: this.#watch.loopingStack() };
+      if (error instanceof RangeError && /call stack/.test(error.message))
+        return { is: 'recursion', stack: this.#stackTop(4 * stackBytesMax) };
+      if (error instanceof wasm.RuntimeError) return { is: 'trap', message: error.message };
+      throw error;
+    }
+  }
+
+  copyImage(): Image {
+    return { from: this.#writableFrom, bytes: new Uint8Array(this.#bytes.subarray(this.#writableFrom, this.#heapEnd)) };
+  }
+
+  /** Takes the state of a program, which may have run in another instance. */
+  loadImage({ from, bytes }: Image): void {
+    const end = from + bytes.length;
+    this.#reserve(end);
+    this.#bytes.set(bytes, from);
+    if (this.#heapEnd > end) this.#bytes.fill(0, end, this.#heapEnd);
+    [this.#writableFrom, this.#heapEnd] = [from, end];
+  }
+
+  #reserve(end: number): void {
+    const lacking = end - this.#bytes.length;
+    if (lacking > 0) this.#memory.grow(Math.ceil((lacking + growthBytes) / pageBytes));
+  }
+
+  #grow(end: number): boolean {
+    if (end <= this.#heapEnd) return true;
+    if (end - this.#heapStart > this.#system.heapBytesMax) {
+      this.#isOutOfMemory = true;
+      return false;
+    }
+    this.#reserve(end);
+    this.#heapEnd = end;
+    return true;
+  }
+
+  #tick(block: number, number: number): number {
+    const watch = this.#watch;
+    if (number === 0 || !watch.countRounds(roundsPerTick)) return roundsPerTick;
+    const { sp, g } = this.#exports;
+    const stack = BigUint64Array.of(BigInt(number * 65_536 + block), ...this.#stackTop(stackBytesMax - 8));
+    watch.sample({ goroutine: Number(g.value), sp: sp.value, stack });
+    if (watch.isDone) throw watch;
+    return roundsPerSample;
+  }
+
+  #stackTop(size: number): StackTop {
+    const from = this.#exports.sp.value - (this.#exports.sp.value % 8);
+    return new BigUint64Array(this.#memory.buffer.slice(from, Math.min(from + size, this.#heapEnd)));
+  }
+}

@@ -72,6 +72,7 @@ const programs = [
   },
   { needs: 'docker-compose', asks: ['docker-compose', 'version'], from: 'Debian has it under that name' },
   { needs: 'openssl', asks: ['openssl', 'version'], from: 'Debian has it under that name' },
+  { needs: 'go', asks: ['go', 'version'], from: 'https://go.dev/dl has it' },
   { needs: 'chromium', asks: ['chromium', '--version'], from: 'Debian has it under that name' },
   { needs: 'firefox-esr', asks: ['firefox-esr', '--version'], from: 'Debian has it under that name' },
   { needs: 'systemd-analyze', asks: ['systemd-analyze', '--version'], from: 'Debian has it as systemd' },

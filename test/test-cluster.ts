@@ -3,6 +3,8 @@
  * holds.
  */
 
+import { containerWith } from '../actors/node/container/app/actor.ts';
+import type { BuiltInProgram } from '../actors/programs/built-in-program.ts';
 import { Cluster } from '../deploy/cluster/cluster.ts';
 import { externalMachine } from '../deploy/cluster/cluster-part.ts';
 import {
@@ -48,6 +50,8 @@ export interface TestClusterOptions {
   /** Whether the run has a fingerprint. By default it has none: hashing every message takes a tenth of the time. */
   fingerprint?: boolean;
   fastForward?: boolean;
+  /** More programs that images can name. */
+  programs?: readonly BuiltInProgram[];
 }
 
 const clusterName = 'c';
@@ -69,11 +73,13 @@ export class TestCluster {
   readonly #probe = clientAddress(clusterName, 'probe');
 
   constructor(options: TestClusterOptions) {
-    const { nodes = 3, seed = 1 } = options;
+    const { nodes = 3, seed = 1, programs } = options;
     const groups = typeof nodes === 'number' ? [{ count: nodes }] : nodes;
     this.engine = new Engine({
       seed,
-      definitions: actorDefinitions,
+      definitions: actorDefinitions.map((one) =>
+        programs && one.kind === 'container' ? containerWith(programs) : one,
+      ),
       freezeMessages: true,
       fingerprint: options.fingerprint ?? false,
       ...(options.charts === undefined ? {} : { charts: options.charts }),
@@ -271,6 +277,11 @@ export class TestCluster {
   /** Calls the API server and returns its reply, also a refusal. */
   call(type: string, body: object): RequestSucceeded | RequestRefused {
     return this.#ask<RequestSucceeded | RequestRefused>(this.cluster.apiserver, type, body);
+  }
+
+  /** Sends an actor a message without a body. */
+  tell(to: string, type: string): void {
+    this.#user.send<Message>(to, type, undefined);
   }
 
   /** Sends a request to the cloud and returns its reply, also a refusal. */

@@ -57,7 +57,9 @@ function commonest<Value extends number | bigint>(values: Iterable<Value>): Valu
   const counts = new Map<Value, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   const most = Math.max(...counts.values());
-  return [...counts.keys()].filter((value) => (counts.get(value) ?? 0) >= most - 1).sort((a, b) => Number(a) - Number(b));
+  return [...counts.keys()]
+    .filter((value) => (counts.get(value) ?? 0) >= most - 1)
+    .sort((a, b) => Number(a) - Number(b));
 }
 
 /**

@@ -1,0 +1,45 @@
+// A program that tries what a process can do. Its first argument says what.
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"time"
+)
+
+var commands = map[string]func(args []string){
+	"files": files, "watch-file": watchFile, "clock": clock, "order": order,
+	"serve": serve, "get": get, "mirror": mirror, "talk": talk,
+	"spin": spin, "churn": churn, "poll": poll, "recurse": recurse, "leak": leak, "panic": crash, "run": run,
+	"idle": func([]string) { time.Sleep(1000 * time.Hour) },
+}
+
+func main() { commands[os.Args[1]](os.Args[2:]) }
+
+// say prints a line, with "ok" in place of a nil error.
+func say(all ...any) { fmt.Print(strings.ReplaceAll(fmt.Sprintln(all...), "<nil>", "ok")) }
+
+func clock([]string) {
+	start := time.Now()
+	time.Sleep(3 * time.Hour)
+	zone, err := time.LoadLocation("Asia/Kolkata")
+	say(time.Since(start).Round(time.Second), start.In(zone).Format("MST"), err)
+}
+
+func order([]string) {
+	keys, goroutines, done := "", "", make(chan bool)
+	for key := range map[string]bool{"a": true, "b": true, "c": true, "d": true, "e": true} {
+		keys += key
+	}
+	for _, name := range "abcdef" {
+		go func() {
+			goroutines += string(name)
+			done <- true
+		}()
+	}
+	for range 6 {
+		<-done
+	}
+	say(keys, goroutines)
+}

@@ -78,6 +78,7 @@ const generate: CommandTable = {
     load: () => import('./generate/nats-users.ts'),
   },
   site: { summary: 'A static site that runs a cluster', formerly: 'site', load: () => import('./generate/site.ts') },
+  wasm: { summary: 'A Go program, built for the simulation', load: () => import('./generate/wasm.ts') },
   completion: {
     summary: 'Shell completion',
     formerly: 'completion',

@@ -133,6 +133,11 @@ export interface ContainerProgram {
    * gets the requests that the other fields do not answer.
    */
   program?: string;
+  /**
+   * A program in Go: the folder of its main package, or a `.wasm` file that Troupe has built, relative to the story. Once
+   * it is loaded, this and `program` have its name.
+   */
+  go?: string;
   /** Programs that commands can run, by the path of their executable. Each is named as in `program`. */
   executables?: Readonly<Record<string, string>>;
   /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */

@@ -2,6 +2,7 @@
 
 import type { CommandReply, ContainerProgram } from '../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
+import type { Invocation } from './executable.ts';
 import { isFile } from './shell/known-programs.ts';
 import { parseSeconds } from './shell/process-programs.ts';
 import { stockServerOf } from './stock-servers.ts';
@@ -29,6 +30,8 @@ export interface ProcessPlan {
   readonly servesFromMs?: number;
   /** The name of the executable that its command has become. The log then has only what that prints. */
   readonly executable?: string;
+  /** How its command has started the image's Go program. */
+  readonly invocation?: Invocation;
 }
 
 /** The ms that a task takes if nothing is known about its program. */

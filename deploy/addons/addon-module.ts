@@ -16,6 +16,11 @@ export interface AddonModule {
   readonly components: readonly AddonComponent[];
   /** The names of its programs, if it has any. */
   readonly programs?: readonly string[];
+  /**
+   * For a Go program, the path that it was read from: its main package or a `.wasm` file. It has no `sources`, and `hash`
+   * is that of the binary.
+   */
+  readonly go?: string;
   /** Set if a trace names it, and not the user. */
   readonly isRecorded?: true;
 }
@@ -37,3 +42,6 @@ export function describeModule({ file, hash }: AddonModule): string {
 export function programNameOf(file: string, exported = 'default'): string {
   return exported === 'default' ? basename(file) : `${basename(file)}#${exported}`;
 }
+
+/** The defaults of an image with a Go program: it opens its own ports, and a container's `args` are its arguments. */
+export const goDefaults = { ports: [], entrypoint: ['/main'] } as const;

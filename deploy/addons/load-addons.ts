@@ -6,6 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { goAddonOf, isGoProgram, readGoModule, withOwnPath } from '../go/go-modules.ts';
 import { InputError, type Mistake } from '../input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 import { checkAddons } from './check-addons.ts';
@@ -16,6 +17,8 @@ import { loadGuarded } from './guards/load-guarded.ts';
 import { shownPath } from './guards/user-code.ts';
 import { providedPackages } from './module-loader.ts';
 import { findRecordedModule } from './recorded-modules.ts';
+
+export { loadGoImage } from '../go/go-modules.ts';
 
 /** Hexadecimal digits of a hash: enough to tell the versions of a module apart. */
 const hashLength = 12;
@@ -28,9 +31,13 @@ const imported = new Map<Addon, AddonModule>();
 /** Threads inherit under this key where a module was loaded from. */
 const threadKeyOf = ({ hash }: AddonModule) => `troupe add-on ${hash}`;
 
-/** Loads the module in a file, which runs its code. @throws InputError if it cannot be read or exports no valid add-on */
+/**
+ * Loads the module in a file, which runs its code, or a Go program, which it builds.
+ *
+ * @throws InputError if it cannot be read or exports no valid add-on
+ */
 export function readAddonModule(path: string): AddonModule {
-  return readModule(path, false);
+  return isGoProgram(path) ? readGoModule(path) : readModule(path, false);
 }
 
 /** Does the same for a module that an image names, which must export a program. */
@@ -79,7 +86,7 @@ export function findAddonModule(
   refuse: (what: string, fix: string) => Mistake,
 ): AddonModule {
   const paths = folders.map((folder) => (isAbsolute(path) ? path : join(folder, path)));
-  const [first, second] = paths.filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile());
+  const [first, second] = paths.filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile() || isGoProgram(one));
   if (first === undefined)
     throw new InputError([refuse(`there is no file ${paths[0]}`, 'give the path of a module, relative to the story')]);
   if (second !== undefined && resolve(first) !== resolve(second))
@@ -93,6 +100,7 @@ export function findAddonModule(
  * @throws InputError if the file is gone or has changed; its code is not run then
  */
 export function addonsOfModule(module: AddonModule): readonly Addon[] {
+  if (module.go !== undefined) return [goAddonOf(module)];
   const { hash } = module;
   const hasCode = (file: string) => hashOf({ ...module, file }) === hash;
   const inherited = getEnvironmentData(threadKeyOf(module)) as string | undefined;
@@ -105,10 +113,11 @@ export function addonsOfModule(module: AddonModule): readonly Addon[] {
   throw new InputError([{ file, what, fix: `restore that version of ${basename(file)} and of the files it imports` }]);
 }
 
-/** Loads a module as `addonsOfModule` does, and returns the file that it came from. @throws InputError */
-export function loadedFileOf(module: AddonModule): string {
+/** Loads a module as `addonsOfModule` does, and returns it with its path on this machine. @throws InputError */
+export function localModuleOf(module: AddonModule): AddonModule {
+  if (module.go !== undefined) return withOwnPath(module);
   addonsOfModule(module);
-  return (getEnvironmentData(threadKeyOf(module)) as string | undefined) ?? module.file;
+  return readAddonModule((getEnvironmentData(threadKeyOf(module)) as string | undefined) ?? module.file);
 }
 
 function contentsOf(addons: readonly Addon[]): Pick<AddonModule, 'names' | 'components' | 'programs'> {

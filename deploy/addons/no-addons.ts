@@ -3,8 +3,16 @@
 import { InputError } from '../input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 
+function refuse(file: string, subject: string): never {
+  throw new InputError([{ file, what: `${subject} cannot run in a browser`, fix: 'run the story with "troupe run"' }]);
+}
+
 export function readAddonModule(file: string): never {
-  throw new InputError([{ file, what: 'an add-on cannot run in a browser', fix: 'run the story with "troupe run"' }]);
+  return refuse(file, 'an add-on');
+}
+
+export function loadGoImage(path: string): never {
+  return refuse(path, 'a Go program');
 }
 
 export function addonsOfModules([module]: readonly AddonModule[]): never {

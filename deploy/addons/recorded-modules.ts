@@ -25,9 +25,9 @@ export function findRecordedModule(module: AddonModule, hasCode: (file: string) 
       'the trace has no file for this add-on, because a test imported it',
       'pass its module with --addon FILE',
     );
-  const parts = module.file.split(/[\\/]/);
-  const paths = [module.file, ...parts.map((_, i) => join('.', ...parts.slice(i)))];
-  const files = paths.filter(isFile).map((path) => realpathSync(path));
+  const files = recordedPathsOf(module)
+    .filter(isFile)
+    .map((path) => realpathSync(path));
   const same = files.filter((file) => basename(file) === name && hasCode(file));
   const own = same.find(isOwnFile);
   if (own !== undefined) return own;
@@ -43,6 +43,12 @@ export function findRecordedModule(module: AddonModule, hasCode: (file: string) 
     'this add-on or a file that it imports has changed since the trace was recorded',
     `pass the recorded version with --addon FILE, or try the new one with troupe trace replay TRACE --addon ${path}`,
   );
+}
+
+/** Returns the paths at which a recorded module may be. */
+export function recordedPathsOf({ file }: AddonModule): string[] {
+  const parts = file.split(/[\\/]/);
+  return [file, ...parts.map((_, i) => join('.', ...parts.slice(i)))];
 }
 
 function isFile(path: string): boolean {

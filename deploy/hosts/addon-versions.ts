@@ -21,7 +21,10 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
   if (missing !== undefined) {
     const file = nameOf(missing);
     const other = extra.find((one) => nameOf(one) === file);
-    const copy = `copy ${missing.sources.join(', ')} from a running host`;
+    const copy =
+      missing.go === undefined
+        ? `copy ${missing.sources.join(', ')} from a running host`
+        : 'copy the same source, or the .wasm file from troupe generate wasm';
     const uses = `uses the add-on ${file} with the hash ${missing.hash}`;
     if (other === undefined) throw refuse(`${uses}, which this host lacks`, `${copy}, and add --addon ${file}`);
     throw refuse(`${uses}, but ${other.file} has the hash ${other.hash}`, `${copy}; ${howToChange}`);
@@ -53,6 +56,8 @@ export function withAddons(document: ClusterDocument, addons: readonly AddonModu
   };
 }
 
-function nameOf({ file }: AddonModule): string {
+function nameOf({ file, go, names }: AddonModule): string {
+  // A package and its binary are the same program.
+  if (go !== undefined) return basename(names[0] ?? '').replace(/@\w+$/, '');
   return basename(file.replaceAll('\\', '/'));
 }

@@ -116,7 +116,11 @@ export class LiveHost {
     const { tracePropagation } = options;
     const { host, cluster, document, entry, nodes } = membership;
     // The cluster's modules in the cluster's order, but at their paths on this machine.
-    const addons = document.frame.addons?.flatMap(({ hash }) => options.addons?.find((one) => one.hash === hash) ?? []);
+    const addons = document.frame.addons?.flatMap((module) => {
+      const own = options.addons?.find(({ hash }) => hash === module.hash);
+      // The cluster has chosen the name of a Go program.
+      return own?.go === undefined ? (own ?? []) : { ...module, file: own.file };
+    });
     const frame = { ...document.frame, ...(addons && { addons }) };
     this.#others = new HostWatch(natsClient, host, document, options.log);
     this.part = { host, masters: entry.roles, nodes };

@@ -1,7 +1,7 @@
 /** The add-ons of a story's cluster: paths in its text, and loaded modules once it is read. */
 
 import { relative } from 'node:path';
-import type { AddonModule } from '../../deploy/addons/addon-module.ts';
+import { type AddonModule, goDefaults } from '../../deploy/addons/addon-module.ts';
 import { findAddonModule } from '../../deploy/addons/load-addons.ts';
 import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import type { Story, StoryCluster } from './format/story.ts';
@@ -29,6 +29,8 @@ export function loadAddons(source: YamlSource, folder: string): AddonModule[] {
   return modules;
 }
 
+const goDefaultTexts = new Map(Object.entries(goDefaults).map(([field, value]) => [field, `${value}`]));
+
 /** Returns a cluster as a story in `folder` writes it, with the paths of its modules; without a folder they are absolute. */
 export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
   const { addons, images, ...rest } = cluster;
@@ -40,6 +42,12 @@ export function withAddonPaths(cluster: StoryCluster, folder?: string): object {
     const module = addons.find(({ programs }) => programs?.includes(program));
     if (module === undefined) return image;
     ofImages.add(module);
+    if (module.go !== undefined) {
+      const written = Object.entries({ ...image.workload, go: pathOf(module) || '.' }).filter(
+        ([field, value]) => field !== 'program' && `${value}` !== goDefaultTexts.get(field),
+      );
+      return { ...image, workload: Object.fromEntries(written) };
+    }
     return { ...image, workload: { ...image.workload, program: program.replace(/^[^#]*/, () => pathOf(module)) } };
   });
   const paths = addons.filter((module) => !ofImages.has(module)).map(pathOf);

@@ -2,12 +2,16 @@
 
 import { isAbsolute, join } from 'node:path';
 import { type AddonModule, programNameOf } from '../../deploy/addons/addon-module.ts';
-import { readProgramModule } from '../../deploy/addons/load-addons.ts';
+import { loadGoImage, readProgramModule } from '../../deploy/addons/load-addons.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import type { StoryCluster } from './format/story.ts';
 
-const otherServers = ['forward', 'ingressController', 'meshProxy', 'dnsServer', 'dnsCache'] as const;
+const servers = ['go', 'program', 'forward', 'ingressController', 'meshProxy', 'dnsServer', 'dnsCache'] as const;
+
+function pathIn(folder: string, path = ''): string {
+  return isAbsolute(path) ? path : join(folder, path);
+}
 
 /** Loads the modules that images name, and collects them. */
 export class ImagePrograms {
@@ -23,9 +27,20 @@ export class ImagePrograms {
 
   /** Returns an image with the name of its program in place of the path, which is relative to `folder`. @throws InputError */
   load(image: RegistryImage, folder: string): RegistryImage {
-    const { program, executables } = image.workload ?? {};
-    if ((program ?? executables) === undefined) return image;
-    const workload = { ...image.workload };
+    const { go, program, executables } = image.workload ?? {};
+    if ((go ?? program ?? executables) === undefined) return image;
+    let workload = { ...image.workload };
+    const [own, rival] = servers.filter((field) => workload[field] !== undefined);
+    if ((go ?? program) !== undefined && rival !== undefined) {
+      const what = `the image ${image.image} has both "${own}" and "${rival}", and only one can answer its requests`;
+      throw new InputError([{ file: pathIn(folder, go ?? program?.split('#')[0]), what, fix: 'remove one of them' }]);
+    }
+    if (go !== undefined) {
+      const context = { loaded: this.#modules, known: this.#known, mayBuild: this.#mayLoad === undefined };
+      const [module, running] = loadGoImage(pathIn(folder, go), workload, context);
+      this.#modules.push(module);
+      workload = running;
+    }
     if (program !== undefined) workload.program = this.#loadProgram(image, program, folder);
     if (executables !== undefined)
       workload.executables = Object.fromEntries(
@@ -36,12 +51,7 @@ export class ImagePrograms {
 
   #loadProgram(image: RegistryImage, named: string, folder: string): string {
     const [path = '', exported] = named.split('#', 2);
-    const file = isAbsolute(path) ? path : join(folder, path);
-    const rival = otherServers.find((field) => image.workload?.[field] !== undefined);
-    if (rival !== undefined && named === image.workload?.program) {
-      const what = `the image ${image.image} has both "program" and "${rival}", and only one can answer its requests`;
-      throw new InputError([{ file, what, fix: 'remove one of them' }]);
-    }
+    const file = pathIn(folder, path);
     const known = this.#known.find(({ programs }) => programs?.includes(programNameOf(file, exported)));
     if (known === undefined && this.#mayLoad?.(file) === false)
       throw new InputError([{ file, what: 'may not be loaded' }]);

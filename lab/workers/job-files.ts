@@ -1,12 +1,15 @@
 /**
- * A job as bytes, with all files that its trials read: modules with their imports, files of changes, and what the user
- * adds. A worker writes them below a folder of its own, under the paths that they have on the lab's machine.
+ * A job as bytes, with all files that its trials read: modules with their imports, binaries of Go programs, files of
+ * changes, and what the user adds. A worker writes them below a folder of its own, under the paths that they have on the
+ * lab's machine.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import type { AddonModule } from '../../deploy/addons/addon-module.ts';
+import { binaryOf } from '../../deploy/go/go-modules.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';
@@ -28,7 +31,9 @@ export function packJob(job: TrialJob, included: readonly string[]): Uint8Array 
   const { changes, code } = job.script;
   const paths = [...[...changes.values()].map(({ path }) => path), ...code, ...included.flatMap(filesAt)];
   const files = new Map(paths.map((path) => [pathFromRoot(path), readFileSync(path)]));
-  const script = withPaths(job.script, pathFromRoot);
+  for (const module of job.script.story.cluster?.addons ?? [])
+    if (module.go !== undefined) files.set(binaryName(module), readFileSync(binaryOf(module)));
+  const script = withPaths(job.script, pathFromRoot, binaryName);
   return gzipSync(serialize({ job: { ...job, script }, files } satisfies PackedJob));
 }
 
@@ -45,12 +50,23 @@ export function unpackJob(bytes: Uint8Array, folder: string): TrialJob {
 }
 
 /** Returns a story whose trials look for their files elsewhere. */
-function withPaths(script: PreparedStory, move: (path: string) => string): PreparedStory {
+function withPaths(
+  script: PreparedStory,
+  move: (path: string) => string,
+  moveGo = ({ file }: AddonModule) => move(file),
+): PreparedStory {
   const changes = [...script.changes].map(([act, file]) => [act, { ...file, path: move(file.path) }] as const);
   const { cluster } = script.story;
-  const addons = cluster?.addons?.map((module) => ({ ...module, file: move(module.file) }));
+  const addons = cluster?.addons?.map((module) => ({
+    ...module,
+    file: module.go === undefined ? move(module.file) : moveGo(module),
+  }));
   const story = addons === undefined ? script.story : { ...script.story, cluster: { ...cluster, addons } };
   return { ...script, story, folder: move(script.folder), changes: new Map(changes), code: script.code.map(move) };
+}
+
+function binaryName({ hash }: AddonModule): string {
+  return `${hash}.wasm`;
 }
 
 /** Modules may import `troupe/testing`, which Node looks for in the folders above them. */

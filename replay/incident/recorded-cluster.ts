@@ -1,7 +1,7 @@
 /** Describes the cluster of a trace as a story does: its nodes with their names, its control plane and its settings. */
 
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { loadedFileOf, readAddonModule } from '../../deploy/addons/load-addons.ts';
+import { localModuleOf } from '../../deploy/addons/load-addons.ts';
 import {
   type ClusterSpec,
   defaultCapacity,
@@ -81,7 +81,7 @@ function frameOf(spec: ClusterSpec): StoryCluster {
 
 /** Returns the modules of a recorded cluster, at their paths on this machine. @throws InputError where one is not here */
 export function addonsOf({ addons = [] }: ClusterSpec): AddonModule[] {
-  return addons.map((module) => readAddonModule(loadedFileOf(module)));
+  return addons.map(localModuleOf);
 }
 
 function cloudGroupOf(group: CloudNodeGroup): StoryNodeGroup {

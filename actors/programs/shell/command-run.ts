@@ -105,6 +105,8 @@ export interface ShellEnvironment {
   readonly hasUnknownFiles?: boolean;
   readonly sockets?: () => SessionSockets;
   readonly executables?: ImageExecutables | undefined;
+  /** The name of the image's program, if it is written in Go. */
+  readonly go?: string | undefined;
   /** Returns what a command answers, if the image says so. */
   readonly replyOf?: (argv: readonly string[]) => CommandReply | undefined;
 }
@@ -121,7 +123,7 @@ export interface CommandOutcome {
   /** Set in the step in which its first process exits, it becomes the image's program, or it exceeds its memory. */
   end: 'exits' | 'serves' | 'out-of-memory' | undefined;
   exitCode: number;
-  /** The executable that it has become, if it is not the image's program. */
+  /** The executable or the Go program that it has become. */
   invocation?: Invocation;
   readonly printed: { readonly stream: 'stdout' | 'stderr'; text: string }[];
   /** New queries. Each of these processes waits for its result. */

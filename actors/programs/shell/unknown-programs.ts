@@ -6,7 +6,7 @@ import { resolvePath } from './file-access.ts';
 import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import type { ListItem, ShellScript } from './shell.ts';
 import { baseName, failWithMessage } from './standard-streams.ts';
-import { shellName } from './variables.ts';
+import { exportedVariables, shellName } from './variables.ts';
 
 /** Tells the commands that the shell has from all others. */
 export interface CommandNames {
@@ -26,7 +26,7 @@ export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly 
   else if (hasProgram === undefined && /^(top|watch|crond|syslogd|inotifyd)$/.test(name) && restOf(run).length === 0) {
     noteNotRun(run, what, 'succeeds');
     run.proc.wait = { for: 'ever' };
-  } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, names, name)) serve(run, what);
+  } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, names, name)) serve(run, what, argv);
   else if (
     hasProgram === undefined ||
     names.isBuiltIn(name) ||
@@ -95,10 +95,12 @@ function startsProgram(run: CommandRun, names: CommandNames, script: ShellScript
 }
 
 /** Takes a program to be the image's own. The script ends there, except for its other jobs in the background. */
-function serve(run: CommandRun, what: string): void {
+function serve(run: CommandRun, what: string, argv: readonly string[]): void {
   const { script, proc, outcome } = run;
+  const { go } = run.environment;
   const isEnd = (next: ListItem) => next.script.kind === 'run' && /^(wait$|\w+=\$!$)/.test(next.script.words[0] ?? '');
   noteNotRun(run, what, 'serves');
+  if (go !== undefined) outcome.invocation = { program: go, argv, env: Object.fromEntries(exportedVariables(proc)) };
   if (!restOf(run).every(isEnd)) noteNotRun(run, `the rest of the script after ${what}`, 'serves');
   outcome.end = 'serves';
   script.isServing = true;

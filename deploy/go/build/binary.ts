@@ -1,30 +1,49 @@
 /** The mark by which Troupe knows the binaries that it has built: a custom section at the end of the file. */
 
 import { createHash } from 'node:crypto';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { overlayHash } from './overlay.ts';
+
+/** What a binary says about itself. */
+export interface BinaryMark {
+  /** The version of the interface between the binary and its host, which must be the same on both sides. */
+  readonly hostInterface: string;
+  /** The import path of its main package. */
+  readonly main: string;
+}
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
 const meteringVersion = 1;
-const sectionName = 'troupe';
+/** The section's name, after its length. */
+const sectionName = '\x06troupe';
+const maxMarkBytes = 4096;
 let current: string | undefined;
 
-/** Returns the version of the interface between a binary and its host, which must be the same on both sides. */
-export function hostInterface(): string {
-  current ??= `${meteringVersion.toString(16).padStart(4, '0')}${overlayHash('library')}`;
+/** Returns the version of the interface that this Troupe has. */
+export function currentInterface(): string {
+  current ??= `${overlayHash('library')}.${meteringVersion}`;
   return current;
 }
 
-/** Returns the section to append to a binary. */
-export function markOf(version = hostInterface()): Buffer {
-  const content = Buffer.from(`${String.fromCharCode(sectionName.length)}${sectionName}${version}`);
-  return Buffer.concat([Buffer.from([0, content.length]), content]);
+/** Returns a binary with a mark. */
+export function withMark(binary: Uint8Array, mark: BinaryMark): Buffer {
+  const content = Buffer.from(`${sectionName}${JSON.stringify(mark)}`);
+  // The id of a custom section, and its size in LEB128.
+  return Buffer.concat([binary, Buffer.from([0, (content.length & 0x7f) | 0x80, content.length >> 7]), content]);
 }
 
-/** Returns the version of the interface that a binary was built for, or undefined if Troupe has not built it. */
-export function interfaceOf(binary: Buffer): string | undefined {
-  const version = binary.subarray(-hostInterface().length).toString('latin1');
-  const mark = markOf(version);
-  return binary.subarray(-mark.length).equals(mark) ? version : undefined;
+/** Returns the mark of a file, or undefined if Troupe has not built it. */
+export function readMark(file: string): BinaryMark | undefined {
+  const [descriptor, end] = [openSync(file, 'r'), Buffer.alloc(maxMarkBytes)];
+  try {
+    const length = readSync(descriptor, end, { position: Math.max(0, fstatSync(descriptor).size - maxMarkBytes) });
+    const { hostInterface, main } = JSON.parse(end.toString('utf8', 0, length).split(sectionName).at(-1) ?? '');
+    return typeof hostInterface === 'string' && typeof main === 'string' ? { hostInterface, main } : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Returns the hash by which traces and the cache name a binary: the first digits of its SHA-256. */

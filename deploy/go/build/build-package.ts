@@ -6,18 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../input-error.ts';
 import { meterLoops } from '../wasm/metering.ts';
-import { hostInterface, markOf } from './binary.ts';
-import { cachedBinary, cachePath, storeBinary, writeCacheFile } from './cache.ts';
+import { currentInterface, withMark } from './binary.ts';
+import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';
+import { checkMain, explainFailure } from './failures.ts';
 import { overlayHash, writeOverlay } from './overlay.ts';
-import { listPackages, readOnlyFlags } from './packages.ts';
+import { type GoPackage, listPackages, readOnlyFlags } from './packages.ts';
 import { type Sources, sourcesOf, stampOf } from './sources.ts';
 import { BuildFailure, findToolchain, GoError, runGo, type Toolchain, withOverlayableRoot } from './toolchain.ts';
-
-/** A binary in the cache. */
-export interface GoBinary {
-  readonly file: string;
-  readonly hash: string;
-}
 
 /** What a package was last built from, and the hash of the result. */
 interface LastBuild {
@@ -29,11 +24,13 @@ interface LastBuild {
 /** With these, the same source gives the same binary on every machine. */
 const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
 
+const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/guides/controllers.md)';
+
 /** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
 export function buildGoPackage(folder: string): GoBinary {
   try {
     const go = findToolchain(realpathSync(folder));
-    const inputs = JSON.stringify([go.folder, go.settings, buildFlags, hostInterface(), overlayHash('modules')]);
+    const inputs = JSON.stringify([go.folder, go.settings, buildFlags, currentInterface(), overlayHash('modules')]);
     const record = `${createHash('sha256').update(inputs).digest('hex').slice(0, 24)}.json`;
     const last = readLastBuild(record);
     const file = last && stampOf(last.sources) === last.stamp ? cachedBinary(last.hash) : undefined;
@@ -43,8 +40,10 @@ export function buildGoPackage(folder: string): GoBinary {
     writeCacheFile(record, JSON.stringify(built));
     return { file: cachePath(`${built.hash}.wasm`), hash: built.hash };
   } catch (error) {
-    if (!(error instanceof BuildFailure || error instanceof GoError)) throw error;
-    throw new InputError([{ file: folder, what: error.message }]);
+    const failure = error instanceof GoError ? explainFailure(error.message, []) : error;
+    if (!(failure instanceof BuildFailure)) throw error;
+    const fix = `${failure.fix}\n    or: ${realProcess}`;
+    throw new InputError([{ file: folder, what: `cannot be built: ${failure.message}`, fix }]);
   }
 }
 
@@ -61,13 +60,23 @@ function build(found: Toolchain): LastBuild {
   try {
     const go = withOverlayableRoot(found, scratch);
     const packages = listPackages(go);
+    checkMain(packages);
     const sources = sourcesOf(go, packages);
     // Taken first, so that a file that is saved during the build counts as changed.
     const stamp = stampOf(sources);
-    const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
-    runGo(go, ['build', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.']);
-    return { sources, stamp, hash: storeBinary(Buffer.concat([meterLoops(readFileSync(linked)), markOf()])) };
+    const mark = { hostInterface: currentInterface(), main: packages.at(-1)?.ImportPath ?? '' };
+    return { sources, stamp, hash: storeBinary(withMark(meterLoops(link(go, packages, scratch)), mark)).hash };
   } finally {
     rmSync(scratch, { recursive: true });
   }
+}
+
+function link(go: Toolchain, packages: readonly GoPackage[], scratch: string): Buffer {
+  const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
+  try {
+    runGo(go, ['build', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.']);
+  } catch (error) {
+    throw error instanceof GoError ? explainFailure(error.message, packages) : error;
+  }
+  return readFileSync(linked);
 }

@@ -4,7 +4,14 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { InputError } from '../../input-error.ts';
 import { hashOfBinary } from './binary.ts';
+
+/** A binary, and the hash of its content. */
+export interface GoBinary {
+  readonly file: string;
+  readonly hash: string;
+}
 
 /** An operator takes 60 to 200 MB. */
 const maxCacheBytes = 4 * 2 ** 30;
@@ -27,21 +34,27 @@ export function cachedBinary(hash: string): string | undefined {
   return file;
 }
 
-/** Puts a binary into the cache, and returns its hash. */
-export function storeBinary(binary: Uint8Array): string {
+/** Puts a binary into the cache. */
+export function storeBinary(binary: Uint8Array): GoBinary {
   const hash = hashOfBinary(binary);
-  if (cachedBinary(hash) !== undefined) return hash;
-  writeCacheFile(`${hash}.wasm`, binary);
-  trimCache(maxCacheBytes);
-  return hash;
+  if (cachedBinary(hash) === undefined) {
+    writeCacheFile(`${hash}.wasm`, binary);
+    trimCache(maxCacheBytes);
+  }
+  return { file: cachePath(`${hash}.wasm`), hash };
 }
 
 /** Writes a file at once, so that other processes find the old one or the new one. */
 export function writeCacheFile(name: string, content: string | Uint8Array): void {
-  mkdirSync(cachePath(), { recursive: true });
   const unfinished = cachePath(`${randomUUID()}.new`);
-  writeFileSync(unfinished, content);
-  renameSync(unfinished, cachePath(name));
+  try {
+    mkdirSync(cachePath(), { recursive: true });
+    writeFileSync(unfinished, content);
+    renameSync(unfinished, cachePath(name));
+  } catch (error) {
+    const what = `cannot be written (${(error as NodeJS.ErrnoException).code})`;
+    throw new InputError([{ file: cachePath(), what, fix: 'set XDG_CACHE_HOME to another folder' }]);
+  }
 }
 
 /** Removes the least recently used files until the rest fits. The newest always stays. */

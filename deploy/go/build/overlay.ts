@@ -35,14 +35,14 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
   const replacements: string[] = [];
   for (const edit of moduleEdits) {
     const used = packages.filter(({ Module, Dir }) => Module?.Path === edit.module && Dir !== undefined);
-    const [{ Module: module, Dir = '', ImportPath = '' } = {}] = used;
-    if (module === undefined) continue;
-    let folder = module.Dir || Dir.slice(0, Dir.length - (ImportPath.length - edit.module.length));
+    const [{ Module, Dir = '', ImportPath = '' } = {}] = used;
+    if (Module === undefined) continue;
+    let folder = Module.Dir || Dir.slice(0, Dir.length - (ImportPath.length - edit.module.length));
     if (isInside(GOMODCACHE, folder)) {
       // Go refuses overlays in the module cache. The binary records this path, so it is the same on every machine.
       const place = `./_troupe/${edit.module}`;
       replacements.push(`-replace=${edit.module}=${place}`);
-      folder = mirror(overlay, module, join(dirname(list), place));
+      folder = mirror(overlay, Module, join(dirname(list), place));
     }
     editModule(overlay, folder, edit, used);
   }

@@ -17,6 +17,7 @@ export interface GoPackage {
 /** A module of a build. One in a vendor folder has neither `Dir` nor `GoMod`. */
 export interface GoModule {
   readonly Path: string;
+  readonly Main?: boolean;
   readonly Version?: string;
   readonly Dir?: string;
   readonly GoMod?: string;

@@ -93,6 +93,7 @@ const workload: Schema = {
   ...programSchema,
   properties: {
     ...(programSchema.properties as object),
+    go: textSchema('A Go program: the folder of its main package, or a `.wasm` file from Troupe.', './cmd/manager'),
     applies: manifests('Manifests that it applies to the cluster after it starts: files, or objects.'),
   },
 };

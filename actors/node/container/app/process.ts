@@ -117,7 +117,9 @@ export function becomeProgram(kernel: Kernel, invocation?: Invocation): void {
   // An executable listens only where it says.
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
   const plan = planProcess(config, own, self.monotonic() - state.startedMs);
-  setPlan(kernel, invocation === undefined ? plan : { ...plan, executable: addExecutable(self, invocation).name });
+  if (invocation === undefined) setPlan(kernel, plan);
+  else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
+  else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
   if (state.question !== undefined) return;
   log.replanOutput(self);

@@ -90,17 +90,20 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   /** The runtime sets `HOSTNAME`, unless the pod does. */
   get env() {
-    return this.#running?.env ?? { HOSTNAME: this.hostname, ...this.input.config.env };
+    return this.#invocation?.env ?? { HOSTNAME: this.hostname, ...this.input.config.env };
   }
   get args() {
     const { command = [], args = [] } = this.input.config;
-    return this.#running?.argv.slice(1) ?? [...command.slice(1), ...args];
+    return this.#invocation?.argv.slice(1) ?? [...command.slice(1), ...args];
   }
   get argv0() {
-    return (this.#running?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
+    return (this.#invocation?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
   }
   get isFirstProcess() {
     return this.#child === undefined;
+  }
+  get #invocation() {
+    return this.#running ?? (this.program.isLoaded ? this.plan.invocation : undefined);
   }
   get #running() {
     return this.self.state.executables?.get(this.program.name);

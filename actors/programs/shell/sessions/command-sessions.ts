@@ -133,6 +133,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     knowsVariables: isWhollyKnown(input),
     mayServe: (name, isPiped) => mayServe(process, session, name, isPiped),
     executables: executablesOf(process, session),
+    go: program.go,
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
 }

@@ -8,6 +8,8 @@ import type { SourceEdit } from './library-edits.ts';
 /** What changes in a module, if a program uses it. */
 export interface ModuleEdit {
   readonly module: string;
+  /** The module whose added files it gets, if that is another one. */
+  readonly like?: string;
   /** Matches the files that are left out, by their path in the module. */
   readonly omits?: RegExp;
   /** An edit of a package that the program does not import is skipped. */
@@ -17,6 +19,7 @@ export interface ModuleEdit {
 export const moduleEdits: readonly ModuleEdit[] = [
   // Its backends differ with each release, but its API has only grown. So the whole package is replaced.
   { module: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
+  { module: 'gopkg.in/fsnotify.v1', like: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
   // For k8s.io/apiserver, and for moby/term, which k8s.io/component-base and kubectl import.
   { module: 'golang.org/x/sys', omits: /\.s$/ },
   // For the client of Vault.

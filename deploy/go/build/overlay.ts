@@ -61,11 +61,11 @@ function mirror(overlay: Overlay, { Dir = '', GoMod = '' }: GoModule, folder: st
 }
 
 function editModule(overlay: Overlay, folder: string, change: ModuleEdit, used: readonly GoPackage[]): void {
-  const { module, omits, edits = [] } = change;
+  const { module, like = module, omits, edits = [] } = change;
   const { Dir, Version = '' } = used[0]?.Module ?? {};
   if (omits !== undefined)
     for (const file of filesIn(Dir || folder)) if (omits.test(file)) overlay.files.set(join(folder, file), '');
-  const added = join(modulesFolder, module);
+  const added = join(modulesFolder, like);
   for (const file of filesIn(added)) overlay.files.set(join(folder, file), join(added, file));
   for (const edit of edits) {
     const edited = `${module}/${edit.file}`.replace(/\/[^/]*$/, '');

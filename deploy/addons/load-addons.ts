@@ -6,19 +6,19 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { goAddonOf, isGoProgram, readGoModule, withOwnPath } from '../go/go-modules.ts';
 import { InputError, type Mistake } from '../input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 import { checkAddons } from './check-addons.ts';
 import { checkPrograms, isProgram } from './check-programs.ts';
 import { checkTogether, type TakenNames } from './check-together.ts';
+import { goAddonOf, isGoProgram, readGoModule, withOwnPath } from './go-modules.ts';
 import { forPrograms } from './guards/guard-program.ts';
 import { loadGuarded } from './guards/load-guarded.ts';
 import { shownPath } from './guards/user-code.ts';
 import { providedPackages } from './module-loader.ts';
 import { findRecordedModule } from './recorded-modules.ts';
 
-export { loadGoImage } from '../go/go-modules.ts';
+export { loadGoImage } from './go-modules.ts';
 
 /** Hexadecimal digits of a hash: enough to tell the versions of a module apart. */
 const hashLength = 12;

@@ -9,7 +9,7 @@ import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { binaryOf } from '../../deploy/go/go-modules.ts';
+import { binaryOf } from '../../deploy/addons/go-modules.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';

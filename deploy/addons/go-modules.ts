@@ -5,14 +5,14 @@ import { normalize, relative, resolve, sep } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { type AddonModule, describeModule, goDefaults } from '../addons/addon-module.ts';
-import { isOwnFile, recordedPathsOf } from '../addons/recorded-modules.ts';
+import { type BinaryMark, currentInterface, hashOfBinary, readMark } from '../go/build/binary.ts';
+import { buildGoPackage } from '../go/build/build-package.ts';
+import { cachedBinary, type GoBinary, storeBinary } from '../go/build/cache.ts';
+import { goProgram } from '../go/program.ts';
 import { InputError } from '../input-error.ts';
 import { shellQuote } from '../text/shell-quote.ts';
-import { type BinaryMark, currentInterface, hashOfBinary, readMark } from './build/binary.ts';
-import { buildGoPackage } from './build/build-package.ts';
-import { cachedBinary, type GoBinary, storeBinary } from './build/cache.ts';
-import { goProgram } from './program.ts';
+import { type AddonModule, describeModule, goDefaults } from './addon-module.ts';
+import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 
 /** The `.wasm` files that this process has read, by their path and time. */
 const readBinaries = new Map<string, GoBinary>();

@@ -131,12 +131,12 @@ test('a crash of the API server ends its watches, and requests are refused until
 test('a short partition only delays a request, and a long one loses the connection 45 s after the last read', () => {
   const pod = new ClientPod();
   const watch = pod.request('GET', `${maps}?watch=1`);
-  pod.world.do({ isolate: 'node-1', for: '5s' });
+  pod.world.do({ cut: { node: 'node-1' }, for: '5s' });
   const delayed = pod.request('POST', maps, { body: mapOf('a') });
   pod.world.runFor('8s');
   expect([delayed.status, watch.ending]).toEqual([201, undefined]);
   pod.request('GET', maps);
-  pod.world.do({ isolate: 'node-1', for: '1m' });
+  pod.world.do({ cut: { node: 'node-1' }, for: '1m' });
   const lost = pod.request('GET', maps);
   pod.world.runFor('43s');
   expect(lost.ending).toBeUndefined();

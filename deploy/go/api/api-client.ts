@@ -139,7 +139,7 @@ export function isApiNote(note: unknown): boolean {
  */
 export function apiHandlers(
   run: (process: BuiltInProcess, work: (client: ApiClient) => void) => void,
-): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onData' | 'onTimer' | 'on'> {
+): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onTimer' | 'on'> {
   const onMessage = (process: BuiltInProcess, event: Message) => {
     const { exchange, ping } = (event.note ?? {}) as { exchange?: number; ping?: string };
     if (ping !== undefined) run(process, (client) => handlePong(client, ping, event));

@@ -117,7 +117,9 @@ export function becomeProgram(kernel: Kernel, invocation?: Invocation): void {
   // An executable listens only where it says.
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
   const plan = planProcess(config, own, self.monotonic() - state.startedMs);
-  setPlan(kernel, invocation === undefined ? plan : { ...plan, executable: addExecutable(self, invocation).name });
+  if (invocation === undefined) setPlan(kernel, plan);
+  else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
+  else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
   if (state.question !== undefined) return;
   log.replanOutput(self);
@@ -265,7 +267,8 @@ function logExit(
   self: AppContainerSelf,
   { exitCode, reason, message }: { exitCode: number; reason: string; message: string },
 ): void {
-  const { plan, input } = self.state;
+  const { plan, input, hasOwnLog } = self.state;
+  if (hasOwnLog) return;
   if (plan === undefined || plan.executable !== undefined || reason === 'OOMKilled' || exitCode === 137) return;
   if (commandOf(input.config) !== undefined && plan.startupMs === 0) return;
   if (exitCode === 0) log.writeLogLine(self, 'exiting');

@@ -12,6 +12,7 @@ import type {
   BuiltInProcess,
   BuiltInProgram,
   CallAddress,
+  ListenProtocol,
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
@@ -90,17 +91,20 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   /** The runtime sets `HOSTNAME`, unless the pod does. */
   get env() {
-    return this.#running?.env ?? { HOSTNAME: this.hostname, ...this.input.config.env };
+    return this.#invocation?.env ?? { HOSTNAME: this.hostname, ...this.input.config.env };
   }
   get args() {
     const { command = [], args = [] } = this.input.config;
-    return this.#running?.argv.slice(1) ?? [...command.slice(1), ...args];
+    return this.#invocation?.argv.slice(1) ?? [...command.slice(1), ...args];
   }
   get argv0() {
-    return (this.#running?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
+    return (this.#invocation?.argv ?? this.input.config.command)?.[0] ?? this.program.name;
   }
   get isFirstProcess() {
     return this.#child === undefined;
+  }
+  get #invocation() {
+    return this.#running ?? (this.program.isLoaded ? this.plan.invocation : undefined);
   }
   get #running() {
     return this.self.state.executables?.get(this.program.name);
@@ -142,6 +146,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
     if (this.#child === undefined) logOutput(this.self, stream, text);
     else executables.printForParent(this.self, this.#child, stream, text);
   }
+  takeOverLog() {
+    if (this.#child === undefined) this.self.state.hasOwnLog = true;
+  }
   notSimulated(what: string) {
     const text = `${what} is not simulated in the container ${this.input.config.name}`;
     reportOmission(this.self, { name: 'commands', subject: what, text });
@@ -163,7 +170,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   sendResponse(request: ServedRequest, status: number, payload: Payload) {
     sendResponse(this, request, status, payload);
   }
-  listen(port: number, protocol: PortProtocol = 'http', ip = '0.0.0.0', note?: unknown) {
+  listen(port: number, protocol: ListenProtocol = 'http', ip = '0.0.0.0', note?: unknown) {
     listen(this.self, port, protocol, ip, this.purposeOf(note));
   }
   stopListening(port: number, protocol?: PortProtocol) {
@@ -181,6 +188,12 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
   close({ id }: Socket) {
     sockets.close(this.self, this.self.state.sockets?.get(id));
+  }
+  serverOf({ id }: Socket) {
+    return this.self.state.sockets?.get(id)?.packet?.connection?.server;
+  }
+  carriesHttp({ id }: Socket) {
+    return this.self.state.sockets?.get(id)?.http !== undefined;
   }
   closeSockets(isMeant: (note: unknown) => boolean) {
     sockets.closeSockets(this.self, ({ program, note }) => program === this.program.name && isMeant(note));

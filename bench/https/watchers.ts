@@ -6,7 +6,7 @@ import { openSession } from './http2-client.ts';
 import type { ServerAccess } from './live-server.ts';
 
 /** Watches on one connection; the server's limit. */
-const watchesPerConnection = 250;
+const watchesPerConnection = 100;
 const collection = '/api/v1/namespaces/default/configmaps';
 const newline = 10;
 

@@ -65,7 +65,7 @@ export class GoInstance {
     for (const imported of wasm.Module.imports(module)) {
       const { name } = imported;
       (imports[imported.module] ?? {})[name] = (...args: (number | bigint)[]) => {
-        this.#watch.countCall();
+        this.#watch.countCall(name, args);
         return this.#system.call(name, this.#bytes, args);
       };
     }

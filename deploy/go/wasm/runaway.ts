@@ -5,8 +5,12 @@ export type StackTop = BigUint64Array;
 
 /** As much of a stack as the runtime's overlay describes. */
 export const stackBytesMax = 32_768;
-/** The calls and rounds of loops that a program gets without blocking. Making an RSA key of 4,096 bits takes a tenth. */
-export const roundsMax = 2e9;
+/** The calls and rounds of loops that a program gets without blocking: enough to decode 80 MB of JSON. */
+const roundsMax = 2e9;
+/** The search for the primes of an RSA key takes a random time: for 4,096 bits, 10⁹ rounds on average. */
+const keyRoundsMax = 3e10;
+/** The random bytes of a candidate for the prime of a key of 2,048 bits. */
+const primeBytes = 128;
 /** A system call takes as long as this many rounds. */
 const roundsPerCall = 200;
 const sampleCount = 200;
@@ -21,20 +25,22 @@ interface Sample {
 /** The work of one run. Once that is too much, it collects samples of the stack. */
 export class RunawayWatch {
   #rounds = 0;
+  #limit = roundsMax;
   readonly #samples: Sample[] = [];
 
   get isDone(): boolean {
     return this.#samples.length >= sampleCount;
   }
 
-  countCall(): void {
+  countCall(name: string, args: readonly (number | bigint)[]): void {
     this.#rounds += roundsPerCall;
+    if (name === 'random_get' && Number(args[1]) >= primeBytes && this.#rounds < roundsMax) this.#limit = keyRoundsMax;
   }
 
   /** Returns whether the program has had more than it gets. */
   countRounds(count: number): boolean {
     this.#rounds += count;
-    return this.#rounds > roundsMax;
+    return this.#rounds > this.#limit;
   }
 
   sample(sample: Sample): void {

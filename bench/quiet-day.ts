@@ -1,11 +1,8 @@
 /** The row `quiet-day`: 100 nodes, 500 pods with probes and three control-plane machines, where nothing happens. */
 
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Figures } from './shared/measure.ts';
+import { secondsOfProgram, withStory } from './shared/program-time.ts';
 
 const ownProgram = fileURLToPath(new URL('../cli/main.js', import.meta.url));
 
@@ -30,34 +27,18 @@ const story = {
   expect: [{ ready: 'all' }],
 };
 
-/** A module that makes a process print its CPU time in µs when it exits. */
-const cpuTimePrinter = `data:text/javascript,process.on('exit', () => {
-  const { user, system } = process.cpuUsage();
-  console.log(user + system);
-});`;
+/** Returns the CPU time of `troupe run` for some minutes of the story. */
+export function secondsOfQuietCluster(program: string, minutes: number, fastForward = false): number {
+  const options = fastForward ? ['--set', 'cluster.fastForward=true'] : [];
+  return withStory({ ...story, end: `${minutes}m` }, (file) =>
+    secondsOfProgram(program, 'run', file, '--quiet', ...options),
+  );
+}
 
-/**
- * Measures the CPU time of `troupe run` for some hours of the story, with `fastForward` and without. `other` is the
- * `cli/main.js` of another version, which plays it without.
- */
-export function measureQuietDay(hours: number, other: string | undefined): Figures {
-  const folder = mkdtempSync(join(tmpdir(), 'troupe-quiet-day-'));
-  const file = join(folder, 'story.yaml');
-  const secondsOf = (program: string, ...options: string[]) => {
-    const args = ['--import', cpuTimePrinter, program, 'run', file, '--quiet', ...options];
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`${program} failed: ${stdout}${stderr}`);
-    return Number(stdout.trim().split('\n').at(-1)) / 1e6;
-  };
-  try {
-    writeFileSync(file, JSON.stringify({ ...story, end: `${Math.round(hours * 60)}m` }));
-    const fastSeconds = secondsOf(ownProgram, '--set', 'cluster.fastForward=true');
-    const fullSeconds = secondsOf(ownProgram);
-    if (other === undefined) return { hours, fastSeconds, fullSeconds, speedup: fullSeconds / fastSeconds };
-    const otherSeconds = secondsOf(other);
-    const speedups = { fastSpeedup: otherSeconds / fastSeconds, fullSpeedup: otherSeconds / fullSeconds };
-    return { hours, fastSeconds, fullSeconds, otherSeconds, ...speedups };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+/** Measures some hours with `fastForward` and without. */
+export function measureQuietDay(hours: number): Figures {
+  const minutes = Math.round(hours * 60);
+  const fastSeconds = secondsOfQuietCluster(ownProgram, minutes, true);
+  const fullSeconds = secondsOfQuietCluster(ownProgram, minutes);
+  return { hours, fastSeconds, fullSeconds, speedup: fullSeconds / fastSeconds };
 }

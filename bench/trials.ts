@@ -1,6 +1,9 @@
 /** The rows of a lab: how long one seed takes once the code is compiled, and what a shared beginning saves. */
 
 import { strictEqual } from 'node:assert';
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { parse } from 'yaml';
 import { loadStory } from '../lab/story/load-story.ts';
 import { type PreparedStory, parseStory } from '../lab/story/prepared-story.ts';
 import { findStory } from '../lab/story/shipped-experiments.ts';
@@ -36,18 +39,33 @@ function measureSeeds(story: PreparedStory): { wall: number; virtual: number } {
 }
 
 /** What happens to the guestbook in minute 10 of 12. */
-const lateSteps = [
-  'crash: node-1',
-  'cut: node-2, for: 1m',
-  'drain: node-3',
-  'crash: kube-apiserver, for: 30s',
-  'scale: { rc/frontend: 6 }',
-];
+const lateStories = [
+  { crash: 'node-1' },
+  { cut: 'node-2', for: '1m' },
+  { drain: 'node-3' },
+  { crash: 'kube-apiserver', for: '30s' },
+  { scale: { 'rc/frontend': 6 } },
+].map((step) => [{ at: '10m', ...step }]);
+
+/** Returns the guestbook with these as its variants. The story itself is the first. */
+export function lateVariants(): object {
+  const file = resolve(findStory('guestbook'));
+  const guestbook = parse(readFileSync(file, 'utf8')) as { manifests: string };
+  const [story, ...others] = lateStories;
+  return {
+    ...guestbook,
+    manifests: resolve(dirname(file), guestbook.manifests),
+    story,
+    end: '12m',
+    expect: [{ ready: 'all' }],
+    variants: Object.fromEntries(others.map((other, i) => [`late-${i}`, { set: { story: other } }])),
+  };
+}
 
 /** Measures a lab of five variants, each from the start and from a saved moment. @throws Error if the trials differ */
 export function measureVariants(): Figures {
-  const jobs = lateSteps.map((step): TrialJob => {
-    const set = [`story=[{ at: 10m, ${step} }]`, 'end=12m', 'expect=[{ ready: all }]'];
+  const jobs = lateStories.map((story): TrialJob => {
+    const set = [`story=${JSON.stringify(story)}`, 'end=12m', 'expect=[{ ready: all }]'];
     return { script: loadStory([findStory('guestbook')], { set }), isWatched: true };
   });
   const play = (some: readonly TrialJob[], seed: number) => {

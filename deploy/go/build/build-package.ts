@@ -1,7 +1,7 @@
 /** Builds a Go package into a binary that Troupe can run, unless the cache has it. */
 
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../input-error.ts';
@@ -11,6 +11,7 @@ import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } f
 import { checkMain, explainFailure } from './failures.ts';
 import { overlayHash, writeOverlay } from './overlay.ts';
 import { type GoPackage, listPackages, readOnlyFlags } from './packages.ts';
+import { withProgress } from './progress.ts';
 import { type Sources, sourcesOf, stampOf } from './sources.ts';
 import { BuildFailure, findToolchain, GoError, runGo, type Toolchain, withOverlayableRoot } from './toolchain.ts';
 
@@ -73,10 +74,18 @@ function build(found: Toolchain): LastBuild {
 
 function link(go: Toolchain, packages: readonly GoPackage[], scratch: string): Buffer {
   const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
+  const args = ['build', '-v', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.'];
+  const log = join(scratch, 'log');
+  const descriptor = openSync(log, 'w');
   try {
-    runGo(go, ['build', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.']);
+    withProgress(log, () => runGo(go, args, descriptor));
   } catch (error) {
-    throw error instanceof GoError ? explainFailure(error.message, packages) : error;
+    if (!(error instanceof GoError)) throw error;
+    // A line of one word is a package that -v has listed.
+    const printed = readFileSync(log, 'utf8').replace(/^\S*\n/gm, '');
+    throw explainFailure(printed.trim() || error.message, packages);
+  } finally {
+    closeSync(descriptor);
   }
   return readFileSync(linked);
 }

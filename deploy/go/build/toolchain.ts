@@ -1,6 +1,6 @@
 /** The user's Go, as it builds one package for WebAssembly. */
 
-import { spawnSync } from 'node:child_process';
+import { type StdioOptions, spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 
@@ -59,15 +59,20 @@ export function withOverlayableRoot(go: Toolchain, scratch: string): Toolchain {
   return { ...go, program: join(root, 'bin', 'go'), env, settings: { ...go.settings, GOROOT: root } };
 }
 
-/** Runs Go and returns its output. @throws GoError if it fails, BuildFailure if it is not installed */
-export function runGo({ program, folder, env }: Omit<Toolchain, 'settings'>, args: readonly string[]): string {
-  const ran = spawnSync(program, args, { cwd: folder, env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+/**
+ * Runs Go and returns its output. With `log`, a file descriptor, its errors go there.
+ *
+ * @throws GoError if it fails, BuildFailure if it is not installed
+ */
+export function runGo({ program, folder, env }: Omit<Toolchain, 'settings'>, args: readonly string[], log?: number): string {
+  const stdio: StdioOptions = ['ignore', 'pipe', log ?? 'pipe'];
+  const ran = spawnSync(program, args, { cwd: folder, env, stdio, encoding: 'utf8', maxBuffer: 2 ** 28 });
   if ((ran.error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
     throw new BuildFailure(
       'there is no "go" on the PATH',
       `install Go ${supportedReleases.join(' or ')}, or name a .wasm file that Troupe has built on another machine`,
     );
-  if (ran.status !== 0) throw new GoError(ran.stderr?.trim() || ran.error?.message || `go got ${ran.signal}`);
+  if (ran.status !== 0) throw new GoError(ran.stderr?.trim() || ran.error?.message || `go ended with ${ran.signal ?? ran.status}`);
   return ran.stdout;
 }
 

@@ -13,7 +13,7 @@ export interface BinaryMark {
 }
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
-const meteringVersion = 1;
+const meteringVersion = 2;
 /** The section's name, after its length. */
 const sectionName = '\x06troupe';
 const maxMarkBytes = 4096;

@@ -21,6 +21,8 @@ export interface AddonModule {
    * is that of the binary.
    */
   readonly go?: string;
+  /** Names the files of a Go program that only a build for Linux has. */
+  readonly leftOut?: string;
   /** Set if a trace names it, and not the user. */
   readonly isRecorded?: true;
 }

@@ -41,10 +41,10 @@ export function readGoModule(path: string): AddonModule {
   const { file, hash } = stats.isDirectory()
     ? buildGoPackage(path)
     : getOrCreate(readBinaries, `${source} ${stats.ctimeMs}`, () => readBinary(path));
-  const { main } = checkMark(file, path);
+  const { main, leftOut } = checkMark(file, path);
   // Troupe's own programs and components have names without a slash.
   return withName(
-    { file: source, go: source, sources: [], hash, components: [] },
+    { file: source, go: source, sources: [], hash, components: [], ...(leftOut && { leftOut }) },
     main.includes('/') ? main : `./${main}`,
   );
 }

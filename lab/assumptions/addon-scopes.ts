@@ -9,6 +9,7 @@ import { volumeScope } from '../../actors/control-plane/controller-manager/volum
 import { dnsScope } from '../../actors/control-plane/dns/scope.ts';
 import { schedulerNameOf, schedulerScope } from '../../actors/control-plane/scheduler/scope.ts';
 import { kubeProxyScope } from '../../actors/node/kube-proxy/scope.ts';
+import type { AddonModule } from '../../deploy/addons/addon-module.ts';
 import { type UserAddon, userAddonsOf } from '../../deploy/addons/addon-parts.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
@@ -65,6 +66,7 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
     modelsOf,
     omissions: [
       ...own.map(describeAddon),
+      ...inventory.addons.flatMap(findLeftOutFiles),
       ...own.flatMap(({ addon }) => findUnusedSettings(addon, inventory)),
       ...findBlindAutoscaler(own, inventory),
       ...others
@@ -72,6 +74,11 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
         .filter((one) => !isOfServedIngress(one, inventory, declared)),
     ],
   };
+}
+
+function findLeftOutFiles({ names: [subject = ''], leftOut }: AddonModule): Omission[] {
+  const text = `${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`;
+  return leftOut === undefined ? [] : [{ name: 'programs', subject, text }];
 }
 
 /** Returns what counts as simulated of a pod that kube-scheduler does not schedule: defaults, and what others act on. */

@@ -10,6 +10,8 @@ export interface BinaryMark {
   readonly hostInterface: string;
   /** The import path of its main package. */
   readonly main: string;
+  /** The user's own files that only a build for Linux has, for people. */
+  readonly leftOut?: string | undefined;
 }
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
@@ -37,8 +39,8 @@ export function readMark(file: string): BinaryMark | undefined {
   const [descriptor, end] = [openSync(file, 'r'), Buffer.alloc(maxMarkBytes)];
   try {
     const length = readSync(descriptor, end, { position: Math.max(0, fstatSync(descriptor).size - maxMarkBytes) });
-    const { hostInterface, main } = JSON.parse(end.toString('utf8', 0, length).split(sectionName).at(-1) ?? '');
-    return typeof hostInterface === 'string' && typeof main === 'string' ? { hostInterface, main } : undefined;
+    const mark = JSON.parse(end.toString('utf8', 0, length).split(sectionName).at(-1) ?? '');
+    return typeof mark.hostInterface === 'string' && typeof mark.main === 'string' ? mark : undefined;
   } catch {
     return undefined;
   } finally {

@@ -31,15 +31,15 @@ export function explainFailure(output: string, packages: readonly GoPackage[]): 
   const end = lines.findIndex((line, i) => i > start && line.startsWith('# '));
   const errors = lines.slice(start + 1, end < 0 ? undefined : end);
   // A released dependency compiles for Linux. In the user's own code, only missing names point to the platform.
-  const lacksName = failed.IgnoredGoFiles?.length ? /undefined/ : /undefined: (syscall|unix)\.|type \*?syscall\./;
+  const lacksName = failed.linuxFiles?.length ? /undefined|undeclared/ : /undefined: (syscall|unix)\.|type \*?syscall\./;
   if (!failed.Module?.Main || errors.some((line) => lacksName.test(line)))
     return notPortable(failed, packages, `:${quote(errors)}`);
   return new BuildFailure(`${failed.ImportPath} does not compile:${quote(errors)}`, 'correct these errors');
 }
 
 function notPortable(failed: GoPackage, packages: readonly GoPackage[], details: string): BuildFailure {
-  const { ImportPath, Dir = '', IgnoredGoFiles = [] } = failed;
-  const usesCgo = IgnoredGoFiles.some((file) => /^(import |\t)"C"/m.test(readFileSync(join(Dir, file), 'utf8')));
+  const { ImportPath, Dir = '', IgnoredGoFiles = [], linuxFiles = IgnoredGoFiles } = failed;
+  const usesCgo = linuxFiles.some((file) => /^(import |\t)"C"/m.test(readFileSync(join(Dir, file), 'utf8')));
   const importer = ownImporterOf(failed, packages);
   const subject = importer === undefined ? ImportPath : `${ImportPath}, which ${importer} depends on,`;
   const reason = usesCgo ? 'needs cgo, which WebAssembly does not have' : 'does not support WebAssembly (GOOS=wasip1)';

@@ -12,6 +12,8 @@ export interface GoPackage {
   readonly EmbedPatterns?: readonly string[];
   readonly IgnoredGoFiles?: readonly string[];
   readonly Module?: GoModule;
+  /** In the user's own modules: the ignored files that a build for Linux has. */
+  readonly linuxFiles?: readonly string[];
 }
 
 /** A module of a build. One in a vendor folder has neither `Dir` nor `GoMod`. */
@@ -23,6 +25,12 @@ export interface GoModule {
   readonly GoMod?: string;
 }
 
+interface LinuxPackage {
+  readonly ImportPath: string;
+  readonly GoFiles?: readonly string[];
+  readonly CgoFiles?: readonly string[];
+}
+
 const fields = 'ImportPath,Name,Dir,Standard,Imports,EmbedPatterns,IgnoredGoFiles,Module';
 
 /** Returns the flags that keep Go from changing go.mod and from reading the state of version control. */
@@ -32,6 +40,19 @@ export function readOnlyFlags({ settings }: Toolchain): string[] {
 
 /** Returns all that the package in the toolchain's folder imports, and last that package. Broken ones are included. */
 export function listPackages(go: Toolchain): GoPackage[] {
-  const printed = runGo(go, ['list', ...readOnlyFlags(go), '-e', '-deps', `-json=${fields}`, '.']);
+  const packages = list<GoPackage>(go, ['-deps', `-json=${fields}`, '.']);
+  const partial = packages.filter(({ Module, IgnoredGoFiles }) => Module?.Main && IgnoredGoFiles !== undefined);
+  if (partial.length === 0) return packages;
+  const linux = { ...go, env: { ...go.env, GOOS: 'linux', GOARCH: 'amd64', CGO_ENABLED: '1' } };
+  const paths = partial.map(({ ImportPath }) => ImportPath);
+  const onLinux = list<LinuxPackage>(linux, ['-find', '-json=ImportPath,GoFiles,CgoFiles', ...paths]);
+  return packages.map((one) => {
+    const { GoFiles = [], CgoFiles = [] } = onLinux.find(({ ImportPath }) => ImportPath === one.ImportPath) ?? {};
+    return { ...one, linuxFiles: [...GoFiles, ...CgoFiles].filter((file) => one.IgnoredGoFiles?.includes(file)) };
+  });
+}
+
+function list<Listed>(go: Toolchain, args: readonly string[]): Listed[] {
+  const printed = runGo(go, ['list', ...readOnlyFlags(go), '-e', ...args]);
   return JSON.parse(`[${printed.replaceAll('\n}\n{', '\n},{')}]`);
 }

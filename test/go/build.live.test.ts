@@ -1,0 +1,184 @@
+/** Troupe builds Go programs with both supported releases, in all layouts of a project, and changes none of its files. */
+
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { captureOutput } from '../../cli/testing/captured-output.ts';
+import { goAddonOf, loadGoImage, readGoModule } from '../../deploy/addons/go-modules.ts';
+import { buildGoPackage } from '../../deploy/go/build/build-package.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
+import { startTestCluster } from '../test-cluster.ts';
+import { hasGo } from './has-go.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'troupe go '));
+const output = captureOutput();
+/** The other supported release, as GOTOOLCHAIN names it. Go downloads it. */
+const otherGo = process.env.OTHER_GO;
+const watcher = `package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"runtime"
+
+	"github.com/fsnotify/fsnotify"
+)
+
+func main() {
+	fmt.Println(runtime.Version(), os.Args, os.Getenv("MODE"))
+	watcher, _ := fsnotify.NewWatcher()
+	watcher.Add("/config")
+	watcher.Add("/config/level")
+	for event := range watcher.Events {
+		fmt.Println(event.Op, regexp.MustCompile("[0-9][0-9_.]+").ReplaceAllString(event.Name, "DATE"))
+	}
+}
+`;
+const requirement = 'module example.com/app\n\ngo 1.26\n\nrequire github.com/fsnotify/fsnotify v1.9.0\n';
+
+function project(name: string, files: Record<string, string>): string {
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name, file)), { recursive: true });
+    writeFileSync(join(folder, name, file), text);
+  }
+  return join(folder, name);
+}
+
+function go(cwd: string, ...args: string[]): void {
+  execFileSync('go', args, { cwd, stdio: 'pipe' });
+}
+
+function contentsOf(root: string): Record<string, string> {
+  const files = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const paths = files.map(({ parentPath, name }) => join(parentPath, name));
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'latin1')]));
+}
+
+/** Returns a project that watches files, with fsnotify in the module cache. */
+function watcherProject(name: string): string {
+  const root = project(name, { 'go.mod': requirement, 'main.go': watcher });
+  go(root, 'mod', 'tidy');
+  return root;
+}
+
+/** Starts a cluster with a pod for each container, which runs the program of a project. */
+function run(root: string, containers: readonly object[]) {
+  const [module, workload] = loadGoImage(root, {}, { loaded: [], known: [], mayBuild: true });
+  const programs = [...(goAddonOf(module).programs ?? [])];
+  const cluster = startTestCluster({ nodes: 1, images: [{ image: 'app', workload }], programs });
+  const create = (kind: string, name: string, fields: object) =>
+    cluster.create({ apiVersion: 'v1', kind, metadata: { name }, ...fields } as KubernetesObject);
+  create('ConfigMap', 'config', { data: { level: 'info' } });
+  const volumes = [{ name: 'config', configMap: { name: 'config' } }];
+  const usual = { name: 'app', image: 'app', volumeMounts: [{ name: 'config', mountPath: '/config' }] };
+  for (const [i, container] of containers.entries())
+    create('Pod', `app-${i}`, { spec: { containers: [{ ...usual, ...container }], volumes } });
+  cluster.advance(30_000);
+  return cluster;
+}
+
+beforeEach(() => {
+  // Go's own cache is below this folder too, and stays where it is.
+  if (hasGo) vi.stubEnv('GOCACHE', execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim());
+  vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
+});
+afterEach(() => vi.unstubAllEnvs());
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
+  test('builds the same binary in any folder, once, and again after a change', () => {
+    const [root, copy] = [watcherProject('first'), watcherProject('second')];
+    const before = contentsOf(root);
+    const { hash, file } = buildGoPackage(root);
+    expect(output).toEqual({ out: '', err: expect.stringMatching(/^Building .*first with go1\S+\n$/) });
+    expect(contentsOf(root)).toEqual(before);
+    expect(readFileSync(file).includes(folder)).toBe(false);
+    expect(buildGoPackage(copy).hash).toBe(hash);
+    output.err = '';
+    expect(buildGoPackage(root).hash).toBe(hash);
+    expect(output.err).toBe('');
+    project('first', { 'added.go': 'package main\n\nfunc init() { println() }\n' });
+    expect(buildGoPackage(root).hash).not.toBe(hash);
+  });
+
+  test('starts the program with the command of its container', () => {
+    const cluster = run(watcherProject('second'), [
+      {},
+      { args: ['sleep', '1'] },
+      { command: ['/manager', '-v'], args: ['--leader-elect'] },
+      { command: ['sh', '-c', 'export MODE=fast; exec /manager --id=$HOSTNAME'] },
+    ]);
+    expect([0, 1, 2, 3].map((i) => cluster.logs(`app-${i}`).join().replace(/^\S+ /, ''))).toEqual([
+      '[/main] ',
+      '[/main sleep 1] ',
+      '[/manager -v --leader-elect] ',
+      '[/manager --id=app-3] fast',
+    ]);
+  });
+
+  test('gives fsnotify the events of an updated ConfigMap', () => {
+    const cluster = run(watcherProject('second'), [{}]);
+    cluster.patch('configmaps', 'config', { data: { level: 'debug', added: '' } });
+    cluster.advance(120_000);
+    expect(cluster.logs('app-0').slice(1)).toEqual([
+      'CREATE /config/..DATE',
+      'CHMOD /config/..DATE',
+      'CREATE /config/..data_tmp',
+      'RENAME /config/..data_tmp',
+      'CREATE /config/..data',
+      'CREATE /config/added',
+      'REMOVE /config/..DATE',
+      'CHMOD /config/level',
+      'REMOVE /config/level',
+    ]);
+  });
+
+  test.each([
+    ['a vendor folder', ['mod', 'vendor']],
+    ['go.work', ['work', 'init', '.']],
+  ])('edits a dependency in a project with %s', (name, command) => {
+    const root = watcherProject(name);
+    go(root, ...command);
+    const before = contentsOf(root);
+    expect(readFileSync(buildGoPackage(root).file).includes('..data_tmp')).toBe(true);
+    expect(contentsOf(root)).toEqual(before);
+  });
+
+  test.skipIf(otherGo === undefined)('builds and runs a program with the other release of Go', () => {
+    vi.stubEnv('GOTOOLCHAIN', otherGo);
+    expect(run(watcherProject('other'), [{}]).logs('app-0')).toEqual([`${otherGo} [/main] `]);
+  });
+
+  test('names the files that only Linux has', () => {
+    const files = { 'main.go': 'package main\n\nfunc main() {}\n', 'setup_linux.go': 'package main\n' };
+    const root = project('partial', { 'go.mod': 'module a/b\n', 'setup_windows.go': 'package main\n', ...files });
+    expect(readGoModule(root).leftOut).toBe('a/b/setup_linux.go');
+  });
+
+  const user = 'package main\n\nimport "a/b/lib"\n\nfunc main() { lib.F() }\n';
+  test.each([
+    ['a/b/lib needs cgo', { 'main.go': user, 'lib/lib.go': 'package lib\n\nimport "C"\n\nfunc F() {}\n' }],
+    ['a/b/lib does not support WebAssembly', { 'main.go': user, 'lib/lib_linux.go': 'package lib\n\nfunc F() {}\n' }],
+    [
+      'a/b does not compile:\n      ./main.go:5:19: undefined: lib.F',
+      { 'main.go': user, 'lib/lib.go': 'package lib\n' },
+    ],
+    ['it is package lib, not package main', { 'lib.go': 'package lib\n' }],
+  ])('says that %s', (message, files) => {
+    const root = project(message.replace(/\W/g, ''), { 'go.mod': 'module a/b\n', ...files });
+    expect(() => buildGoPackage(root)).toThrow(message);
+    expect(() => buildGoPackage(root)).toThrow('or: run it as a real process');
+  });
+
+  test('refuses a release of Go that it does not know, and says when there is none', () => {
+    const root = project('old', { go: `#!/bin/sh\necho '{"GOVERSION":"go1.19.2"}'\n` });
+    chmodSync(join(root, 'go'), 0o755);
+    vi.stubEnv('PATH', root);
+    expect(() => buildGoPackage(root)).toThrow(/Troupe supports Go .*, and this is go1.19.2/);
+    rmSync(join(root, 'go'));
+    expect(() => buildGoPackage(root)).toThrow('there is no "go" on the PATH');
+  });
+});

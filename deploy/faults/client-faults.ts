@@ -3,10 +3,14 @@
  * here what each of their requests meets.
  */
 
+import type { Engine } from '../../engine/engine.ts';
 import type { Message } from '../../protocol/message.ts';
+import type { ContainerInput } from '../../protocol/messages/container.ts';
+import { accountFolder } from '../../protocol/messages/tokens.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
 import type { ApiError } from './api-errors.ts';
 import { type ClientWrite, isResource, type WriteSelector } from './client-write.ts';
+import { FaultError } from './fault-error.ts';
 
 /** Who sends a request. */
 export interface OutsideClient {
@@ -105,6 +109,22 @@ export class ClientFaults {
 
   constructor(revision: () => number) {
     this.revision = revision;
+  }
+
+  /** Refuses a name that means a Go program in a pod. Its requests pass no gateway. @throws FaultError */
+  checkIsOutside(client: string, engine: Engine): void {
+    for (const address of engine.actors()) {
+      if (engine.summarizeActor(address)?.kind !== 'container') continue;
+      const { config, workload, pod } = (engine.inspectActor(address) as { input: ContainerInput }).input;
+      const user = config.files?.[`${accountFolder}/token`]?.split('\0')[0] ?? '';
+      const userAgent = (config.command ?? workload.entrypoint)?.[0]?.split('/').at(-1) ?? '';
+      if (workload.go === undefined || !isClient(client, { user, userAgent })) continue;
+      throw new FaultError(
+        'fault.client',
+        `"${client}" matches the Go program in the pod ${pod}, but faults of a single client only affect clients outside the cluster`,
+        'use hold, drop or refuse on the messages of the pod, or troupe test controller --virtual',
+      );
+    }
   }
 
   /** Shows a client a kind as it is now, or as it was at a revision. Returns a function that ends it. */

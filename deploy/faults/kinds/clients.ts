@@ -30,7 +30,7 @@ export const clientFaults = {
     ],
     apply(context, client, { resource, revision, skip = false }) {
       const options = { isSkipped: skip, ...(revision && { revision: Number(revision) }) };
-      const clients = clientFaultsOf(context);
+      const clients = clientFaultsOf(context, client);
       return activeFaultOn([client], clients.freeze(client, resource, options));
     },
     describe: ({ resource, revision }, client) =>
@@ -45,7 +45,7 @@ export const clientFaults = {
     parameters: { write: { ...writeParameter, example: 'delete statefulsets/web #2' } },
     examples: ["withhold manager --write 'delete statefulsets/web #2' --for 1m"],
     apply: (context, client, { write }) =>
-      affectWrite(context, client, write, (selected) => clientFaultsOf(context).withhold(selected)),
+      affectWrite(context, client, write, (selected) => clientFaultsOf(context, client).withhold(selected)),
     describe: ({ write }, client) => `withhold the answer to "${write}" from ${client}`,
     endedBy: 'heal',
     impact: 'requests',
@@ -62,7 +62,7 @@ export const clientFaults = {
     examples: ["fail-write manager --write 'update statefulsets/web' --error 409 --for 1m"],
     apply: (context, client, { write, error, done = false }) =>
       affectWrite(context, client, write, (selected) =>
-        clientFaultsOf(context).failWrite({ ...selected, error, isCarriedOut: done }),
+        clientFaultsOf(context, client).failWrite({ ...selected, error, isCarriedOut: done }),
       ),
     describe: ({ write, error }, client) => `answer "${write}" of ${client} with ${error}`,
     endedBy: 'heal',
@@ -70,8 +70,9 @@ export const clientFaults = {
   }),
 };
 
-/** Returns the faults of the gateway's clients. @throws FaultError where there is no gateway */
-function clientFaultsOf({ clientFaults }: FaultContext): ClientFaults {
+/** Returns the faults of the gateway's clients. @throws FaultError where none serves the client */
+function clientFaultsOf({ clientFaults, engine }: FaultContext, client: string): ClientFaults {
+  clientFaults?.checkIsOutside(client, engine);
   if (clientFaults !== undefined) return clientFaults;
   throw new FaultError(
     'fault.client',

@@ -6,6 +6,7 @@ import type { Inode } from '../../../actors/programs/files/inodes.ts';
 import type { FileError } from '../../../actors/programs/program.ts';
 import { ScriptLimitError } from '../../../actors/programs/shell/script-limits.ts';
 import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
+import { withAuthority } from '../api/authority.ts';
 import type { GoProcess, OpenFile } from './state.ts';
 
 export const errno = { badFile: 8, tooLarge: 22, invalid: 28, tooManyFiles: 33, noSystemCall: 52 } as const;
@@ -100,7 +101,7 @@ export class FileCalls {
     let opened = root + 1;
     while (this.#open.has(opened)) opened++;
     const isMounted = !mayWrite && files.mountOf(given).isReadOnly;
-    const text = isMounted ? files.read(given) : undefined;
+    const text = isMounted ? withAuthority(given, files.read(given)) : undefined;
     this.#open.set(opened, { path: given, mayWrite, appends: (fdFlags & 1) !== 0, position: 0, text });
     this.memory.writeUInt32LE(opened, at);
     return 0;

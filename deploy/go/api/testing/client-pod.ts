@@ -54,10 +54,10 @@ export class ClientPod {
   readonly #received: Received[] = [];
   readonly #work: ((client: ApiClient) => void)[] = [];
 
-  constructor(nodes = 1) {
+  constructor() {
     const container = containerWith([this.#program()]);
     const cast = actorDefinitions.map((one) => (one.kind === container.kind ? container : one));
-    this.world = new World({ name: 'a test', seed: 1, cluster: { nodes } }, { cast });
+    this.world = new World({ name: 'a test', seed: 1, cluster: { nodes: 1 } }, { cast });
     this.world.apply([
       {
         apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -42,10 +42,8 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
       if (isApiNote(note)) api.onConnection?.(process, socket, note);
       else steps.step(process, connectionFrame(process, socket, note));
     },
-    onData(process, socket, body, note) {
-      if (isApiNote(note)) api.onData?.(process, socket, body, note);
-      else steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body });
-    },
+    onData: (process, socket, body, note) =>
+      steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body }),
     onClose(process, socket, error, note) {
       if (isApiNote(note)) api.onClose?.(process, socket, error, note);
       else steps.step(process, { kind: 'end', id: streamOf(process.state, socket, note), head: error });
@@ -64,6 +62,7 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
       process.state.isHung = false;
       steps.step(process);
     },
+    onExit: (process) => apiClientOf(process).close(),
     afterExit: ({ state }) => state.memory.release(),
     memoryBytes: ({ state }) => state.heapBytes,
   };

@@ -189,6 +189,9 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   close({ id }: Socket) {
     sockets.close(this.self, this.self.state.sockets?.get(id));
   }
+  serverOf({ id }: Socket) {
+    return this.self.state.sockets?.get(id)?.packet?.connection?.server;
+  }
   carriesHttp({ id }: Socket) {
     return this.self.state.sockets?.get(id)?.http !== undefined;
   }

@@ -40,10 +40,10 @@ function measureSeeds(story: PreparedStory): { wall: number; virtual: number } {
 
 /** What happens to the guestbook in minute 10 of 12. */
 const lateStories = [
-  { crash: 'node-1' },
-  { cut: 'node-2', for: '1m' },
+  { crash: { node: 'node-1' } },
+  { cut: { node: 'node-2' }, for: '1m' },
   { drain: 'node-3' },
-  { crash: 'kube-apiserver', for: '30s' },
+  { crash: { component: 'kube-apiserver' }, for: '30s' },
   { scale: { 'rc/frontend': 6 } },
 ].map((step) => [{ at: '10m', ...step }]);
 

@@ -36,6 +36,7 @@ export const assumptionNames = [
   'tasks',
   'unknown-images',
   'catalogue-images',
+  'go',
   'fast-forward',
 ] as const;
 

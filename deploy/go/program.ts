@@ -35,7 +35,7 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
     onTimer: (process, note) => (isApiNote(note) ? api.onTimer?.(process, note) : steps.wake(process)),
     onRequest(process, request) {
       process.hold(request);
-      steps.step(process, requestFrame(request));
+      steps.step(process, requestFrame(process, request));
     },
     onResponse: (process, result, note) => steps.step(process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {

@@ -100,10 +100,22 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     expect(cluster.logs('watch-file')).toEqual(['héllo', 'bye']);
   });
 
+  test('sees what another container writes to a volume', () => {
+    const cluster = startCluster();
+    const volumeMounts = [{ name: 'data', mountPath: '/data' }];
+    const containers = [
+      { name: 'main', image: 'probe', args: ['watch-file', '/data/news'], volumeMounts },
+      { name: 'writer', image: 'busybox', command: ['sh', '-c', 'sleep 20; printf hi >/data/news'], volumeMounts },
+    ];
+    start(cluster, ['reader'], {}, { containers, volumes: [{ name: 'data', emptyDir: {} }] });
+    cluster.advance(60_000);
+    expect(cluster.logs('reader')).toEqual(['hi']);
+  });
+
   test('sleeps in virtual time', () => {
     const cluster = startCluster({ fastForward: true });
     start(cluster, ['clock']);
-    expect(finish(cluster, 'clock', 4 * 3_600_000)).toEqual(['3h0m0s IST ok']);
+    expect(finish(cluster, 'clock', 1_200_000)).toEqual(['15m0s IST ok']);
   });
 
   test('has the same order of maps and goroutines for a seed, and others for other seeds', () => {

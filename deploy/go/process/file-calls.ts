@@ -49,6 +49,14 @@ export class FileCalls {
     this.#print = print;
   }
 
+  /** Ends the run. What others write to a volume arrives after a program has looked at it. */
+  finish(): void {
+    const process = this.#process;
+    if (this.hasWritten) process.saveFiles();
+    for (const what of this.#fileSystem?.assumed.splice(0) ?? []) process.notSimulated(what);
+    if (this.#fileSystem?.hasReadVolumes && process.mayFetchVolumes()) process.fetchVolumes(undefined);
+  }
+
   fd_prestat_get(fd: number, at: number) {
     if (fd !== root) return errno.badFile;
     this.memory.writeBigUInt64LE(1n << 32n, at);
@@ -95,14 +103,21 @@ export class FileCalls {
     if (inode?.type === 'link') return errnoOf['Too many levels of symbolic links'];
     if (inode?.type !== 'directory' && flags & openFlags.directory) return errnoOf['Not a directory'];
     if (inode?.type === 'directory' && mayWrite) return errnoOf['Is a directory'];
-    const isEmptied = inode === undefined || flags & openFlags.truncate;
+    const isEmptied = inode === undefined || (flags & openFlags.truncate) !== 0;
     const refusal = isEmptied ? this.#write(path, '') : codeOf(files.accessError(given, mayWrite ? 'w' : 'r'));
     if (refusal !== 0) return refusal;
     let opened = root + 1;
     while (this.#open.has(opened)) opened++;
     const isMounted = !mayWrite && files.mountOf(given).isReadOnly;
     const text = isMounted ? withAuthority(given, files.read(given)) : undefined;
-    this.#open.set(opened, { path: given, mayWrite, appends: (fdFlags & 1) !== 0, position: 0, text });
+    this.#open.set(opened, {
+      path: given,
+      mayWrite,
+      appends: (fdFlags & 1) !== 0,
+      isAtEnd: isEmptied,
+      position: 0,
+      text,
+    });
     this.memory.writeUInt32LE(opened, at);
     return 0;
   }
@@ -137,7 +152,7 @@ export class FileCalls {
       return 0;
     }
     if (file === undefined) return errno.badFile;
-    const code = this.fd_pwrite(fd, vectorAt, count, file.appends ? -1n : BigInt(file.position), at);
+    const code = this.fd_pwrite(fd, vectorAt, count, file.appends || file.isAtEnd ? -1n : BigInt(file.position), at);
     if (code === 0) file.position += this.memory.readUInt32LE(at);
     return code;
   }
@@ -146,6 +161,7 @@ export class FileCalls {
     const bytes = this.#vector(vectorAt);
     if (!file?.mayWrite) return errno.badFile;
     this.memory.writeUInt32LE(bytes.length, at);
+    if (this.#inodeOf(fd) === undefined) return this.#refuse('writing to a file that was removed', errno.badFile);
     if (position < 0n) return this.#write(file.path, decodeBytes(bytes), true);
     return this.#rewrite(file, Math.max(this.#bytesOf(file).length, Number(position) + bytes.length), (all) =>
       all.set(bytes, Number(position)),
@@ -161,6 +177,7 @@ export class FileCalls {
     const position = Number(offset) + (whence === 0 ? 0 : whence === 1 ? file.position : this.#bytesOf(file).length);
     if (position < 0) return errno.invalid;
     file.position = position;
+    file.isAtEnd = false;
     this.memory.writeBigUInt64LE(BigInt(position), at);
     return 0;
   }
@@ -205,7 +222,10 @@ export class FileCalls {
     return this.#change((files) => files.make(this.#path(fd, pathAt, size), 0o777, target));
   }
   path_rename(fd: number, fromAt: number, fromSize: number, toFd: number, toAt: number, toSize: number) {
-    return this.#change((files) => files.rename(this.#path(fd, fromAt, fromSize), this.#path(toFd, toAt, toSize)));
+    const [from, to] = [this.#path(fd, fromAt, fromSize), this.#path(toFd, toAt, toSize)];
+    const code = this.#change((files) => files.rename(from, to));
+    for (const file of this.#open.values()) if (code === 0 && file.path === from) file.path = to;
+    return code;
   }
   path_unlink_file(fd: number, pathAt: number, size: number) {
     const path = this.#path(fd, pathAt, size);
@@ -273,7 +293,8 @@ export class FileCalls {
   }
 
   #rewrite(file: OpenFile, size: number, edit: (all: Uint8Array) => void): number {
-    if (size > fileBytesMax) return this.#tooLarge(`a file of more than ${fileBytesMax / 1024 / 1024} MiB`);
+    if (size > fileBytesMax) return this.#refuse(`a file of more than ${fileBytesMax / 1024 / 1024} MiB`);
+    file.isAtEnd = false;
     const all = new Uint8Array(size);
     all.set(this.#bytesOf(file).subarray(0, size));
     edit(all);
@@ -289,13 +310,13 @@ export class FileCalls {
     try {
       return codeOf(change(this.#files));
     } catch (error) {
-      if (error instanceof ScriptLimitError) return this.#tooLarge(error.message);
+      if (error instanceof ScriptLimitError) return this.#refuse(error.message);
       throw error;
     }
   }
 
-  #tooLarge(what: string): number {
+  #refuse(what: string, code: number = errno.tooLarge): number {
     this.#process.notSimulated(what);
-    return errno.tooLarge;
+    return code;
   }
 }

@@ -69,8 +69,10 @@ export function lookupFrame(id: number, { answer: { addresses = [], failure } }:
 }
 
 /** Returns the frame for a request of a simulated client. `overlay/troupe/serve.go` reads its head. */
-export function requestFrame({ id, method, path, host, headers, body, packet, ...request }: ServedRequest): Frame {
+export function requestFrame(process: GoProcess, request: ServedRequest): Frame {
+  const { id, method, path, host, headers, body, packet } = request;
   const { tls, isBase64 } = packet.payload.kind === 'request' ? packet.payload : {};
+  if (tls?.isAggregator) process.notSimulated('the client certificate of the aggregation layer');
   const isGrpc = request.isProbe && path === healthCheckPath;
   // Of all clients, only the kubelet and the API server say that they use TLS.
   const scheme = tls !== undefined ? 'https' : request.isProbe ? 'http' : '';

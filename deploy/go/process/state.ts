@@ -8,9 +8,11 @@ import type { Frame } from './frames.ts';
 
 /** A file descriptor. */
 export interface OpenFile {
-  readonly path: string;
+  path: string;
   readonly mayWrite: boolean;
   readonly appends: boolean;
+  /** Whether its position is known to be the end, so that a write need not copy the file. */
+  isAtEnd: boolean;
   position: number;
   /** The text of a file that is only read: as with a renamed file on Linux, a later update does not show in it. */
   readonly text?: string | undefined;

@@ -1,6 +1,7 @@
 /** The steps of a Go process. In each it runs until all its goroutines wait, and no virtual time passes. */
 
 import { createHash } from 'node:crypto';
+import { reportOmission } from '../../../protocol/assumptions.ts';
 import type { Ending, Image } from '../wasm/instance.ts';
 import { type InstancePool, ProcessMemory } from '../wasm/process-memory.ts';
 import { endProcess, printOutput } from './endings.ts';
@@ -36,6 +37,7 @@ export class GoSteps {
   start(process: GoProcess): void {
     process.state = initialState(new ProcessMemory(this.#pool), process.monotonic());
     process.takeOverLog();
+    reportOmission(process.actor, { name: 'go', subject: process.workload.program ?? process.argv0 });
     if (this.#initialized === undefined) this.#run(process, surroundingsOf(process));
     else this.#initialize(process, this.#initialized);
     this.step(process);
@@ -103,7 +105,7 @@ function execute(process: GoProcess, system: GoSystem): Ending | undefined {
   const instance = state.memory.use();
   const ending = instance.run(system);
   state.heapBytes = instance.heapBytes;
-  if (system.files.hasWritten) process.saveFiles();
+  system.files.finish();
   return ending;
 }
 

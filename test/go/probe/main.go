@@ -22,7 +22,7 @@ func say(all ...any) { fmt.Print(strings.ReplaceAll(fmt.Sprintln(all...), "<nil>
 
 func clock([]string) {
 	start := time.Now()
-	time.Sleep(3 * time.Hour)
+	time.Sleep(15 * time.Minute)
 	zone, err := time.LoadLocation("Asia/Kolkata")
 	say(time.Since(start).Round(time.Second), start.In(zone).Format("MST"), err)
 }

@@ -28,7 +28,7 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Endin
     printOutput(process, output);
     const hasLimit = process.input.config.resources.memoryLimitBytes !== undefined;
     const frames = [...dump.matchAll(/^(\S+)\(.*\n\t(\S+)/gm)].map(([, name = '', place = '']) => ({ name, place }));
-    const what = hasLimit ? "the heap has reached the container's memory limit" : 'the heap has reached 2 GiB';
+    const what = hasLimit ? "the heap has reached the container's memory limit" : 'the heap has reached 1.75 GiB';
     logFatal(process, what, frames, !hasLimit);
     process.exit(137, 'OOMKilled');
     return;

@@ -1,6 +1,7 @@
 /** `troupe test controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
 
 import { TrialPool } from '../harness/controller/trial-pool.ts';
+import { buildController } from '../lab/controller/virtual/go-controller.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
@@ -19,6 +20,7 @@ export const command = defineCommand({
   examples: `EXAMPLES
 
   troupe test controller ./manager --crds config/crd --workload resize.yaml
+  troupe test controller --virtual ./cmd/manager --crds config/crd --workload resize.yaml
   troupe test controller ./manager --workload resize.yaml --pattern crash -- --leader-elect
   troupe test controller ./manager --workload resize.yaml --plan 'crash:delete statefulsets/web'
   troupe test controller --workload resize.yaml --attach 'docker restart --time 0 manager'
@@ -28,11 +30,13 @@ For a tutorial, see docs/guides/controllers.md.
   args: testControllerArgs,
   async run({ args, rawArgs }) {
     const options = parseTestOptions(args, rawArgs);
-    const { command, speed, settleMs, ignored } = options;
-    if ('program' in command) checkProgram(command);
+    const { isVirtual, speed, settleMs, ignored } = options;
+    let { command } = options;
+    if ('program' in command && !isVirtual) checkProgram(command);
     checkOutputFile(options.junit);
     const workload = loadWorkload(options.workload, options.crds, options.expected);
     makeOutputFolder(options.record);
+    if ('program' in command && isVirtual) command = buildController(command, workload);
     const test = { workload, command, speed, settleMs, patienceMs: settleMs * patienceFactor, ignored };
     const pool = new TrialPool(options.isolation);
     let code = interruptedExitCode;

@@ -3,7 +3,7 @@
 import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { FileError } from '../../deploy/file-error.ts';
-import type { ControllerCommand } from '../../harness/controller/controller-process.ts';
+import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 
 /** Checks that there is a program that can be started. @throws FileError */
@@ -13,7 +13,11 @@ export function checkProgram({ program, env }: Pick<ControllerCommand, 'program'
   if (isPath ? isProgram(program) : folders.some((folder) => isProgram(join(folder, program)))) return;
   if (isPath && existsSync(program)) {
     if (statSync(program).isDirectory())
-      throw new FileError(program, 'is a folder', 'give the path of the executable in it');
+      throw new FileError(
+        program,
+        'is a folder',
+        'give the path of the executable in it, or add --virtual for a Go package',
+      );
     throw new FileError(program, 'is not executable', `chmod +x ${program}`);
   }
   const close = findSimilar(program);

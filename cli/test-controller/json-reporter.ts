@@ -21,7 +21,8 @@ export function jsonReporter(again: CommandForPlan): TestReporter {
     },
     result: (reference, { plan, verdict, errors, reason, sameAs, run }, page) => {
       const name = planName(plan);
-      const found = { errors, sameAs, difference: firstDifference(reference, plan, run), again: again(name), page };
+      const difference = firstDifference(reference, plan, run);
+      const found = { errors, sameAs, difference, log: run.log, again: again(name), page };
       say('result', {
         plan: name,
         pattern: plan.pattern,

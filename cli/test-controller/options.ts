@@ -2,9 +2,9 @@
 
 import { resolve } from 'node:path';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import type { ControllerCommand } from '../../harness/controller/controller-process.ts';
 import type { AttachedCommand, ControllerTest } from '../../harness/controller/controller-test.ts';
 import type { Isolation } from '../../harness/controller/isolated-process.ts';
+import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/patterns.ts';
 import { limitJobs } from '../lab/seeds.ts';
@@ -21,6 +21,7 @@ export const testControllerArgs = {
     required: false,
   },
   ...under('controller', {
+    virtual: flag('Runs a Go package or .wasm file in virtual time, where each plan repeats exactly'),
     crds: option('PATH', 'Manifests to apply before the controller starts; may be repeated'),
     env: option(
       'NAME=VALUE',
@@ -57,6 +58,8 @@ export const testControllerArgs = {
 /** The parsed options. */
 export interface TestControllerOptions {
   readonly command: ControllerTest['command'];
+  /** Whether the program is a Go package or a `.wasm` file, which runs in virtual time. */
+  readonly isVirtual: boolean;
   readonly workload: string;
   readonly crds: readonly string[];
   readonly expected: readonly string[];
@@ -97,7 +100,10 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
   const unknown = patterns.find((pattern) => !bugPatterns.some((one) => one === pattern));
   if (unknown !== undefined)
     throw badValue('pattern', 'a bug pattern', unknown, `the patterns are ${bugPatterns.join(', ')}`);
+  const isVirtual = args.virtual === true;
+  if (isVirtual) refuseLiveOptions(args);
   return {
+    isVirtual,
     command: parseAttached(args) ?? {
       ...parseCommand(args, rawArgs),
       env: parseEnvironment(repeatedValues(own, 'env')),
@@ -117,10 +123,25 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
     junit: text('junit'),
     record: text('record'),
     isFresh: args.fresh === true,
-    // The command of an attached controller uses what is there.
-    isolation: text('attach') !== undefined ? 'none' : args['host-network'] === true ? 'processes' : 'network',
+    // The command of an attached controller uses what is there, and a virtual one uses nothing of it.
+    isolation:
+      isVirtual || text('attach') !== undefined ? 'none' : args['host-network'] === true ? 'processes' : 'network',
     again: (plan) => commandForPlan(rawArgs, plan),
   };
+}
+
+/** Why options make no sense in virtual time. */
+const liveOptions = {
+  attach: 'Troupe runs the controller itself',
+  kubeconfig: 'Troupe runs the controller itself',
+  'host-network': 'the controller has no real network',
+  speed: 'virtual time always runs as fast as it can',
+};
+
+function refuseLiveOptions(args: Args): void {
+  for (const [name, reason] of Object.entries(liveOptions))
+    if (args[name] !== undefined && args[name] !== false)
+      throw new UsageError(`--${name} cannot be used with --virtual: ${reason}`, 'omit one of them');
 }
 
 /** Parses the options of a controller that is started elsewhere; undefined without them. @throws UsageError */

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../deploy/input-error.ts';
 import type { ControllerTest } from '../../harness/controller/controller-test.ts';
-import { defaultJobs } from '../../harness/controller/default-jobs.ts';
+import { defaultJobs, plansForEachJob, virtualJobs } from '../../harness/controller/default-jobs.ts';
 import { GoCoverage } from '../../harness/controller/go-coverage.ts';
 import { SavedProgress } from '../../harness/controller/saved-progress.ts';
 import type { TrialPool } from '../../harness/controller/trial-pool.ts';
@@ -49,7 +49,7 @@ export class ControllerTestSession {
   #lastSeed = 0;
   #learningMs = 0;
   #reference: Reference | undefined;
-  /** Absent for a controller that is started elsewhere. */
+  /** Absent for a controller that is started elsewhere, and in virtual time. */
   #coverage: GoCoverage | undefined;
 
   constructor(options: TestControllerOptions, test: ControllerTest, pool: TrialPool, signal: AbortSignal) {
@@ -62,13 +62,14 @@ export class ControllerTestSession {
 
   /** Returns the exit code. @throws InputError where the controller does not work without a fault, UsageError */
   async run(): Promise<number> {
-    const { junit, again, workload, plan, isList, isFresh } = this.#options;
+    const { junit, again, workload, plan, isList, isFresh, isVirtual } = this.#options;
     const began = performance.now();
     const progress = new SavedProgress(this.#test);
     if (isFresh && plan === undefined && !isList) progress.remove();
     // One plan alone leaves what is saved as it is.
     const saved = plan === undefined ? progress.read() : new Map<string, PlanResult>();
-    if (!('restart' in this.#test.command)) this.#coverage = this.#makeCoverage(progress.id, saved.size > 0);
+    if (!isVirtual && !('restart' in this.#test.command))
+      this.#coverage = this.#makeCoverage(progress.id, saved.size > 0);
     const reference = await this.#learn();
     this.#learningMs = performance.now() - began;
     this.#reporter.learnt(reference, this.#undisturbed, this.#learningMs);
@@ -107,7 +108,8 @@ export class ControllerTestSession {
   async #learn(): Promise<Reference> {
     this.#status.update(`learning: running the workload ${firstRuns} times without faults`);
     const first = this.#playUndisturbed();
-    if (this.#options.jobs === 1) await first;
+    // In virtual time each process has to play the first run before any other.
+    if (this.#options.jobs === 1 || this.#options.isVirtual) await first;
     const runs = await Promise.all([first, this.#playUndisturbed()]);
     this.#status.end();
     for (const run of runs) this.#checkUndisturbed(run);
@@ -217,14 +219,17 @@ export class ControllerTestSession {
     const left = plans.filter((plan) => !saved.has(planName(plan)));
     this.#reporter.begin(chosen, results.length);
     for (const result of results) this.#tell(result);
-    const jobs = this.#options.jobs ?? defaultJobs(this.#pool.busyShare);
-    const work = { planned: plans.length, playedBefore: results.length, jobs, runMs: this.#learningMs };
+    const { isVirtual } = this.#options;
+    const jobs = this.#options.jobs ?? (isVirtual ? virtualJobs(left.length) : defaultJobs(this.#pool.busyShare));
+    const runMs = this.#learningMs / (isVirtual ? plansForEachJob : 1);
+    const work = { planned: plans.length, playedBefore: results.length, jobs, runMs };
     const shown = new PlanProgress(this.#status, stderrStatus.isTerminal, work);
     const playing = playPlans(left, {
       reference: () => this.#reference as Reference,
       learnMore: () => this.#learnMore(),
       jobs,
-      sharesRuns: true,
+      sharesRuns: !isVirtual,
+      isRepeatable: isVirtual,
       signal: this.#signal,
       playRun: (group, attempt, onPassed) => this.#playRun(group, attempt, onPassed),
       onResult: (result) => {
@@ -249,10 +254,10 @@ export class ControllerTestSession {
   }
 
   #playRun(plans: readonly TestPlan[], attempt: number, onPassed: PassedHandler): Promise<RecordedRun> {
-    const { record } = this.#options;
+    const { record, isVirtual } = this.#options;
     const [plan] = plans;
-    // Only a plan that has found something is played again.
-    const isRecorded = record !== undefined && plan !== undefined && attempt > 0;
+    // Only a plan that has found something is played again. In virtual time the run itself decides that.
+    const isRecorded = record !== undefined && plan !== undefined && (attempt > 0 || isVirtual);
     const request = {
       plans,
       seed: attempt + 1,

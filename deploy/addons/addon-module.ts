@@ -21,6 +21,8 @@ export interface AddonModule {
    * is that of the binary.
    */
   readonly go?: string;
+  /** Set if the starts of a Go program share the initialization of its packages. */
+  readonly reusesInit?: true;
   /** Names the files of a Go program that only a build for Linux has. */
   readonly leftOut?: string;
   /** Set if a trace names it, and not the user. */

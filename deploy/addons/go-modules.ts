@@ -111,7 +111,7 @@ export function goAddonOf(module: AddonModule): Addon {
   const [name = ''] = module.names;
   return getOrCreate(loaded, `${module.hash} ${name}`, () => {
     binaryOf(module);
-    return { name, programs: [goProgram(name, () => readFileSync(binaryOf(module)))] };
+    return { name, programs: [goProgram(name, () => readFileSync(binaryOf(module)), module)] };
   });
 }
 

@@ -107,7 +107,7 @@ const known = new Map<string, Components>();
  * @throws InputError if a module is gone or has changed
  */
 export function componentsOf(modules: readonly AddonModule[] = []): Components {
-  const key = modules.map(({ hash }) => hash).join();
+  const key = modules.map(({ hash, names }) => `${hash} ${names}`).join();
   return getOrCreate(known, key, () => {
     if (modules.length === 0) return componentsWith([], scheduler);
     const { addons, definitions, flags } = componentsOf();

@@ -4,7 +4,9 @@
  */
 
 import type { Engine } from '../../engine/engine.ts';
+import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Message } from '../../protocol/message.ts';
+import type { ObjectGet, ObjectList } from '../../protocol/messages/api.ts';
 import type { ContainerInput } from '../../protocol/messages/container.ts';
 import { accountFolder } from '../../protocol/messages/tokens.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
@@ -80,6 +82,24 @@ interface ClientKind {
 export function isClient(name: string, { user, userAgent }: OutsideClient): boolean {
   const names = wildcardTest(name);
   return names.test(user) || names.test(userAgent.split('/')[0] ?? '');
+}
+
+/** Returns whether a list may come from a cache that is behind. Without a version it asks for the newest objects. */
+export function mayBeStale({ resourceVersion = '', resourceVersionMatch, ...page }: ObjectList['body']): boolean {
+  return resourceVersion !== '' && resourceVersionMatch !== 'Exact' && !page.continue;
+}
+
+/** How kube-apiserver refuses a streaming list without the feature `WatchList`. */
+export const streamingListRefusal = {
+  ...failure.badRequest('sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'),
+  code: 422,
+  reason: 'Invalid',
+};
+
+/** Returns whether a request is about an object; without a name it is about all of its namespace, or of all namespaces. */
+export function isAbout({ namespace = '', name = '' }: Partial<ObjectGet['body']>): (key: string) => boolean {
+  const place = namespace === '' ? '' : `${namespace}/`;
+  return name === '' ? (key) => key.startsWith(place) : (key) => key === `${place}${name}`;
 }
 
 /** The faults in force of the clients of one gateway. */

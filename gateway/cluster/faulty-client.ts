@@ -2,7 +2,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type ApiError, type ErrorSubject, statusOf } from '../../deploy/faults/api-errors.ts';
-import type { ClientFaults, FrozenKind, OutsideClient } from '../../deploy/faults/client-faults.ts';
+import {
+  type ClientFaults,
+  type FrozenKind,
+  isAbout,
+  mayBeStale,
+  type OutsideClient,
+  streamingListRefusal,
+} from '../../deploy/faults/client-faults.ts';
 import { type ClientWrite, hasChanged, writeOf } from '../../deploy/faults/client-write.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
@@ -62,12 +69,6 @@ export function faultyClient(
   };
 }
 
-/** Returns whether a request is about an object; without a name it is about all of its namespace, or of all namespaces. */
-function isAbout({ namespace = '', name = '' }: Partial<ObjectGet['body']>): (key: string) => boolean {
-  const place = namespace === '' ? '' : `${namespace}/`;
-  return name === '' ? (key) => key.startsWith(place) : (key) => key === `${place}${name}`;
-}
-
 /** Tells a fault what its client has read of a frozen kind. */
 function observeRead(
   { observe }: FrozenKind,
@@ -123,9 +124,10 @@ function refused(error: ApiError, subject: ErrorSubject | undefined): Message {
 
 /** Returns a watch that is refused, as kube-apiserver refuses a streaming list without the feature `WatchList`. */
 function refusedWatch(): IncomingStream {
-  const message = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
-  const object = { ...failure.badRequest(message), code: 422, reason: 'Invalid' };
-  const refusal = { type: 'object.changed', body: { type: 'ERROR', object } } as unknown as Message;
+  const refusal = {
+    type: 'object.changed',
+    body: { type: 'ERROR', object: streamingListRefusal },
+  } as unknown as Message;
   return {
     endReason: undefined,
     close: () => {},
@@ -138,12 +140,9 @@ function refusedWatch(): IncomingStream {
 
 /** Returns the request for a list with what its client may see: of a frozen kind the objects of that revision. */
 async function listAsShown(faults: ClientFaults, client: OutsideClient, body: ObjectList['body']): Promise<object> {
-  const { resource, resourceVersion = '', resourceVersionMatch } = body;
-  const page = body.continue;
-  // Without a version the client asks for the newest objects, and no cache that is behind can have them.
-  const mayBeStale = resourceVersion !== '' && resourceVersionMatch !== 'Exact' && !page;
-  faults.onRead?.(client, resource, mayBeStale);
-  const frozen = mayBeStale ? faults.frozenKind(client, resource) : undefined;
+  const { resource, resourceVersion } = body;
+  faults.onRead?.(client, resource, mayBeStale(body));
+  const frozen = mayBeStale(body) ? faults.frozenKind(client, resource) : undefined;
   if (frozen === undefined) return body;
   if (Number(resourceVersion) <= frozen.revision)
     return { ...body, resourceVersion: String(frozen.revision), resourceVersionMatch: 'Exact' };

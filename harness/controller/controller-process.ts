@@ -3,15 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ControllerOutput } from './controller-output.ts';
+import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
+import { ControllerOutput, endsMax } from '../../lab/controller/controller-output.ts';
 import { killWithThisProcess } from './group-guard.ts';
-
-/** A command line, and what its environment has in addition. */
-export interface ControllerCommand {
-  readonly program: string;
-  readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-}
 
 /** A running controller. */
 export interface Controller {
@@ -49,8 +43,6 @@ interface ProcessOptions {
 const restartMs = 500;
 /** ms that a controller has to end by itself when it is told to. */
 const finishMs = 10_000;
-/** A controller that ends by itself so often is not started again. */
-export const endsMax = 5;
 
 /** Keeps one controller running. */
 export class ControllerProcess implements Controller {

@@ -1,5 +1,6 @@
 /** The replicas of a controller under test, and the lock with which they elect a leader. */
 
+import { leadersOf } from '../../lab/controller/leader-locks.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import type { Controller } from './controller-process.ts';
@@ -76,7 +77,7 @@ export class ControllerReplicas {
 
   /** Returns who has the lock now. */
   #leaders(): string[] {
-    return this.#recorder.locks().flatMap(({ leader = '' }) => (leader === '' ? [] : [leader]));
+    return leadersOf(this.#recorder.locks());
   }
 
   /** Kills all. No other is started. */
@@ -101,9 +102,7 @@ export class ControllerReplicas {
   /** Takes the lock away, as if its time were over. */
   async freeLock(): Promise<void> {
     const { gateway, live } = this.#cluster;
-    for (const { resource, key } of this.#recorder.locks()) {
-      const [namespace = '', name = ''] = key.split('/');
-      await gateway.client.request<Message>(live.cluster.apiserver, 'object.delete', { resource, namespace, name });
-    }
+    for (const { target } of this.#recorder.locks())
+      await gateway.client.request<Message>(live.cluster.apiserver, 'object.delete', target);
   }
 }

@@ -1,15 +1,16 @@
 /** A test of a controller, and what each of its runs plays. */
 
+import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { Reference } from '../../lab/controller/learn.ts';
 import type { TestPlan } from '../../lab/controller/plan.ts';
+import type { ControllerProgram } from '../../lab/controller/virtual/program-launcher.ts';
 import type { Workload } from '../../lab/controller/workload.ts';
-import type { ControllerCommand } from './controller-process.ts';
 
 /** What all runs of a test have in common. */
 export interface ControllerTest {
   readonly workload: Workload;
-  /** How Troupe starts the controller, or how it is started elsewhere. */
-  readonly command: ControllerCommand | AttachedCommand;
+  /** How Troupe starts the controller, as a real process or in virtual time, or how it is started elsewhere. */
+  readonly command: ControllerCommand | ControllerProgram | AttachedCommand;
   readonly speed: number;
   /** ms of real time without a write after which a run has come to rest. */
   readonly settleMs: number;

@@ -20,3 +20,17 @@ export function defaultJobs(
   const most = Math.min(cores * mostForEachCore, freeBytes / bytesForEachRun);
   return Math.max(least, Math.floor(Math.min(most, cores / (2 * busyShare))));
 }
+
+/** In virtual time, a process needs about as long to start as to play so many plans. */
+export const plansForEachJob = 20;
+/** With a large operator, a process and its saved moments have room in this. */
+const bytesForEachJob = 2 ** 30;
+
+/** Returns how many processes play some plans in virtual time. They never wait, so each needs a core. */
+export function virtualJobs(
+  plans: number,
+  cores = availableParallelism(),
+  freeBytes = process.availableMemory(),
+): number {
+  return Math.max(1, Math.floor(Math.min(cores, freeBytes / bytesForEachJob, plans / plansForEachJob)));
+}

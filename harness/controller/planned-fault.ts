@@ -3,6 +3,7 @@
 import type { FrozenKindObserver } from '../../deploy/faults/client-faults.ts';
 import type { ClientWrite } from '../../deploy/faults/client-write.ts';
 import { FaultReach } from '../../lab/controller/fault-reach.ts';
+import { noNewLeader, takeOverMs, takeOverRestMs } from '../../lab/controller/leader-locks.ts';
 import { PlannedFault, patterns } from '../../lab/controller/patterns.ts';
 import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../../lab/controller/plan.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
@@ -20,9 +21,6 @@ export interface DisturbedRun {
   /** Waits until the controller has heard of something and sends no more requests, but not for ever. */
   readonly becomeIdle: (hasHeard?: () => boolean) => Promise<void>;
 }
-
-/** ms of real time that another replica has to take over. */
-const takeOverMs = 15_000;
 
 /** Prepares the fault of a plan, before the controller starts. A stale restart comes later: see `restartStale`. */
 export function prepareFault(plan: TestPlan, run: DisturbedRun): PlannedFault {
@@ -118,7 +116,7 @@ class FaultAtWrite extends PlannedFault {
       const { watch } = recorder;
       const hasTakenOver = () => replicas.hasNewLeader() && watch.quietMs() >= takeOverRestMs;
       await watch.until(() => recorder.hasStarted && hasTakenOver(), takeOverMs);
-      if (!replicas.hasNewLeader()) this.whyMissed = 'no other replica became the leader while it was paused';
+      if (!replicas.hasNewLeader()) this.whyMissed = noNewLeader;
       this.#endSelection();
       resume();
       watch.restart();
@@ -129,8 +127,6 @@ class FaultAtWrite extends PlannedFault {
 
 /** ms of real time that a change needs at most to get to the watches of the controller. */
 const withholdMs = 5_000;
-/** ms of real time without a write after which the other replica has done its work. */
-const takeOverRestMs = 1_500;
 
 /** A change that the controller never sees. */
 class HiddenTransition extends PlannedFault {

@@ -1,23 +1,22 @@
 /** Records what a controller and everybody else write in a run. */
 
 import { type ClientWrite, revisionOfUpdate } from '../../deploy/faults/client-write.ts';
+import { type LeaderLock, leaderLocks, leaseResource } from '../../lab/controller/leader-locks.ts';
 import type { Reference } from '../../lab/controller/learn.ts';
-import { connectionError, loggedError } from '../../lab/controller/logged-error.ts';
+import { connectionError, errorRestMs, loggedError } from '../../lab/controller/logged-error.ts';
 import { LostStatuses } from '../../lab/controller/lost-status.ts';
 import { ObjectChanges } from '../../lab/controller/object-changes.ts';
 import { ObjectHistory } from '../../lab/controller/object-history.ts';
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
-import { isLeaderLock, leaderOf, stableObjects } from '../../lab/controller/stable-objects.ts';
+import { stableObjects } from '../../lab/controller/stable-objects.ts';
 import { WriteDescriptions } from '../../lab/controller/write-descriptions.ts';
 import { findDifference } from '../../lab/controller/write-difference.ts';
 import { WriteNotes } from '../../lab/controller/write-notes.ts';
 import type { ObjectWrite } from '../../lab/invariants/cluster/stored-objects.ts';
-import type { Lease } from '../../protocol/objects.ts';
 import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { QuietWatch } from '../cluster/quiet-cluster.ts';
 import { PacedClock } from './paced-clock.ts';
 
-const leaseResource = 'leases.coordination.k8s.io';
 /** The user of the controller in the cluster. */
 export const controllerUser = 'controller-under-test';
 /**
@@ -25,9 +24,6 @@ export const controllerUser = 'controller-under-test';
  * for each of several controllers in one process.
  */
 export const outsideClients = '*';
-
-/** ms of real time without a write after which an error is no conflict that the next try mends. */
-const errorRestMs = 1_000;
 
 /** The part of a recording that the run itself knows. */
 type RunOutcome = Pick<
@@ -43,15 +39,6 @@ type RunOutcome = Pick<
   | 'brokenClaims'
   | 'passed'
 >;
-
-/** An object with which replicas elect a leader. */
-interface LeaderLock {
-  readonly resource: string;
-  /** `namespace/name` */
-  readonly key: string;
-  /** The replica that has it; undefined or empty without one. */
-  readonly leader: string | undefined;
-}
 
 /** What a recording needs to know of the test. */
 interface RecordingOptions {
@@ -183,19 +170,9 @@ export class ControllerRecorder {
     return revision === undefined || this.#changes.counts(revision) ? text : undefined;
   }
 
-  /** Returns the locks of the controller's leader election: Leases, or the ConfigMaps and Endpoints of the older one. */
+  /** Returns the locks of the controller's leader election. */
   locks(): LeaderLock[] {
-    const { objects } = this.#cluster.etcd;
-    const leases = [...this.#leases].map((key) => {
-      const leader = objects.of<Lease>(leaseResource).get(key)?.spec?.holderIdentity;
-      return { resource: leaseResource, key, leader };
-    });
-    const older = ['configmaps', 'endpoints'].flatMap((resource) =>
-      [...objects.of(resource)]
-        .filter(([, object]) => isLeaderLock(object))
-        .map(([key, object]) => ({ resource, key, leader: leaderOf(object) })),
-    );
-    return [...leases, ...older];
+    return leaderLocks(this.#cluster.etcd.objects, this.#leases);
   }
 
   /** Notes no more writes: the controller is told to end. */

@@ -64,7 +64,8 @@ export function removeOldFiles(folder: string): void {
 
 /** Returns the size and time of each file that the command line names: another build is another test. */
 function filesOf({ command }: ControllerTest): readonly unknown[] {
-  const names = 'restart' in command ? [] : [command.program, ...command.args];
+  // A module has the hash of its binary.
+  const names = 'restart' in command || 'module' in command ? [] : [command.program, ...command.args];
   return names.map((name) => {
     const { size, mtimeMs } = statSync(name, { throwIfNoEntry: false }) ?? {};
     return [size, mtimeMs];

@@ -29,7 +29,12 @@ process.on('disconnect', () => {
 async function play(present: ControllerTest, request: RunRequest): Promise<void> {
   const endMeasuring = measureBusyShare();
   const onPassed = (passed: string, run: RecordedRun) => tell({ passed, run });
-  const answer: TrialReply = await playRun(present, request, ending.signal, onPassed).then(
+  const { command } = present;
+  const playing =
+    'module' in command
+      ? import('./virtual-run.ts').then(({ playVirtualRun }) => playVirtualRun({ ...present, command }, request))
+      : playRun(present, request, ending.signal, onPassed);
+  const answer: TrialReply = await playing.then(
     (recorded) => ({ recorded, busyShare: endMeasuring() }),
     (error: Error) => ({ error: error.stack ?? error.message }),
   );

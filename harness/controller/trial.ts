@@ -4,6 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { expandVariables } from '../../lab/controller/controller-command.ts';
+import { endsMax } from '../../lab/controller/controller-output.ts';
 import { failureCauses } from '../../lab/controller/failure-causes.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
 import type { PlannedFault } from '../../lab/controller/patterns.ts';
@@ -26,7 +28,7 @@ import type { RequestRefused } from '../../protocol/messages/api.ts';
 import { errorStatusOf } from '../../protocol/rest/status-error.ts';
 import { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import { AttachedController } from './attached-controller.ts';
-import { ControllerProcess, endsMax } from './controller-process.ts';
+import { ControllerProcess } from './controller-process.ts';
 import { ControllerReplicas } from './controller-replicas.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
 import { hasCounters } from './go-coverage.ts';
@@ -318,13 +320,4 @@ function environmentOf({ access }: EphemeralCluster, kubeconfig: string): Readon
   for (const [name, text] of Object.entries(files)) writeFileSync(join(accountFolder, name), text);
   const { hostname, port } = new URL(access.url);
   return { KUBECONFIG: kubeconfig, KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port };
-}
-
-/** Replaces `$KUBECONFIG` and the like in the variables that a user sets. */
-function expandVariables(
-  variables: Readonly<Record<string, string>>,
-  known: Readonly<Record<string, string>>,
-): Record<string, string> {
-  const expand = (value: string) => value.replace(/\$(?:\{(\w+)\}|(\w+))/g, (text, a, b) => known[a ?? b] ?? text);
-  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, expand(value)]));
 }

@@ -12,6 +12,8 @@ const unreachable =
 /** What a controller logs when somebody else was faster. The next try mends it. */
 const conflict = /the object has been modified|\bConflict\b/;
 const shownLength = 300;
+/** ms without a write after which an error is no conflict that the next try mends. */
+export const errorRestMs = 1_000;
 
 /** Returns the text of a line that logs an error; undefined for any other line, and for a conflict. */
 export function loggedError(line: string): string | undefined {

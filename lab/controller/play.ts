@@ -1,4 +1,4 @@
-/** Plays the plans of a controller's test, several at a time. A plan that finds an error is played three times. */
+/** Plays the plans of a controller's test, several at a time. A plan that finds an error is confirmed. */
 
 import { type ControllerError, commonErrors, errorSignature, judgeRun } from './judge.ts';
 import type { Reference } from './learn.ts';
@@ -36,6 +36,8 @@ export interface PlayOptions {
   readonly jobs: number;
   /** Whether `playRun` can play several plans in one run. */
   readonly sharesRuns: boolean;
+  /** Whether a plan gives the same run each time. Then one run is enough. */
+  readonly isRepeatable?: boolean;
   readonly signal: AbortSignal;
   readonly playRun: PlayRun;
   readonly onResult: (result: PlanResult) => void;
@@ -131,9 +133,9 @@ class PlanPlayer {
 
   /** Plays a plan again until its result is sure. */
   async #confirm(plan: TestPlan, played: RecordedRun): Promise<PlanResult> {
-    const { signal, playRun, learnMore } = this.#options;
+    const { signal, playRun, learnMore, isRepeatable = false } = this.#options;
     // Its moment may come in another run.
-    const isTriedAgain = !isMeaningful(played) && played.isUnfair !== true && !signal.aborted;
+    const isTriedAgain = !isRepeatable && !isMeaningful(played) && played.isUnfair !== true && !signal.aborted;
     let attempt = isTriedAgain ? 1 : 0;
     const first = isTriedAgain ? await playRun([plan], attempt, () => {}) : played;
     if (!isMeaningful(first)) return notPlayed(plan, first, first.problem ?? missingMoment(plan));
@@ -144,7 +146,7 @@ class PlanPlayer {
     if (sameAs !== undefined) return { plan, verdict: 'failed', errors, sameAs, run: first };
     const firstErrors = errors;
     let run = first;
-    while (errors.length > 0 && runs.length < confirmingRuns && !signal.aborted) {
+    while (!isRepeatable && errors.length > 0 && runs.length < confirmingRuns && !signal.aborted) {
       run = await playRun([plan], ++attempt, () => {});
       runs.push(run);
       errors = this.#errorsOf(runs);

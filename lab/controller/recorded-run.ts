@@ -79,4 +79,6 @@ export interface RecordedRun {
   readonly causes?: readonly string[];
   /** The last lines of the controller, where it ended by itself. */
   readonly lastLines: readonly string[];
+  /** The last lines that a program in virtual time has logged since the fault. */
+  readonly log?: readonly string[];
 }

@@ -98,9 +98,14 @@ export function describeResult(
     ...(missing === undefined ? [] : [`              ${missing}   never happened`]),
     // What never came is named already.
     ...differing.slice(missing !== undefined && difference?.write === missing ? 1 : 0),
-    ...run.lastLines.map((line, i) => `    ${i === 0 ? 'exited:   ' : '          '}${line}`),
+    ...labelled('exited:', run.lastLines),
+    ...labelled('log:', run.log ?? []),
     `    repeat:   ${again(planName(plan))}`,
   ];
+}
+
+function labelled(label: string, lines: readonly string[]): string[] {
+  return lines.map((line, i) => `    ${(i === 0 ? label : '').padEnd(10)}${line}`);
 }
 
 /** Returns the first write that a fault has changed. Where something happened to a write, that is one that never came after it. */

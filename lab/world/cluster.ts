@@ -41,6 +41,7 @@ export {
   type ControllerFinding,
   type ControllerTestOptions,
   type ControllerTestResult,
+  type GoController,
   testController,
 } from '../controller/virtual/test-controller.ts';
 export type { Claim, Condition } from '../story/format/condition.ts';

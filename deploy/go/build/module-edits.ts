@@ -10,6 +10,8 @@ export interface ModuleEdit {
   readonly module: string;
   /** The module whose added files it gets, if that is another one. */
   readonly like?: string;
+  /** The first pseudo-version that needs no edit. */
+  readonly fixedIn?: string;
   /** Matches the files that are left out, by their path in the module. */
   readonly omits?: RegExp;
   /** An edit of a package that the program does not import is skipped. */
@@ -20,6 +22,8 @@ export const moduleEdits: readonly ModuleEdit[] = [
   // Its backends differ with each release, but its API has only grown. So the whole package is replaced.
   { module: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
   { module: 'gopkg.in/fsnotify.v1', like: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
+  // For client-go before v0.21. Since then ssh/terminal is a wrapper of x/term.
+  { module: 'golang.org/x/crypto', fixedIn: 'v0.0.0-20201117144127' },
   // For k8s.io/apiserver, and for moby/term, which k8s.io/component-base and kubectl import.
   { module: 'golang.org/x/sys', omits: /\.s$/ },
   // For the client of Vault.

@@ -37,6 +37,7 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
     const used = packages.filter(({ Module, Dir }) => Module?.Path === edit.module && Dir !== undefined);
     const [{ Module, Dir = '', ImportPath = '' } = {}] = used;
     if (Module === undefined) continue;
+    if (edit.fixedIn !== undefined && (Module.Version ?? edit.fixedIn) >= edit.fixedIn) continue;
     let folder = Module.Dir || Dir.slice(0, Dir.length - (ImportPath.length - edit.module.length));
     if (isInside(GOMODCACHE, folder)) {
       // Go refuses overlays in the module cache. The binary records this path, so it is the same on every machine.

@@ -34,7 +34,7 @@ export function controllerActors(
         startAll: (self) => {
           const { apiserver } = self.state;
           for (const resource of reconciler.watched) {
-            const input: InformerInput = { resource, apiserver, isShared: true };
+            const input: InformerInput = { resource, apiserver, isShared: true, startsFromCache: true };
             self.spawn(informerAddress(self.address, resource), 'informer', input);
           }
           self.spawn(childAddress(self.address, reconciler.kind), reconciler.kind, { apiserver, config: {} });
@@ -45,6 +45,11 @@ export function controllerActors(
   return [process, defineController(reconciler)];
 }
 
+/** Returns the address of a controller's process. */
+export function replicaAddress(cluster: string, name: string, replica: number): string {
+  return clientAddress(cluster, `${name}-${replica}`);
+}
+
 /** Starts a controller's process outside the cluster. Returns its address. */
 export function startController(
   engine: Engine,
@@ -52,7 +57,7 @@ export function startController(
   controller: ControllerFunction,
   replica = 0,
 ): string {
-  const address = clientAddress(cluster.name, `${controller.name}-${replica}`);
+  const address = replicaAddress(cluster.name, controller.name, replica);
   const input: ProcessInput = { apiserver: cluster.apiserver };
   engine.spawn(address, processKind(controller), input, { machine: externalMachine });
   return address;

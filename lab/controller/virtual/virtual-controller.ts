@@ -1,19 +1,22 @@
-/** The controller of a run in virtual time: its processes, and the writes that it sends. */
+/** The controller of a run in virtual time: its replicas, and what they read and write. */
 
-import { informerAddress } from '../../../actors/control-plane/controller-manager/controller/informer-address.ts';
-import type { ControllerState } from '../../../actors/control-plane/controller-manager/controller/reconciler.ts';
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { type ClientWrite, hasChanged, writeOf } from '../../../deploy/faults/client-write.ts';
+import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import { mayBeStale, streamingListRefusal } from '../../../deploy/faults/client-faults.ts';
+import { type ClientWrite, hasChanged, revisionOfUpdate, writeOf } from '../../../deploy/faults/client-write.ts';
 import { newestRevision } from '../../../deploy/live/newest-revision.ts';
-import type { MessageFault, MessageVerdict } from '../../../engine/core/faults.ts';
+import type { FakeAnswer, MessageFault, MessageVerdict } from '../../../engine/core/faults.ts';
+import type { ExternalActor } from '../../../engine/external-actor.ts';
 import type { Message } from '../../../protocol/message.ts';
-import { childAddress } from '../../../protocol/subjects.ts';
-import type { StoredObjects } from '../../invariants/cluster/stored-objects.ts';
+import type { ObjectList, ObjectWatch } from '../../../protocol/messages/api.ts';
+import type { Status } from '../../../protocol/objects.ts';
+import { clientAddress } from '../../../protocol/subjects.ts';
+import { endsMax } from '../controller-output.ts';
+import { type LeaderLock, leaderLocks, leaseResource } from '../leader-locks.ts';
 import { LostStatuses } from '../lost-status.ts';
 import { WriteDescriptions } from '../write-descriptions.ts';
-import type { ControllerFunction } from './controller-function.ts';
-import { startController } from './controller-process.ts';
-import { resourceNamed } from './reconcile-client.ts';
+import type { ClusterWatch } from './cluster-watch.ts';
+import type { Launcher } from './launcher.ts';
 
 /** A request of the controller that writes something. */
 interface SentWrite {
@@ -28,44 +31,80 @@ interface SentWrite {
 /** Decides what happens to a message from or to the controller. `write` is the number of its write, if it is one. */
 export type ControllerFault = (message: Message, isSent: boolean, write: number | undefined) => MessageVerdict;
 
-/** ms of virtual time until a killed process is started again. */
+/** ms of virtual time until a process that has ended is started again. */
 const restartMs = 1_000;
+/** Longer than any run. */
+const pauseMs = 86_400_000;
 
 /** Follows the controller of a run. What belongs to the state of the run is not `#private`, so that it can be saved. */
 export class VirtualController {
-  /** The resources that it watches. */
-  readonly watched: readonly string[];
   /** Its writes in order. Those that changed nothing are left out. */
   readonly writes: string[] = [];
   /** The number of the request of each write. */
   readonly requests: number[] = [];
-  readonly #lostStatuses: LostStatuses;
-  /** Decides on its messages. */
-  fault: ControllerFault = () => 'pass';
-  readonly #cluster: Cluster;
-  readonly #controller: ControllerFunction;
-  readonly #descriptions: WriteDescriptions;
-  private readonly processes: string[] = [];
-  private readonly pending = new Map<string, SentWrite>();
   /** How many requests it has sent to write something. */
   requestCount = 0;
+  /** When it has last asked for anything but a Lease. */
+  lastRequestMs = 0;
+  /** The resources that it has asked for in any way. */
+  readonly usedKinds = new Set<string>();
+  /** Those that it has listed or watched. */
+  readonly readKinds = new Set<string>();
+  /** The lists with which it has filled its caches, by `listKey`. */
+  readonly cacheLists = new Map<string, ObjectList['body']>();
+  /** Decides on its messages. */
+  fault: ControllerFault = () => 'pass';
+  readonly launcher: Launcher;
+  readonly #cluster: Cluster;
+  readonly #watch: ClusterWatch;
+  readonly #lostStatuses: LostStatuses;
+  readonly #descriptions: WriteDescriptions;
+  /** The addresses of its processes, and what each has read since it was started last. */
+  private readonly replicas = new Map<string, Set<string>>();
+  /** Sends the writes whose responses a fault replaces. */
+  private readonly proxy: ExternalActor;
+  private readonly pending = new Map<string, SentWrite>();
+  /** The resource of each watch, by its reader and its stream. */
+  private readonly watches = new Map<string, string>();
+  /** The Leases that it has written: `namespace/name`. */
+  private readonly leases = new Set<string>();
+  private exits = 0;
 
-  constructor(cluster: Cluster, controller: ControllerFunction, objects: StoredObjects, read: () => void) {
+  constructor(cluster: Cluster, launcher: Launcher, watch: ClusterWatch) {
+    const { engine, spec } = cluster;
     this.#cluster = cluster;
-    this.#controller = controller;
-    this.watched = controller.watches.map(resourceNamed);
-    this.#descriptions = new WriteDescriptions(objects, read);
-    this.#lostStatuses = new LostStatuses(objects);
-    cluster.engine.intercept((message, { receiver }) => this.#decide(message, receiver));
+    this.launcher = launcher;
+    this.#watch = watch;
+    this.#descriptions = new WriteDescriptions(watch.etcd.objects, () => watch.read());
+    this.#lostStatuses = new LostStatuses(watch.etcd.objects);
+    this.proxy = engine.addExternalActor(clientAddress(spec.name, 'proxy'), undefined, { machine: externalMachine });
+    engine.intercept((message, { receiver }) => this.#decide(message, receiver));
+    engine.record({
+      delivered: (message, receiver) => {
+        const resource = message.type === 'object.changed' ? this.#watchedBy(message, receiver) : undefined;
+        if (resource !== undefined) watch.notes.heard.noteEvents(resource, [message]);
+      },
+    });
   }
 
-  /** Whether its function waits for an answer. */
-  get isWaiting(): boolean {
-    const { engine } = this.#cluster;
-    return this.processes.some((process) => {
-      const address = childAddress(process, this.#controller.name);
-      return (engine.selfOf(address).state as ControllerState<unknown>).syncs.size > 0;
-    });
+  /** Whether its state can be saved now. */
+  get canBeSaved(): boolean {
+    return [...this.replicas.keys()].every((address) => this.launcher.canBeSaved(this.#cluster, address));
+  }
+
+  /** How many replicas have read anything since they were started last. */
+  get startedReplicas(): number {
+    return [...this.replicas.values()].filter(({ size }) => size > 0).length;
+  }
+
+  /** Whether it exits by itself again and again. */
+  get isBroken(): boolean {
+    return this.exits > endsMax;
+  }
+
+  /** The resources that it reads from a cache. */
+  get cachedKinds(): string[] {
+    return [...new Set([...this.cacheLists.values()].map(({ resource }) => resource))].sort();
   }
 
   /** Its writes that have no plans, as their objects are not compared. */
@@ -78,57 +117,150 @@ export class VirtualController {
     return this.#lostStatuses.describe();
   }
 
-  /** Starts a process of it. */
+  /** Returns the locks of its leader election. */
+  locks(): LeaderLock[] {
+    return leaderLocks(this.#watch.etcd.objects, this.leases);
+  }
+
+  /** Starts one more replica. */
   start(): void {
-    const { engine, spec, apiserver } = this.#cluster;
-    const at = { name: spec.name, apiserver };
-    this.processes.push(startController(engine, at, this.#controller, this.processes.length));
+    const replica = this.replicas.size;
+    this.replicas.set(this.launcher.addressOf(this.#cluster, replica), new Set());
+    this.launcher.start(this.#cluster, replica);
+    this.#watch.notes.heard.noteStart();
+    this.#watch.noteActivity();
   }
 
-  /** Kills the first process, and starts it again a moment later. `onStart` is called then. */
-  restart(onStart: () => void = () => {}): void {
-    const { engine } = this.#cluster;
-    const [address = ''] = this.processes;
-    engine.crash(address);
-    engine.after(restartMs, address, () => {
-      engine.restart(address);
-      onStart();
-    });
+  /** Kills the first replica, and starts it again a moment later. */
+  restart(): void {
+    const [address = ''] = this.replicas.keys();
+    this.#end(address, 'killed');
   }
 
-  /** Returns a fault that holds the changes of some resources back from its informers. */
-  holdChanges(resources: readonly string[]): MessageFault {
-    const isInformer = (address: string) =>
-      this.processes.some((process) => resources.some((one) => address === informerAddress(process, one)));
-    return ({ type }, { receiver }) => (type === 'object.changed' && isInformer(receiver) ? 'hold' : 'pass');
+  /** Pauses the first replica and starts another, which gets the lock. Returns a function that lets the first go on. */
+  replace(): () => void {
+    const { engine, apiserver } = this.#cluster;
+    const [address = ''] = this.replicas.keys();
+    this.launcher.note(this.#cluster, address, 'paused');
+    engine.pause(address, pauseMs);
+    this.#freeLocks();
+    engine.after(restartMs, apiserver, () => this.start());
+    return () => {
+      this.launcher.note(this.#cluster, address, 'resumed');
+      engine.resume(address);
+    };
+  }
+
+  /** Carries out a write in the controller's name. The controller never gets the response. */
+  carryOut({ type, body }: Message): void {
+    const { engine, apiserver } = this.#cluster;
+    engine.after(0, apiserver, () => void this.proxy.request<Message>(apiserver, type, body));
+  }
+
+  /**
+   * Returns a fault that keeps its caches of some resources as they are. `onHeld` is called with each message of a watch.
+   *
+   * A watch that is silent for long breaks, so the lists that follow are held back, too.
+   */
+  holdChanges(resources: readonly string[], onHeld: (message: Message) => void = () => {}): MessageFault {
+    return (message, { receiver }) => {
+      if (message.type === 'object.list' && this.#replicaOf(message.from) !== undefined) {
+        const list = message.body as ObjectList['body'];
+        return resources.includes(list.resource) && mayBeStale(list) ? 'hold' : 'pass';
+      }
+      if (message.type === 'watch.opened' || !resources.includes(this.#watchedBy(message, receiver) ?? ''))
+        return 'pass';
+      onHeld(message);
+      return 'hold';
+    };
   }
 
   /** Breaks its watches. Its informers open them again. */
   resetStreams(): void {
-    this.#cluster.engine.resetStreams({ a: this.processes.map((process) => ({ process })), b: ['*'] });
+    this.#cluster.engine.resetStreams({ a: [...this.replicas.keys()].map((process) => ({ process })), b: ['*'] });
   }
 
-  /** Returns whether an actor belongs to the controller. */
-  #isOwn(address: string): boolean {
-    return this.processes.some((process) => address === process || address.startsWith(`${process}.`));
+  #end(address: string, how: 'killed' | 'exited'): void {
+    const { engine, apiserver } = this.#cluster;
+    this.launcher.note(this.#cluster, address, how);
+    engine.crash(address);
+    this.replicas.set(address, new Set());
+    // As if the lock had expired: the next process need not wait.
+    if (this.replicas.size === 1) this.#freeLocks();
+    if (how === 'exited') this.exits++;
+    if (this.isBroken) return;
+    engine.after(restartMs, apiserver, () => {
+      this.launcher.startAgain(this.#cluster, address);
+      this.#watch.notes.heard.noteStart();
+    });
+  }
+
+  #freeLocks(): void {
+    const { engine, apiserver } = this.#cluster;
+    engine.after(0, apiserver, () => {
+      for (const { target } of this.locks()) engine.inject(apiserver, 'object.delete', target);
+    });
+  }
+
+  /** Returns the replica that an actor belongs to. */
+  #replicaOf(address: string): string | undefined {
+    for (const process of this.replicas.keys())
+      if (address === process || address.startsWith(`${process}.`)) return process;
+    return address === this.proxy.address ? address : undefined;
+  }
+
+  /** Returns the resource of the watch that a message belongs to. */
+  #watchedBy({ stream }: Message, receiver: string): string | undefined {
+    return stream === 0 ? undefined : this.watches.get(`${receiver} ${stream}`);
   }
 
   #decide(message: Message, receiver: string): MessageVerdict {
-    if (this.#isOwn(message.from)) return this.fault(message, true, this.#noteRequest(message));
-    if (!this.#isOwn(receiver)) return 'pass';
+    const sender = this.#replicaOf(message.from);
+    if (sender !== undefined) return this.#decideOnSent(message, sender);
+    if (this.#replicaOf(receiver) === undefined) return 'pass';
     const key = `${receiver} ${message.request}`;
     const sent = this.pending.get(key);
     if (sent === undefined || message.request === 0) return this.fault(message, false, undefined);
     this.pending.delete(key);
-    this.#lostStatuses.note(sent.write, sent.body, message);
-    if (hasChanged(sent.write, message, sent.revision)) this.#noteWrite(sent);
+    this.#noteReply(sent, message);
     return this.fault(message, false, sent.number);
+  }
+
+  #decideOnSent(message: Message, replica: string): MessageVerdict {
+    const { type, from, stream } = message;
+    if (type === 'process.exited') this.#end(replica, 'exited');
+    if (!type.startsWith('object.')) return 'pass';
+    const body = message.body as ObjectList['body'] & ObjectWatch['body'];
+    const { resource } = body;
+    // As without the feature WatchList, the controller has to list: only a list from a cache can be stale.
+    if (body.sendInitialEvents === true) return refusedWatch(streamingListRefusal);
+    this.usedKinds.add(resource);
+    if (resource !== leaseResource) {
+      this.lastRequestMs = this.#cluster.engine.now();
+      this.#watch.notes.heard.noteActivity();
+    }
+    if (type === 'object.watch') this.watches.set(`${from} ${stream}`, resource);
+    if (type === 'object.list' && mayBeStale(body)) {
+      this.cacheLists.set(listKey(body), body);
+      this.#watch.notes.heard.noteList();
+    }
+    if (type === 'object.watch' || type === 'object.list') this.#noteRead(resource, replica);
+    return this.fault(message, true, this.#noteRequest(message));
+  }
+
+  #noteRead(resource: string, replica: string): void {
+    const read = this.replicas.get(replica);
+    this.readKinds.add(resource);
+    if (read?.has(resource) !== false) return;
+    read.add(resource);
+    this.#watch.noteActivity();
   }
 
   /** Returns the number of a write. A request that is sent again keeps its number. */
   #noteRequest({ type, body, from, request }: Message): number | undefined {
     const write = request === 0 ? undefined : writeOf(type, body as object);
     if (write === undefined) return undefined;
+    if (write.resource === leaseResource) this.leases.add(`${write.namespace}/${write.name}`);
     const key = `${from} ${request}`;
     const known = this.pending.get(key);
     if (known !== undefined) return known.number;
@@ -142,10 +274,31 @@ export class VirtualController {
     return this.requestCount;
   }
 
-  #noteWrite({ write, number }: SentWrite): void {
+  #noteReply({ write, body, number, revision }: SentWrite, reply: Message): void {
+    const { notes, changes } = this.#watch;
+    this.#lostStatuses.note(write, body, reply);
+    if (!hasChanged(write, reply, revision)) return;
+    notes.noteReply(write, reply);
     const text = this.#descriptions.describe(write);
-    if (text === undefined) return;
+    const written = revisionOfUpdate(write, reply);
+    if (text === undefined || (written !== undefined && !changes.counts(written))) return;
     this.writes.push(text);
     this.requests.push(number);
+    notes.noteDone(write, text);
   }
+}
+
+/** Returns a text that is the same for the lists of the same objects. */
+export function listKey({ resource, version, namespace, labelSelector, fieldSelector }: ObjectList['body']): string {
+  return JSON.stringify([resource, version, namespace, labelSelector, fieldSelector]);
+}
+
+/** Returns the answer of an API server that refuses a request. */
+export function refusal(status: Status): FakeAnswer {
+  return { answer: { type: 'request.refused', body: { status } } };
+}
+
+/** Returns the answer of an API server that refuses a watch. */
+export function refusedWatch(status: Status): FakeAnswer {
+  return { ...refusal(status), last: { type: 'object.changed', body: { type: 'ERROR', object: status } } };
 }

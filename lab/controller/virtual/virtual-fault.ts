@@ -1,17 +1,21 @@
 /** The faults of plans in virtual time. */
 
 import { type ErrorSubject, statusOf } from '../../../deploy/faults/api-errors.ts';
+import { isAbout, mayBeStale } from '../../../deploy/faults/client-faults.ts';
 import { writeOf } from '../../../deploy/faults/client-write.ts';
-import type { FakeAnswer } from '../../../engine/core/faults.ts';
-import { keyOf } from '../../../protocol/kubernetes/meta.ts';
+import type { FaultHandle } from '../../../engine/core/faults.ts';
+import { keyOf, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../protocol/message.ts';
-import type { ObjectGet, RequestSucceeded } from '../../../protocol/messages/api.ts';
-import type { Status } from '../../../protocol/objects.ts';
+import type { KubernetesList, ObjectChanged, ObjectList, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import { FaultReach } from '../fault-reach.ts';
+import { leadersOf, noNewLeader, takeOverMs, takeOverRestMs } from '../leader-locks.ts';
 import { PlannedFault, patterns } from '../patterns.ts';
 import type { HiddenPlan, LagPlan, StalePlan, TestPlan, WritePlan } from '../plan.ts';
+import { TrialError } from '../trial-error.ts';
 import { formatNumbered, type NumberedWrite, numberWrites } from '../write-difference.ts';
+import { stepMs } from './cluster-watch.ts';
+import { listKey, refusal, refusedWatch } from './virtual-controller.ts';
 import type { VirtualRun, VirtualTrial } from './virtual-trial.ts';
 
 /** A moment of the undisturbed run, by what has come before it. */
@@ -41,7 +45,9 @@ export function beginsAfter(plan: TestPlan, { steps, requests }: RunMoment, undi
 export function prepareVirtualFault(plan: TestPlan, trial: VirtualTrial, undisturbed: VirtualRun): PlannedFault {
   switch (plan.pattern) {
     case 'replicas':
+      trial.noteFault();
       trial.controller.start();
+      trial.waits.awaitStart();
       return Object.assign(new PlannedFault(), { isPlayed: true });
     case 'stale':
       return new StaleRestart(plan, trial);
@@ -62,29 +68,47 @@ function requestOf(plan: NumberedWrite, { writes, requests }: VirtualRun): numbe
 
 /** A fault at one write of the controller. */
 class FaultAtRequest extends PlannedFault {
+  readonly #trial: VirtualTrial;
+
   constructor({ pattern }: WritePlan, trial: VirtualTrial, selected: number | undefined) {
     super();
-    const { controller, engine, cluster } = trial;
+    this.#trial = trial;
+    const { controller, watch } = trial;
     const { error, isRejected } = patterns[pattern];
     if (selected === undefined) return;
     controller.fault = (message, isSent, number) => {
-      // A crash comes with the answer, all others come with the request.
-      if (number !== selected || this.isPlayed || isSent !== (pattern !== 'crash')) return 'pass';
+      // An error comes with the request, a crash and a pause come with the response.
+      if (number !== selected || this.isPlayed || isSent !== (error !== undefined)) return 'pass';
       this.isPlayed = true;
-      trial.noteActivity();
-      if (error === undefined) {
-        this.isInForce = true;
-        controller.restart(() => {
-          this.isInForce = false;
-          trial.noteActivity();
-        });
-        return 'drop';
+      trial.noteFault();
+      watch.noteActivity();
+      if (error !== undefined) {
+        if (!isRejected) controller.carryOut(message);
+        return refusal(statusOf(error, undefined, writeOf(message.type, message.body as object) as ErrorSubject));
       }
-      const { type, body } = message;
-      // Carried out all the same: somebody else sends it in its place.
-      if (!isRejected) engine.after(0, cluster.apiserver, () => engine.inject(cluster.apiserver, type, body));
-      return refusal(statusOf(error, undefined, body as ErrorSubject));
+      if (pattern === 'lease') this.#pauseLeader();
+      else controller.restart();
+      return pattern === 'lease' ? 'pass' : 'drop';
     };
+  }
+
+  /** Pauses the leader until another replica has taken over and done its work. */
+  #pauseLeader(): void {
+    const { controller, engine, cluster, watch } = this.#trial;
+    const oldLeaders = leadersOf(controller.locks());
+    const hasNewLeader = () => leadersOf(controller.locks()).some((leader) => !oldLeaders.includes(leader));
+    const resume = controller.replace();
+    const endMs = engine.now() + takeOverMs;
+    const check = () => {
+      const isDone = controller.startedReplicas > 1 && watch.quietMs() >= takeOverRestMs && hasNewLeader();
+      if (!isDone && engine.now() < endMs) return engine.after(stepMs, cluster.apiserver, check);
+      if (!hasNewLeader()) this.whyMissed = noNewLeader;
+      resume();
+      watch.noteActivity();
+      this.isInForce = false;
+    };
+    this.isInForce = true;
+    engine.after(stepMs, cluster.apiserver, check);
   }
 }
 
@@ -104,8 +128,7 @@ class LaggingCache extends PlannedFault {
     this.#plan = plan;
     this.#trial = trial;
     trial.controller.fault = (message, isSent, number) => {
-      const { resource } = (message.body ?? {}) as { readonly resource?: string };
-      if (isSent && this.reach !== undefined && resource === this.#resource) observeRequest(this.reach, message);
+      if (isSent && this.isInForce && this.reach !== undefined) observeRequest(this.reach, this.#resource, message);
       const isSelected = isSent && !this.isPlayed && number !== undefined && number === selected;
       const write = isSelected ? writeOf(message.type, message.body as object) : undefined;
       if (write !== undefined) this.#begin(write.resource, keyOf(write.namespace, write.name));
@@ -118,17 +141,19 @@ class LaggingCache extends PlannedFault {
   }
 
   #begin(resource: string, key: string): void {
-    const { controller, engine, cluster } = this.#trial;
+    const { controller, engine, cluster, watch } = this.#trial;
+    const reach = new FaultReach(key, 'withheld');
     this.#resource = resource;
-    this.reach = new FaultReach(key, 'withheld');
-    this.reach.observe('withheld', () => true);
+    this.reach = reach;
     this.isPlayed = true;
     this.isInForce = true;
-    const hold = engine.intercept(controller.holdChanges([resource]));
+    this.#trial.noteFault();
+    // The first change that does not come is that of the plan. The name of a new object may not be known yet.
+    const hold = engine.intercept(controller.holdChanges([resource], () => reach.observe('withheld', () => true)));
     engine.after(lagMs, cluster.apiserver, () => {
       hold.heal();
       this.isInForce = false;
-      this.#trial.noteActivity();
+      watch.noteActivity();
     });
   }
 }
@@ -145,43 +170,56 @@ class StaleRestart extends PlannedFault {
   }
 
   override afterWorkload(): boolean {
-    const { controller, history, engine } = this.#trial;
-    const { key, nth, kinds } = this.#plan;
-    const stale = this.#plan.resource;
-    const past = history.lastMomentOf(key, nth);
+    const { controller, engine, watch, waits } = this.#trial;
+    const { key, nth, kinds, resource } = this.#plan;
+    const past = watch.history.lastMomentOf(key, nth);
     if (past === undefined) return true;
-    const lists = new Map(kinds.map((resource) => [resource, this.#listAt(resource, past.revision)]));
+    // After a restart it asks for the same lists as before.
+    const asked = [...controller.cacheLists].filter(([, list]) => kinds.includes(list.resource));
+    const lists = new Map(asked.map(([name, list]) => [name, this.#listAt(list, past.revision)]));
     const reach = new FaultReach(past.objectKey, 'old');
     controller.fault = (message, isSent) => {
-      const { resource = '' } = (message.body ?? {}) as { readonly resource?: string };
-      const list = isSent && message.type === 'object.list' ? lists.get(resource) : undefined;
-      if (isSent && resource === stale) observeRequest(reach, message);
-      return list === undefined ? 'pass' : { answer: { type: 'request.succeeded', body: list } };
+      if (!isSent) return 'pass';
+      const body = message.body as ObjectList['body'];
+      const list = message.type === 'object.list' && mayBeStale(body) ? lists.get(listKey(body)) : undefined;
+      if (list === undefined) {
+        observeRequest(reach, resource, message);
+        return 'pass';
+      }
+      const { items } = list.object as unknown as KubernetesList;
+      if (body.resource === resource) reach.observe('old', (old) => items.some((item) => objectKey(item) === old));
+      return { answer: { type: 'request.succeeded', body: list } };
     };
     const hold = engine.intercept(controller.holdChanges(kinds));
-    controller.restart();
-    this.#trial.noteActivity();
-    this.#trial.comeToRest(false);
     this.isPlayed = true;
+    this.#trial.noteFault();
+    controller.restart();
+    waits.becomeIdle(() => reach.isReached);
     this.whyMissed = reach.missed;
     controller.fault = () => 'pass';
     hold.heal();
-    this.#trial.noteActivity();
-    return this.#trial.comeToRest();
+    watch.noteActivity();
+    return waits.comeToRest();
   }
 
-  /** Returns the answer to a list of all objects as they were at a revision. */
-  #listAt(resource: string, revision: number): RequestSucceeded['body'] {
-    const body = { resource, resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
-    return this.#trial.ask('object.list', body).body as RequestSucceeded['body'];
+  /** Returns the response to a list as it was at a revision, in one page. */
+  #listAt({ limit, ...list }: ObjectList['body'], revision: number): RequestSucceeded['body'] {
+    const body = { ...list, resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
+    const reply = this.#trial.ask('object.list', body);
+    if (reply.type === 'request.succeeded') return (reply as RequestSucceeded).body;
+    throw new TrialError(`the old version of ${list.resource} can no longer be listed`);
   }
 }
 
-/** The controller never sees one change of an object: its informer has no watch until the next change. */
+/** ms of virtual time that a change needs at most to get to a watch, and an informer to open its watch again. */
+const [withholdMs, reopenMs] = [1_000, 30_000];
+
+/** The controller never sees one change of an object: its watch brings nothing until the next change, and then expires. */
 class HiddenTransition extends PlannedFault {
   readonly #plan: HiddenPlan;
   readonly #trial: VirtualTrial;
   protected override readonly reach: FaultReach;
+  #hold: FaultHandle | undefined;
 
   constructor(plan: HiddenPlan, trial: VirtualTrial) {
     super();
@@ -191,51 +229,58 @@ class HiddenTransition extends PlannedFault {
   }
 
   override beforeStep(step: number): void {
-    const { controller } = this.#trial;
-    if (step !== this.#plan.from) return;
+    const { controller, engine } = this.#trial;
+    const { from, resource } = this.#plan;
+    if (step !== from) return;
+    this.#trial.noteFault();
     controller.fault = (message, isSent) => {
-      const { resource = '' } = (message.body ?? {}) as { readonly resource?: string };
-      if (isSent && resource === this.#plan.resource) observeRequest(this.reach, message);
-      return isSent && this.#isRead(message) ? 'drop' : 'pass';
+      if (isSent) observeRequest(this.reach, resource, message);
+      return 'pass';
     };
-    controller.resetStreams();
+    const observe = ({ type, body }: Message) => {
+      const { object } = (body ?? {}) as ObjectChanged['body'];
+      if (type === 'object.changed') this.reach.observe('withheld', (key) => key === objectKey(object));
+    };
+    this.#hold = engine.intercept(controller.holdChanges([resource], observe));
   }
 
   override afterStep(step: number): void {
-    const { controller } = this.#trial;
-    // Its informer, which watches all objects of this kind, has no watch now.
-    if (step === this.#plan.from) this.reach.observe('withheld', () => true);
-    if (step !== this.#plan.to) return;
-    this.isPlayed = true;
-    this.isInForce = true;
-    // The informer opens its watch again, from a version that is too old, and lists the objects as they are now.
-    controller.fault = (message, isSent) => {
-      if (!isSent || !this.isInForce || message.type !== 'object.watch' || !this.#isRead(message)) return 'pass';
+    const { controller, engine, cluster, watch, waits } = this.#trial;
+    const { from, to, resource } = this.#plan;
+    if (step === from) waits.until(() => this.reach.isReached, withholdMs);
+    if (step !== to) return;
+    watch.read();
+    const { revision } = watch.etcd.log;
+    const end = () => {
+      if (this.isInForce) watch.noteActivity();
       this.isInForce = false;
-      this.#trial.noteActivity();
-      return { ...refusal(expired), last: { type: 'object.changed', body: { type: 'ERROR', object: expired } } };
+    };
+    this.isPlayed = true;
+    this.isInForce = this.reach.isReached;
+    // The informer opens its watch again, from a version that is too old, and lists the objects as they are now.
+    controller.fault = ({ type, body }, isSent) => {
+      const read = body as ObjectList['body'];
+      if (!isSent || type !== 'object.watch' || read.resource !== resource) return 'pass';
+      const version = Number(read.resourceVersion ?? 0);
+      if (version > 0 && version < revision) return refusedWatch(expired);
+      end();
+      return 'pass';
     };
     controller.resetStreams();
-  }
-
-  /** Returns whether a message lists or watches the kind of the object. */
-  #isRead({ type, body }: Message): boolean {
-    const isRead = type === 'object.watch' || type === 'object.list';
-    return isRead && (body as { readonly resource: string }).resource === this.#plan.resource;
+    this.#hold?.heal();
+    engine.after(reopenMs, cluster.apiserver, end);
   }
 }
 
-/** Tells what a request of the controller means for a fault. Only the informers list. */
-function observeRequest(reach: FaultReach, { type, body }: Message): void {
-  const { namespace, name = '' } = body as Partial<ObjectGet['body']>;
-  const isAbout = (key: string) => key === keyOf(namespace, name);
-  if (type === 'object.list') reach.observe('old', () => true);
-  else if (type === 'object.get') reach.observe('present', isAbout);
-  else if (writeOf(type, body as object) !== undefined) reach.observe('write', isAbout);
+/** Tells a fault about a resource what the controller asks the API server itself. */
+function observeRequest(reach: FaultReach, resource: string, { type, body }: Message): void {
+  const request = body as ObjectList['body'];
+  if (request.resource !== resource || (type === 'object.list' && mayBeStale(request))) return;
+  const write = writeOf(type, request);
+  // A watch without a version begins with all present objects.
+  const isRead = type === 'object.watch' ? Number(request.resourceVersion ?? 0) === 0 : write === undefined;
+  if (write !== undefined) reach.observe('write', isAbout(write));
+  else if (isRead) reach.observe('present', isAbout(request));
 }
 
 const expired = failure.expired('too old resource version');
-
-function refusal(status: Status): FakeAnswer {
-  return { answer: { type: 'request.refused', body: { status } } };
-}

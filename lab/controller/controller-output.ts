@@ -1,5 +1,7 @@
 /** Keeps the telling part of what a controller prints: the head of a Go crash, and otherwise the last lines. */
 
+/** A controller that ends by itself so often is not started again. */
+export const endsMax = 5;
 /** How many lines are kept. */
 const keptLines = 12;
 /** The first line of a crash whose cause comes first. Below it are the stacks of all goroutines or threads. */

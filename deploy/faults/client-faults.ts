@@ -3,10 +3,16 @@
  * here what each of their requests meets.
  */
 
+import type { Engine } from '../../engine/engine.ts';
+import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Message } from '../../protocol/message.ts';
+import type { ObjectGet, ObjectList } from '../../protocol/messages/api.ts';
+import type { ContainerInput } from '../../protocol/messages/container.ts';
+import { accountFolder } from '../../protocol/messages/tokens.ts';
 import { wildcardTest } from '../../protocol/wildcards.ts';
 import type { ApiError } from './api-errors.ts';
 import { type ClientWrite, isResource, type WriteSelector } from './client-write.ts';
+import { FaultError } from './fault-error.ts';
 
 /** Who sends a request. */
 export interface OutsideClient {
@@ -78,6 +84,24 @@ export function isClient(name: string, { user, userAgent }: OutsideClient): bool
   return names.test(user) || names.test(userAgent.split('/')[0] ?? '');
 }
 
+/** Returns whether a list may come from a cache that is behind. Without a version it asks for the newest objects. */
+export function mayBeStale({ resourceVersion = '', resourceVersionMatch, ...page }: ObjectList['body']): boolean {
+  return resourceVersion !== '' && resourceVersionMatch !== 'Exact' && !page.continue;
+}
+
+/** How kube-apiserver refuses a streaming list without the feature `WatchList`. */
+export const streamingListRefusal = {
+  ...failure.badRequest('sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'),
+  code: 422,
+  reason: 'Invalid',
+};
+
+/** Returns whether a request is about an object; without a name it is about all of its namespace, or of all namespaces. */
+export function isAbout({ namespace = '', name = '' }: Partial<ObjectGet['body']>): (key: string) => boolean {
+  const place = namespace === '' ? '' : `${namespace}/`;
+  return name === '' ? (key) => key.startsWith(place) : (key) => key === `${place}${name}`;
+}
+
 /** The faults in force of the clients of one gateway. */
 export class ClientFaults {
   /** Called with each request of a client about a kind of objects. */
@@ -105,6 +129,22 @@ export class ClientFaults {
 
   constructor(revision: () => number) {
     this.revision = revision;
+  }
+
+  /** Refuses a name that means a Go program in a pod. Its requests pass no gateway. @throws FaultError */
+  checkIsOutside(client: string, engine: Engine): void {
+    for (const address of engine.actors()) {
+      if (engine.summarizeActor(address)?.kind !== 'container') continue;
+      const { config, workload, pod } = (engine.inspectActor(address) as { input: ContainerInput }).input;
+      const user = config.files?.[`${accountFolder}/token`]?.split('\0')[0] ?? '';
+      const userAgent = (config.command ?? workload.entrypoint)?.[0]?.split('/').at(-1) ?? '';
+      if (workload.go === undefined || !isClient(client, { user, userAgent })) continue;
+      throw new FaultError(
+        'fault.client',
+        `"${client}" matches the Go program in the pod ${pod}, but faults of a single client only affect clients outside the cluster`,
+        'use hold, drop or refuse on the messages of the pod, or troupe test controller --virtual',
+      );
+    }
   }
 
   /** Shows a client a kind as it is now, or as it was at a revision. Returns a function that ends it. */

@@ -52,9 +52,10 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
   ];
 }
 
-/** Users' code may keep state of its own, and the counters of messages belong to one story. */
+/** Users' code may keep state of its own, except in Go, and the counters of messages belong to one story. */
 function canStartLate({ story, code }: PreparedStory): boolean {
-  if (code.length > 0 || story.cluster?.addons?.[0] !== undefined || story.cluster?.servers !== undefined) return false;
+  if (code.length > 0 || story.cluster?.addons?.some(({ go }) => !go) || story.cluster?.servers !== undefined)
+    return false;
   return allConditions(story).every((one) => conditionParts(one).every(({ definition }) => !definition.begin));
 }
 

@@ -58,6 +58,12 @@ export interface ActorCode {
   withFlags<T>(kind: string, holder: T): T;
 }
 
+/** Returns whether an actor can continue from a saved state. That of a container lacks the memory of a Go program. */
+export function isResumable({ state }: Pick<ActorSaved, 'state'>): boolean {
+  const { programs = {} } = ((state as SavedActor).memory ?? {}) as { programs?: object };
+  return Object.values(programs).every((program) => program?.memory?.notSaved === undefined);
+}
+
 /** Replays one address. */
 export class ActorReplayer {
   readonly address: string;

@@ -18,7 +18,13 @@ import { compiledChart } from '../../engine/statechart/compiled-chart.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { ActorSaved, LineLogged, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
 import { availableComponents } from '../rerun/recorded-addons.ts';
-import { type ActorCode, ActorReplayer, type OutputDifference, type ReplayContext } from './actor-replayer.ts';
+import {
+  type ActorCode,
+  ActorReplayer,
+  isResumable,
+  type OutputDifference,
+  type ReplayContext,
+} from './actor-replayer.ts';
 import { withNewerFlags } from './older-actors.ts';
 import type { OutputRecord } from './outputs.ts';
 import { PauseEnds } from './pause-ends.ts';
@@ -162,7 +168,11 @@ export class TraceReplay {
         }
         return;
       case 'actor.saved':
-        if (this.#isWanted(record.address) && this.replayers.get(record.address)?.actor === undefined)
+        if (
+          this.#isWanted(record.address) &&
+          this.replayers.get(record.address)?.actor === undefined &&
+          isResumable(record)
+        )
           this.resume(record);
         return;
       case 'records.lost':

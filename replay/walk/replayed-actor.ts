@@ -6,7 +6,7 @@ import { ActivityLog } from '../../engine/activity-log.ts';
 import type { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
-import type { OutputDifference } from '../actor/actor-replayer.ts';
+import { isResumable, type OutputDifference } from '../actor/actor-replayer.ts';
 import { activitiesOf } from '../actor/older-actors.ts';
 import { TraceReplay } from '../actor/replay.ts';
 import { type BlockChoice, type IndexedRecord, type RecordIndex, receiverOf } from './record-index.ts';
@@ -152,7 +152,8 @@ export class ReplayedActor {
     const mayHave: BlockChoice = (_, block) => saved.has(block);
     for (const { position, record } of this.#records.before(before, mayHave)) {
       if (position <= least) break;
-      if (record.what === 'actor.saved' && record.address === this.address) return { position: position, record };
+      if (record.what === 'actor.saved' && record.address === this.address && isResumable(record))
+        return { position: position, record };
     }
     return kept;
   }
@@ -172,7 +173,9 @@ export class ReplayedActor {
     const player = this.#replay.replayers.get(this.address);
     if (player?.actor === undefined || this.#snapshots.some((kept) => kept.position === position)) return;
     const { actor, run } = player;
-    const state = structuredClone(actor.save());
+    const saved = actor.save();
+    if (!isResumable({ state: saved })) return;
+    const state = structuredClone(saved);
     const when = { atMs: actor.nowMs, clockMs: actor.nowMs - this.aheadMs, host: run.host };
     this.#snapshots.push({
       position: position,

@@ -2,7 +2,8 @@
 
 import { bitsOf } from '../../deploy/trace/format/trace-index.ts';
 import { leftOutLine } from '../../deploy/trace/left-out.ts';
-import type { RecordsLost } from '../../protocol/trace/records.ts';
+import type { ActorSaved, RecordsLost } from '../../protocol/trace/records.ts';
+import { isResumable } from '../actor/actor-replayer.ts';
 import { problemOfAddons } from '../rerun/recorded-addons.ts';
 import { livingAt } from './living-actors.ts';
 import type { TraceCursor } from './trace-cursor.ts';
@@ -33,7 +34,13 @@ export function explainUnknownState(cursor: TraceCursor, address: string): WalkE
     if (missing !== undefined) return unknown(`${missing.file} is not loaded`, missing.fix ?? steps);
     return unknown(difference.why ?? 'this version cannot start it', steps);
   }
-  const savedMs = nextSavedMs(cursor, address);
+  const saved = nextSaved(cursor, address);
+  if (saved !== undefined && !isResumable(saved))
+    return unknown(
+      'a trace does not save the memory of a Go program, and this one does not have all its inputs',
+      steps,
+    );
+  const savedMs = saved && saved.clockMs - cursor.beginMs;
   const fix =
     savedMs === undefined
       ? steps
@@ -42,11 +49,11 @@ export function explainUnknownState(cursor: TraceCursor, address: string): WalkE
   return unknown(hasLosses ? 'records are missing before this moment' : 'the trace has not saved it yet', fix);
 }
 
-/** Returns when the trace next has the whole state of an actor, in ms since the beginning. */
-function nextSavedMs({ records, position, beginMs }: TraceCursor, address: string): number | undefined {
+/** Returns the next saved state of an actor. */
+function nextSaved({ records, position }: TraceCursor, address: string): ActorSaved | undefined {
   const blocks = new Set(records.reader.index.saved.get(address));
   for (const { record } of records.from(position, (_, block) => blocks.has(block))) {
-    if (record.what === 'actor.saved' && record.address === address) return record.clockMs - beginMs;
+    if (record.what === 'actor.saved' && record.address === address) return record;
   }
   return undefined;
 }

@@ -48,6 +48,8 @@ export class InstancePool {
 
 /** Its fields are private, so whatever lists the state of an actor sees nothing of it. */
 export class ProcessMemory extends SavesItself {
+  /** All that a copy of it has, as in a trace. No replay continues from a state with this field. */
+  readonly notSaved = 'the memory of a Go program';
   readonly #pool: InstancePool;
   #instance: GoInstance | undefined;
   /** The present state, if somebody has copied it since the last run. */

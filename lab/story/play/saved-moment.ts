@@ -71,7 +71,7 @@ export class SavedMoment {
     this.#history = history;
     this.#state = new SavedState(
       [run, invariants, keptOf(engine)],
-      [script, script.story, script.manifests, ...componentsOf(undefined).definitions],
+      [script, script.story, script.manifests, ...componentsOf(script.story.cluster?.addons).definitions],
     );
     this.#transitionCounts = new Map(transitionsOf(engine).map((one) => [one, one.count]));
   }

@@ -21,7 +21,15 @@ export type StreamPurpose = 'log' | 'exec' | 'attach' | 'portforward';
  */
 export type ContainerFind = Message<
   'container.find',
-  { namespace: string; pod: string; container: string; purpose: StreamPurpose; previous?: boolean }
+  {
+    namespace: string;
+    pod: string;
+    container: string;
+    purpose: StreamPurpose;
+    previous?: boolean;
+    /** The kubelet that an API server asks for the sender. */
+    kubelet?: string;
+  }
 >;
 /** Where to open a stream: at the container, or at its runtime for the log of an exited one. */
 export type ContainerFound = Message<'container.found', { containerId: string; address: string; tty: boolean }>;

@@ -23,7 +23,7 @@ import {
 import { armClock, untilNextDue } from './deadlines.ts';
 import { setLimits } from './load/answering.ts';
 import { machine } from './machine.ts';
-import { resumePodRequest, servePod, serveToken } from './pod-requests/serve-pods.ts';
+import { askKubelet, resumePodRequest, servePod, serveToken } from './pod-requests/serve-pods.ts';
 import { refusalReply, sendReply } from './request/answer.ts';
 import { beginRequest, checkAccess } from './request/begin-request.ts';
 import { bodyOf, type InFlightRequest } from './request/in-flight-request.ts';
@@ -136,6 +136,7 @@ export const apiserver = defineActor({
       servePod,
       refusePod: (self, event) => answerDirectly(self, event, { kind: 'reset', reason: 'refused' }),
       serveToken,
+      askKubelet,
       resumePodRequest,
       openWatch,
       refuseWatch: (self, event) => refuseWatch(self, event, notServing),

@@ -6,6 +6,7 @@ import type { ServerFailed, ServerResponded } from '../../../protocol/messages/e
 import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type { HealthReported } from '../../../protocol/messages/health.ts';
 import type { PacketForward } from '../../../protocol/messages/network.ts';
+import type { ContainerFind, ContainerFound, ContainerUnfound } from '../../../protocol/messages/streaming.ts';
 import type {
   FastForwardSwitched,
   RequestExpired,
@@ -38,6 +39,7 @@ export type ServerCallNote =
   | number
   | HealthNote
   | PodRequestNote
+  | KubeletNote
   | { readonly webhook: CallNumber };
 
 /** An HTTP request of a pod, or its head. */
@@ -53,6 +55,12 @@ export type PodRequestNote =
       readonly question: TokenProject | TokenSign;
       readonly projected: TokenProjected['body'];
     };
+
+/** A pod's request that is passed on to a kubelet. */
+export interface KubeletNote {
+  readonly stage: 'kubelet';
+  readonly question: ContainerFind;
+}
 
 /** The note of the processor time for a reply, with the ID of its request. */
 export interface AnswerNote {
@@ -102,10 +110,12 @@ export type ApiServerEvent =
   | api.ServerDrain
   | api.CacheLag
   | api.RequestRoute
+  | ContainerFind
   | TokenProject
   | TokenSign
   | CallReply<etcd.KvRanged | etcd.KvCommitted | etcd.LeaseGranted | etcd.LeaseDescribed | etcd.EtcdRefused>
   | CallReply<api.RequestSucceeded | api.RequestRefused | HealthReported | TokenSigned>
+  | CallReply<ContainerFound | ContainerUnfound>
   | WebhookReply
   | etcd.WatchCreated
   | etcd.WatchCompacted

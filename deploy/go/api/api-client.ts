@@ -36,7 +36,7 @@ export function initialApiClient(): ApiClientState {
 }
 
 /** The client during one step. */
-export class ApiClient implements ClientStep {
+export class GoApiClient implements ClientStep {
   readonly process: BuiltInProcess;
   readonly state: ApiClientState;
   readonly output: ApiOutput;
@@ -93,12 +93,12 @@ function attempt(step: ClientStep, exchange: Exchange, work: (step: ClientStep, 
 /** Continues an exchange with a reply, or with a message of its stream. */
 function resume(step: ClientStep, exchange: Exchange, event: Message): void {
   const { stage, connection } = exchange;
-  const failure = event.type === 'request.expired' ? (event as RequestExpired).body.reason : undefined;
-  if (failure === undefined && event.type !== 'stream.broken' && event.from === connection.server)
+  const expired = event.type === 'request.expired' ? (event as RequestExpired).body : undefined;
+  if (expired === undefined && event.type !== 'stream.broken' && event.from === connection.server)
     connection.lastReadMs = step.process.monotonic();
   // A server that shuts down or starts again has ended the connection.
   if ((event.body as { status?: { code?: number } } | undefined)?.status?.code === 503) retire(step, connection);
-  if (failure === 'refused' && stage.is !== 'finding') lose(step, connection, 'reset');
+  if (expired?.reason === 'refused' && expired.to === connection.server) lose(step, connection, 'reset');
   else if (stage.is === 'routing') handleRouted(step, exchange, event);
   else if (stage.is === 'calling') handleReply(step, exchange, stage, event);
   else if (stage.is === 'signing') handleSigned(step, exchange, stage, event);
@@ -138,7 +138,7 @@ export function isApiNote(note: unknown): boolean {
  * The handlers in `on` are called in every container, so `run` must do nothing where the program does not run.
  */
 export function apiHandlers(
-  run: (process: BuiltInProcess, work: (client: ApiClient) => void) => void,
+  run: (process: BuiltInProcess, work: (client: GoApiClient) => void) => void,
 ): Pick<BuiltInProgram, 'onConnection' | 'onClose' | 'onTimer' | 'on'> {
   const onMessage = (process: BuiltInProcess, event: Message) => {
     const { exchange, ping } = (event.note ?? {}) as { exchange?: number; ping?: string };
@@ -152,7 +152,7 @@ export function apiHandlers(
   const onConnection = (
     process: BuiltInProcess,
     note: unknown,
-    work: (client: ApiClient, one: ApiConnection) => void,
+    work: (client: GoApiClient, one: ApiConnection) => void,
   ) =>
     run(process, (client) => {
       const connection = client.state.connections.get((note as ConnectionNote).api);

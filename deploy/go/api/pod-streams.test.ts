@@ -11,9 +11,9 @@ const exec = `${target}/exec?stdin=1&stdout=1&stderr=1&command=sh&command=-c&com
 let pod: ClientPod;
 
 beforeAll(() => {
-  pod = new ClientPod();
+  pod = new ClientPod(2);
   const command = ['sh', '-c', 'echo one; echo two; sleep 3600'];
-  const spec = { containers: [{ name: 'main', image: 'busybox', command }] };
+  const spec = { nodeName: 'node-2', containers: [{ name: 'main', image: 'busybox', command }] };
   pod.world.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'target' }, spec });
   pod.world.runFor('10s');
 });
@@ -74,4 +74,11 @@ test('a command over a WebSocket does too', () => {
 test('a command is refused without an upgrade, and in a pod that does not exist', () => {
   expect(pod.request('POST', exec).json.message).toBe('Upgrade request required');
   expect(pod.request('POST', exec.replace('target', 'other'), { headers: { upgrade: 'SPDY/3.1' } }).status).toBe(404);
+});
+
+test('a command fails while the API server cannot reach the node, although the pod could', () => {
+  pod.world.do({ cut: { node: 'node-2', from: { component: 'kube-apiserver' } }, for: '35s' });
+  const session = pod.request('POST', exec, { headers: { upgrade: 'SPDY/3.1' } });
+  pod.world.runFor('31s');
+  expect(session.json.message).toBe('error dialing backend: dial tcp node-2:10250: i/o timeout');
 });

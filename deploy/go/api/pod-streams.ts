@@ -34,7 +34,6 @@ import {
   containerIn,
   findCallOf,
   KubeletError,
-  kubeletTimeoutMs,
   logErrorOf,
   type PodRoute,
   routeIn,
@@ -54,7 +53,7 @@ import {
 import { acceptSpdy, endSpdy, readSpdy, writeSpdy } from './spdy-wire.ts';
 import { acceptWebSocket, endWebSocket, readWebSocket, writeWebSocket } from './web-socket-wire.ts';
 
-/** Asks the kubelet for the container, once the API server has allowed the request. */
+/** Asks the kubelet for the container. The request goes through the API server, which must be able to reach the node. */
 export function handleConnected(step: ClientStep, exchange: Exchange, reply: Message): void {
   const { request } = exchange;
   const { subresource, query } = infoOf(request) as ResourceRequest;
@@ -71,7 +70,8 @@ export function handleConnected(step: ClientStep, exchange: Exchange, reply: Mes
   }
   exchange.stage = { is: 'finding', route };
   const body = findCallOf(route, subresource as StreamPurpose, isLog && logOptions(query).previous);
-  ask(step, exchange, route.kubelet, { type: 'container.find', body }, kubeletTimeoutMs);
+  const call = { type: 'container.find', body: { ...body, kubelet: route.kubelet } };
+  ask(step, exchange, exchange.connection.server, call);
 }
 
 /** Opens the log or the session with the kubelet's reply. */
@@ -101,7 +101,7 @@ export function handleLogged(
   stage: Extract<ExchangeStage, { is: 'logging' }>,
   event: Message,
 ): void {
-  const reason = event.type === 'stream.broken' ? (event as StreamBroken).body.reason : undefined;
+  const reason = event.type === 'stream.broken' ? endReasonOf(step, event) : undefined;
   const bytes = encodeBytes(reason === 'gone' ? goneLogText(stage.containerId) : linesOf(event, stage.hasTimestamps));
   if (bytes.length > 0) step.output.write(exchange.id, bytes.subarray(0, stage.bytesLeft));
   stage.bytesLeft -= bytes.length;
@@ -181,9 +181,16 @@ export function handleExecuted(step: ClientStep, exchange: Exchange, stage: Exec
     const bytes = encodeBytes(text);
     step.output.write(exchange.id, wire.is === 'spdy' ? writeSpdy(wire, stream, bytes) : writeWebSocket(stream, bytes));
   } else if (event.type === 'stream.broken') {
-    const ending = stage.ending ?? sessionEndOf(options, (event as StreamBroken).body.reason);
+    const ending = stage.ending ?? sessionEndOf(options, endReasonOf(step, event));
     const text = endText(ending, options.command, /^v[45]/.test(wire.protocol));
     step.output.write(exchange.id, wire.is === 'spdy' ? endSpdy(wire, text) : endWebSocket(text));
     end(step, exchange);
   }
+}
+
+/** Returns why the stream of a container has ended. It comes directly, so a fault may hit it that a real one escapes. */
+function endReasonOf({ process }: ClientStep, event: Message): string {
+  const { reason } = (event as StreamBroken).body;
+  if (reason === 'silent' || reason === 'gap') process.notSimulated('relaying logs and exec through the API server');
+  return reason;
 }

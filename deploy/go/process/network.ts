@@ -3,7 +3,7 @@
 import type { ServedRequest, WholeCallResult } from '../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../actors/programs/program.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
-import { ApiClient, type ApiOutput } from '../api/api-client.ts';
+import { type ApiOutput, GoApiClient } from '../api/api-client.ts';
 import { type Frame, formatHead, parseHead } from './frames.ts';
 import type { GoNote, GoProcess, GoState } from './state.ts';
 
@@ -12,7 +12,7 @@ const healthCheckPath = '/grpc.health.v1.Health/Check';
 const connectionHeaders = ['connection', 'content-length', 'transfer-encoding'];
 
 /** Returns the client that makes the program's requests to the API. */
-export function apiClientOf(process: GoProcess): ApiClient {
+export function apiClientOf(process: GoProcess): GoApiClient {
   const { state } = process;
   const output: ApiOutput = {
     respond: (id, status, headers) =>
@@ -20,7 +20,7 @@ export function apiClientOf(process: GoProcess): ApiClient {
     write: (id, body) => state.inbox.push({ kind: 'data', id, body }),
     end: (id, error) => state.inbox.push({ kind: 'end', id, head: error }),
   };
-  return new ApiClient(process as never, state.api, output);
+  return new GoApiClient(process as never, state.api, output);
 }
 
 /** Does what a frame of the program asks for. A stream without a socket is a request to the API, or a look-up. */

@@ -9,15 +9,17 @@ import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { RequestRouted, RequestSucceeded } from '../../../../protocol/messages/api.ts';
+import type { ContainerFind } from '../../../../protocol/messages/streaming.ts';
 import type { TokenProject, TokenProjected, TokenSign, TokenSigned } from '../../../../protocol/messages/tokens.ts';
 import { errorResponse, statusErrorOf, successOf, withToken } from '../../../../protocol/rest/api-core.ts';
 import { type JwtClaims, signSimulated, simulatedKey } from '../../../../protocol/rest/authentication/jwt.ts';
+import { kubeletTimeoutMs } from '../../../../protocol/rest/connect/route.ts';
 import type { ServedResource } from '../../../../protocol/rest/discovery/served-resource.ts';
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
 import { errorStatusOf, StatusError } from '../../../../protocol/rest/status-error.ts';
 import { clusterOf, egressAddress } from '../../../../protocol/subjects.ts';
 import { acceptDirectly, answerDirectly } from '../../../node/network/direct-server.ts';
-import type { PodRequest, PodRequestNote } from '../events.ts';
+import type { KubeletNote, PodRequest, PodRequestNote } from '../events.ts';
 import type { ApiServerSelf } from '../state.ts';
 import {
   authenticate,
@@ -47,6 +49,13 @@ export function serveToken(self: ApiServerSelf, question: TokenProject | TokenSi
   else askSigner(self, { stage: 'projection', question, projected }, projected.claims);
 }
 
+/** Passes a request on to a kubelet. Its client gets the reply, or learns that there is none. */
+export function askKubelet(self: ApiServerSelf, question: ContainerFind): void {
+  const { kubelet = '', ...body } = question.body;
+  const note = { stage: 'kubelet', question } as const;
+  self.request<ContainerFind>(kubelet, 'container.find', body, { note, deadlineMs: kubeletTimeoutMs });
+}
+
 /** Asks the gateway, whose private key never enters the run. A cluster without one uses the simulated key. */
 function askSigner(self: ApiServerSelf, note: PodRequestNote, claims?: JwtClaims): void {
   const { egress = egressAddress(clusterOf(self.address)), tokenKey } = self.state;
@@ -56,7 +65,11 @@ function askSigner(self: ApiServerSelf, note: PodRequestNote, claims?: JwtClaims
 
 /** Continues a request of a pod with what it has waited for. */
 export function resumePodRequest(self: ApiServerSelf, event: Message): void {
-  const note = event.note as PodRequestNote;
+  const note = event.note as PodRequestNote | KubeletNote;
+  if (note.stage === 'kubelet') {
+    self.reply<Message>(note.question, event.type, event.body);
+    return;
+  }
   if (note.stage === 'reply') {
     handleReply(self, note.question, event);
     return;

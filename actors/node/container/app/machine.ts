@@ -54,20 +54,17 @@ type InternalEvent =
   | { type: 'plan.made' }
   | { type: 'shutdown.begun' };
 
-/** What a program gets that is a client of the API itself. */
-const passed = { actions: 'passMessage' } as const;
-const clientMessages = {
-  'request.routed': passed,
-  'watch.opened': passed,
-  'object.changed': passed,
-  'object.connected': passed,
-  'container.found': passed,
-  'container.unfound': passed,
-  'log.written': passed,
-  'output.written': passed,
-  'command.ended': passed,
-  'input.open': passed,
-};
+/** The messages that go to the programs of the process as they are. */
+const passed = [
+  ...(['server.responded', 'server.failed', 'ports.listed', 'content.read', 'content.received'] as const),
+  ...(['exec.run', 'input.typed', 'stream.broken', 'request.routed', 'watch.opened', 'object.changed'] as const),
+  ...(['object.connected', 'container.found', 'container.unfound', 'log.written', 'output.written'] as const),
+  ...(['command.ended', 'input.open'] as const),
+];
+const onPassed = Object.fromEntries(passed.map((type) => [type, { actions: 'passMessage' }])) as Record<
+  (typeof passed)[number],
+  { actions: 'passMessage' }
+>;
 
 export const machine = setup({
   types: {
@@ -286,18 +283,10 @@ export const machine = setup({
         'request.expired': { actions: 'handleTimeout' },
         'request.succeeded': { actions: 'handleApiReply' },
         'request.refused': { actions: 'handleApiReply' },
-        'server.responded': { actions: 'passMessage' },
-        'ports.listed': { actions: 'passMessage' },
-        'server.failed': { actions: 'passMessage' },
         'informer.changed': { actions: 'updateObjects' },
         'informer.synced': { actions: 'handleSynced' },
-        'content.read': { actions: 'passMessage' },
-        'content.received': { actions: 'passMessage' },
-        'exec.run': { actions: 'passMessage' },
         'attach.run': { actions: 'attach' },
-        'input.typed': { actions: 'passMessage' },
-        'stream.broken': { actions: 'passMessage' },
-        ...clientMessages,
+        ...onPassed,
       },
       states: {
         program: {

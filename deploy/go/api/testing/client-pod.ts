@@ -8,10 +8,10 @@ import { accountFolder } from '../../../../protocol/messages/tokens.ts';
 import type { HttpResponse } from '../../../../protocol/rest/http.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import {
-  ApiClient,
   type ApiClientState,
   type ApiOutput,
   apiHandlers,
+  GoApiClient,
   initialApiClient,
   isApiNote,
 } from '../api-client.ts';
@@ -52,12 +52,12 @@ export interface SentRequest {
 export class ClientPod {
   readonly world: World;
   readonly #received: Received[] = [];
-  readonly #work: ((client: ApiClient) => void)[] = [];
+  readonly #work: ((client: GoApiClient) => void)[] = [];
 
-  constructor() {
+  constructor(nodes = 1) {
     const container = containerWith([this.#program()]);
     const cast = actorDefinitions.map((one) => (one.kind === container.kind ? container : one));
-    this.world = new World({ name: 'a test', seed: 1, cluster: { nodes: 1 } }, { cast });
+    this.world = new World({ name: 'a test', seed: 1, cluster: { nodes } }, { cast });
     this.world.apply([
       {
         apiVersion: 'rbac.authorization.k8s.io/v1',
@@ -70,7 +70,7 @@ export class ClientPod {
         apiVersion: 'v1',
         kind: 'Pod',
         metadata: { name: 'client' },
-        spec: { containers: [{ name: 'client', image: 'nginx' }] },
+        spec: { nodeName: 'node-1', containers: [{ name: 'client', image: 'nginx' }] },
       },
     ]);
     this.world.runFor('20s');
@@ -89,7 +89,7 @@ export class ClientPod {
   }
 
   /** Lets the program do something, and waits for a moment. */
-  do(work: (client: ApiClient) => void): void {
+  do(work: (client: GoApiClient) => void): void {
     this.#work.push(work);
     this.world.runFor('500ms');
   }
@@ -106,8 +106,8 @@ export class ClientPod {
       },
     };
     const runsIn = ({ input }: BuiltInProcess) => input.config.name === 'client';
-    const run = (process: BuiltInProcess, work: (client: ApiClient) => void) => {
-      if (runsIn(process)) work(new ApiClient(process, process.state as ApiClientState, output));
+    const run = (process: BuiltInProcess, work: (client: GoApiClient) => void) => {
+      if (runsIn(process)) work(new GoApiClient(process, process.state as ApiClientState, output));
     };
     const handlers = apiHandlers(run);
     const poll = (process: BuiltInProcess) => {

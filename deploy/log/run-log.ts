@@ -4,6 +4,7 @@ import { type ActorFailure, describeFailure } from '../../engine/core/actor-fail
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
+import { createdEvent } from '../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectCreate } from '../../protocol/messages/api.ts';
 import type { KubernetesEvent } from '../../protocol/objects.ts';
@@ -55,10 +56,9 @@ export class RunLog implements Recorder {
 
   sent(message: Message, atMs: number): void {
     if (message.type !== 'object.create') return;
-    const { resource, object } = (message as ObjectCreate).body;
-    if (resource !== 'events') return;
     try {
-      this.#handleEvent(message.from, object as KubernetesEvent, atMs);
+      const event = createdEvent((message as ObjectCreate).body);
+      if (event !== undefined) this.#handleEvent(message.from, event, atMs);
     } catch {
       // A client has sent an invalid Event, which the API server will refuse.
     }
@@ -75,7 +75,7 @@ export class RunLog implements Recorder {
     if (!this.#log.isOn(level) || this.#isKnown(metadata.name)) return;
     const { kind, namespace, name } = involvedObject;
     const object = `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
-    const { component = '', host = '' } = event.source ?? {};
+    const { component = event.reportingComponent ?? '', host = '' } = event.source ?? {};
     const by = host === '' ? component : `${component} of ${host}`;
     this.#log.write(level, `${by}: ${object}: ${reason}: ${event.message}`, {
       reason,

@@ -4,6 +4,7 @@ import type { TrafficState } from '../../../actors/outside/traffic/state.ts';
 import type { Recorder, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
 import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { FailureCauses } from '../../story/play/causes/failure-causes.ts';
@@ -127,7 +128,7 @@ export class HostObserver {
       this.#watches.add(`${from} ${message.stream}`);
       this.add({ is: 'delivered', message: plainMessage(message), receiver: to });
     } else if (writeTypes.has(type)) {
-      const isEvent = (message.body as { resource?: string } | undefined)?.resource === 'events';
+      const isEvent = isEventResource((message.body as { resource?: string } | undefined)?.resource);
       if (isEvent) this.add({ is: 'sent', message: plainMessage(message), receiver: to });
       else if (this.#plan.checksInvariants) this.#writes.add(`${from} ${message.request}`);
     }

@@ -1,5 +1,6 @@
 /** Keeps the Events that components recorded, whether the API server accepted them or not. */
 
+import { createdEvent, isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectCreate, ObjectPatch } from '../../../protocol/messages/api.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
@@ -24,11 +25,11 @@ export class EventLog {
   /** Reads an Event from a message that was sent. A repeated request changes nothing. */
   handleMessage(message: Pick<Message, 'type' | 'body'>, atMs: number): void {
     if (message.type === 'object.create') {
-      const { resource, object } = (message as ObjectCreate).body;
-      if (resource === 'events') this.#add(object as KubernetesEvent, atMs);
+      const event = createdEvent((message as ObjectCreate).body);
+      if (event !== undefined) this.#add(event, atMs);
     } else if (message.type === 'object.patch') {
       const { resource, namespace, name, patch } = (message as ObjectPatch).body;
-      if (resource === 'events') this.#count(`${namespace}/${name}`, patch);
+      if (isEventResource(resource)) this.#count(`${namespace}/${name}`, patch);
     }
   }
 
@@ -56,15 +57,19 @@ export class EventLog {
   #add(event: KubernetesEvent, atMs: number): void {
     const key = `${event.metadata.namespace}/${event.metadata.name}`;
     if (this.logged.has(key)) return;
-    this.logged.set(key, { event, count: event.count ?? 1 });
+    this.logged.set(key, { event, count: occurrencesOf(event) });
     this.#tell(event, atMs);
   }
 
   #count(key: string, patch: unknown): void {
     const one = this.logged.get(key);
-    const { count } = patch as { count?: number };
-    if (one !== undefined && count !== undefined) one.count = Math.max(one.count, count);
+    if (one !== undefined) one.count = Math.max(one.count, occurrencesOf(patch as Partial<KubernetesEvent>));
   }
+}
+
+/** Recorders for core/v1 count in `count`, those for events.k8s.io in `series`. */
+function occurrencesOf({ count, series }: Partial<KubernetesEvent>): number {
+  return series?.count || count || 1;
 }
 
 /** Returns whether an Event is about `kind/name` (or `name`), where `*` stands for any text. */

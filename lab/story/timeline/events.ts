@@ -128,7 +128,8 @@ export function timelineEventOf(event: KubernetesEvent, atMs: number): TimelineE
   const name = involvedObject.name ?? '';
   // Some components outside Kubernetes add what they provision to their name:
   // `rancher.io/local-path_local-path-provisioner`.
-  const component = (source?.component ?? reportingComponent ?? '').replace(/^.*_/, '');
+  // controller-runtime reports leader elections as `POD_UUID`.
+  const component = (source?.component || reportingComponent || '').replace(/_[0-9a-f-]{36}$/, '').replace(/^.*_/, '');
   const who = component.replace('default-scheduler', 'kube-scheduler');
   const text = (ownField(describers, reason) ?? describeAnyEvent)(event, name);
   return text === undefined ? undefined : { atMs, who, ...text };

@@ -1,5 +1,6 @@
 /** Finds out why pods, their owners and Services are not ready, and tells it as it changes. */
 
+import { createdEvent } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectCreate, ObjectPatch } from '../../../protocol/messages/api.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Pod, Service } from '../../../protocol/objects.ts';
@@ -88,9 +89,10 @@ export class WatchedReasons {
   /** Reads Events, and evictions that a budget refuses, from the messages of the run. */
   handleMessage(message: Message): void {
     if (message.type === 'object.create') {
-      const { resource, subresource, object } = (message as ObjectCreate).body;
-      if (resource === 'events') this.addEvent(object as KubernetesEvent);
-      else if (subresource === 'eviction') this.#evictions.begin(message as ObjectCreate);
+      const { body } = message as ObjectCreate;
+      const event = createdEvent(body);
+      if (event !== undefined) this.addEvent(event);
+      else if (body.subresource === 'eviction') this.#evictions.begin(message as ObjectCreate);
     } else if (message.type === 'object.patch') {
       const { resource, name, patch } = (message as ObjectPatch).body;
       const event = resource === 'events' ? this.#objects.eventNamed(name) : undefined;

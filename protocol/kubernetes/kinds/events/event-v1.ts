@@ -85,6 +85,17 @@ export const eventsV1: VersionConversion<EventV1, KubernetesEvent> = {
   ],
 };
 
+/** Returns whether a resource is that of Events, in either API group. */
+export function isEventResource(resource: string | undefined): boolean {
+  return resource === 'events' || resource === 'events.events.k8s.io';
+}
+
+/** Returns the Event that a request creates, as in core/v1; undefined if it creates something else. */
+export function createdEvent({ resource, object }: { resource: string; object: unknown }): KubernetesEvent | undefined {
+  if (!isEventResource(resource)) return undefined;
+  return resource === 'events' ? (object as KubernetesEvent) : eventsV1.toStorage(object as EventV1);
+}
+
 /** The fields of an Event that never change, with their names in error messages, and what counts as unset. */
 const immutableFields: readonly (readonly [keyof KubernetesEvent, string, unknown?])[] = [
   ['involvedObject', 'involvedObject', {}],

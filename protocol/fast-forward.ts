@@ -28,13 +28,46 @@ export interface SteadyAnswer {
   readonly workMs: number;
 }
 
+/** The longest time for which heartbeats are left out, in ms. It limits the age of a Lease. */
+export const longestSkipMs = 3_600_000;
+
+/** The ms since the last heartbeat that wrote an object, by `resource/namespace/name` or `resource/name`. */
+export type Heartbeats = Readonly<Record<string, number>>;
+
+/** Returns the key of a Lease in `Heartbeats`. */
+export function leaseKey(name: string, namespace = 'kube-node-lease'): string {
+  return `leases.coordination.k8s.io/${namespace}/${name}`;
+}
+
+/** A heartbeat that renews a Lease. */
+export interface Renewal<Self> {
+  readonly delay: string;
+  /** Its period, unless the engine has measured it together with the time that the request takes. */
+  everyMs(self: Self): number;
+  /** Returns the actor's last heartbeats, given the ms since this one. */
+  writes(self: Self, agoMs: number): Heartbeats;
+}
+
+/** What was left out on a stream. */
+export interface MissedMessages {
+  /** It passes on the heartbeats with this key, or whose keys begin with these parts. Empty for all. */
+  readonly carries: string;
+  /** The ms since its last other message, and since it would have been reopened. */
+  readonly sentAgoMs?: number | undefined;
+  readonly openedAgoMs?: number;
+}
+
 /** The repetitions of an actor. Timers are named by their delays. No function may change or send anything. */
 export interface Repetitions<Self> {
+  /** A heartbeat that returns at its own phase. Actors with `hearsHeartbeats` learn when the last one would have been. */
+  readonly renews?: Renewal<Self>;
   /**
-   * Heartbeats, and the timeouts that wait for them. All of them stand still together, and then continue with the time
-   * that they had left. So a failure is detected after as long as it is otherwise.
+   * Waits of random length, and the heartbeats and timeouts that go with them. They stand still together, and then
+   * continue with the time that they had left.
    */
   readonly stops?: readonly string[];
+  /** Returns what a stream that it serves has missed, when fast-forwarding ends. */
+  readonly missedOn?: (self: Self, stream: { from: string; stream: number }) => MissedMessages | undefined;
   /**
    * Timers that nobody waits for. Each function is asked when its timer is due; undefined lets it fire. A timer that is
    * left out returns at its own phase, as soon as the actor gets any other event or fast-forwarding ends.
@@ -44,8 +77,10 @@ export interface Repetitions<Self> {
   readonly answers?: (self: Self, question: Question, chartState: unknown) => SteadyAnswer | undefined;
   /** Returns whether fast-forwarding may begin. `calmMs` is the time since the last disturbance. */
   readonly isIdle?: (self: Self, calmMs: number) => boolean;
-  /** Whether the actor gets `fast-forward.switched`, because its state has times of heartbeats. */
+  /** Whether the actor gets `fast-forward.switched`. `renews`, `stops` and `missedOn` need it. */
   readonly isTold?: boolean;
+  /** Whether that message has the last heartbeats. */
+  readonly hearsHeartbeats?: boolean;
 }
 
 const delays = new Map<string, string>();

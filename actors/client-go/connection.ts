@@ -6,6 +6,8 @@ import { choice } from '../../protocol/flags.ts';
 export const readIdleTimeoutMs = 30_000;
 /** The ms that it waits for the answer before it closes the connection (`pingTimeoutSeconds` there). */
 export const pingTimeoutMs = 15_000;
+/** As client-go's reflector: a watch lasts between this long and twice as long. */
+export const minWatchSeconds = 300;
 
 /**
  * The setting of kube-controller-manager and kube-scheduler that stands for the `server` of their kubeconfig. kubeadm

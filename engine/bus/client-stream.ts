@@ -45,6 +45,7 @@ function scheduleCheck(core: EngineCore, slot: ActorSlot, clientStream: ClientSt
 export function resumeCheck(core: EngineCore, instance: ActorInstance, clientStream: ClientStream): void {
   if (!instance.clientStreams?.has(clientStream.stream)) return;
   const dueUs = clientStream.lastReceivedUs + timeoutOf(clientStream);
+  core.cancel(clientStream);
   core.schedule(clientStream, Math.max(dueUs, core.nowUs), instance.slot);
 }
 

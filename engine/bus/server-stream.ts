@@ -101,6 +101,7 @@ export function resumeKeepAlives(core: EngineCore, instance: ActorInstance, serv
   }
   serverStream.lastKeepAliveUs = core.nowUs - ((core.nowUs - serverStream.lastKeepAliveUs) % keepAliveUs);
   serverStream.lastReceivedUs = Math.max(serverStream.lastReceivedUs, serverStream.lastKeepAliveUs);
+  core.cancel(serverStream);
   scheduleKeepAlive(core, instance.slot, serverStream);
   return true;
 }

@@ -22,7 +22,7 @@ export interface FastForwardHooks {
   /** Called before an input takes effect. */
   handleInput(input: EngineInput, isOfSetUp: boolean): void;
   handleSent(message: Message, sender: ActorInstance | undefined): void;
-  /** Called when an actor has been spawned, or has ended. */
+  /** Called when an actor has been spawned, or is about to end. */
   handleLife(instance: ActorInstance, isRoot: boolean): void;
   beforeStep(instance: ActorInstance): void;
   /** Called when a processor has got more to do, or before its use is measured. */

@@ -59,6 +59,9 @@ export function endActor(core: EngineCore, instance: ActorInstance, options: End
   if (!instance.isLiving) return;
   const { slot, parent } = instance;
   const isRoot = instance.root === instance;
+  // Its timers and streams still tell when its last heartbeats would have been.
+  if (core.fastForward !== undefined)
+    for (const member of attachedTo(instance)) core.fastForward.handleLife(member, member.parent === '');
   const all = attachedTo(instance);
   instance.parentInstance?.children?.delete(instance);
   for (const member of all) {
@@ -74,7 +77,6 @@ export function endActor(core: EngineCore, instance: ActorInstance, options: End
   for (const { address, definition, parent } of all) {
     core.recorder?.ended?.({ address, kind: definition.kind, parent, reason, error }, core.nowMs);
   }
-  for (const member of all) core.fastForward?.handleLife(member, member.parent === '');
 }
 
 function cleanUp(core: EngineCore, instance: ActorInstance, isSeen: boolean): void {

@@ -8,7 +8,7 @@
  * It ends before the disturbance takes effect, and never looks ahead: it is the same whatever a story does later.
  */
 
-import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import { delayOf, fastForwardLogs, type Heartbeats, longestSkipMs } from '../../protocol/fast-forward.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
@@ -18,19 +18,18 @@ import { makeSystemEnvelope } from '../core/envelope.ts';
 import type { DisturbanceRule, FastForwardHooks } from '../core/fast-forward-hooks.ts';
 import type { MachineProcessor } from '../core/machine-processor.ts';
 import { healthyDisk } from '../core/machines.ts';
-import type { CancellableTask, QueuedEvent } from '../core/queued-event.ts';
+import { type CancellableTask, type QueuedEvent, Timer } from '../core/queued-event.ts';
 import { type Random, splitRandom } from '../hash/random.ts';
 import { deliver } from './delivery.ts';
-import { LeftOutEvents } from './left-out-events.ts';
+import { LeftOutEvents, RenewalPeriods } from './left-out-events.ts';
 
 /** µs after the start, a step or a fault. By then nodes that started together renew at different times. */
 const settleUs = 300_000_000;
 /** µs after what the run does by itself. By then silent streams and connections are closed. */
 const shortSettleUs = 90_000_000;
-/** The longest time without heartbeats, which limits the age of a Lease, and how long they then run. In µs. */
-const longestUs = 3_600_000_000;
+/** µs for which heartbeats run after the longest time without them. Those after a disturbance are not measured either. */
 const refreshUs = 30_000_000;
-/** It begins at a random time within this many µs, so that the heartbeats stop at any phase. */
+/** It begins at a random time within this many µs, so that the timers that stand still do so at any phase. */
 const spreadUs = 10_000_000;
 
 /** The switch. As a task it turns itself on, or off after the longest time. */
@@ -42,8 +41,7 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   private readonly random: Random;
   /** Undefined while it is off. */
   private leftOut: LeftOutEvents | undefined;
-  /** The actors that were told that it began. */
-  private told: ActorInstance[] = [];
+  private readonly periods = new RenewalPeriods();
   private calmSinceUs = 0;
   private notBeforeUs = settleUs;
   /** Why it stays off for good. */
@@ -88,10 +86,9 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   }
 
   handleLife(instance: ActorInstance, isRoot: boolean): void {
-    const { fastForward } = instance.definition;
     this.leftOut?.skipped.handleChange(instance);
-    if (isRoot || fastForward?.stops !== undefined || fastForward?.isTold)
-      this.#disturb(`${instance.address} starts or ends`);
+    if (isRoot || instance.definition.fastForward?.isTold) this.#disturb(`${instance.address} starts or ends`);
+    this.periods.forget(instance);
   }
 
   beforeStep(instance: ActorInstance): void {
@@ -107,7 +104,11 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   }
 
   leavesOut(event: QueuedEvent, instance: ActorInstance): boolean {
-    return this.leftOut?.add(event, instance) === true;
+    if (this.leftOut !== undefined) return this.leftOut.add(event, instance);
+    const { nowUs } = this.core;
+    if (event instanceof Timer && instance.definition.fastForward?.renews?.delay === delayOf(event.name))
+      this.periods.record(instance, nowUs, this.lastingFaults.size > 0 ? nowUs : this.calmSinceUs + refreshUs);
+    return false;
   }
 
   fire(): void {
@@ -143,14 +144,14 @@ export class FastForward implements FastForwardHooks, CancellableTask {
 
   #begin(): void {
     const { core } = this;
-    const repeating = [...core.slots.values()].flatMap(({ instance }) =>
-      instance?.definition.fastForward === undefined ? [] : instance,
-    );
     this.#log(fastForwardLogs.began, undefined);
-    this.leftOut = new LeftOutEvents(core, repeating);
-    core.schedule(this, Math.min(core.nowUs + longestUs, core.guardedFromUs - settleUs), core.slotOf(this.address));
-    this.told = repeating.filter(({ definition }) => definition.fastForward?.isTold);
-    this.#tell({ isOn: true, skippedMs: 0 });
+    this.leftOut = new LeftOutEvents(core);
+    core.schedule(
+      this,
+      Math.min(core.nowUs + longestSkipMs * 1000, core.guardedFromUs - settleUs),
+      core.slotOf(this.address),
+    );
+    this.#tell(this.leftOut, { isOn: true, skippedMs: 0 });
   }
 
   #disturb(why: string, forUs = shortSettleUs): void {
@@ -161,16 +162,17 @@ export class FastForward implements FastForwardHooks, CancellableTask {
     this.leftOut = undefined;
     const skippedMs = (core.nowUs - leftOut.sinceUs) / 1000;
     this.#log(fastForwardLogs.ended, { skippedMs, why });
-    leftOut.bringBackAll(this.random);
+    const heartbeats = leftOut.bringBackAll(this.periods);
     this.#plan();
-    core.betweenSteps(() => this.#tell({ isOn: false, skippedMs }));
+    core.betweenSteps(() => this.#tell(leftOut, { isOn: false, skippedMs }, heartbeats));
   }
 
   /** Delivers at once: the fault that follows may end the receiver, or start another one at its address. */
-  #tell(body: FastForwardSwitched['body']): void {
+  #tell({ told }: LeftOutEvents, change: FastForwardSwitched['body'], heartbeats?: Heartbeats): void {
     const { core } = this;
     const { causeFrom, causeSeq, nowMs } = core;
-    for (const { isLiving, address, slot } of this.told) {
+    for (const { isLiving, address, slot, definition } of told) {
+      const body = heartbeats && definition.fastForward?.hearsHeartbeats ? { ...change, heartbeats } : change;
       const notice = { type: 'fast-forward.switched', body, from: address, to: address, causeFrom, causeSeq };
       if (isLiving) deliver(core, makeSystemEnvelope({ atMs: nowMs, ...notice }), slot);
     }

@@ -1,106 +1,112 @@
 /** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
 
-import { delayOf } from '../../protocol/fast-forward.ts';
+import { delayOf, type Heartbeats, type Renewal } from '../../protocol/fast-forward.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { resumeCheck } from '../bus/client-stream.ts';
-import { recordKeepAlive } from '../bus/connection-health.ts';
-import { resumeKeepAlives } from '../bus/server-stream.ts';
-import { keepAliveUs } from '../bus/stream-control.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
-import type { KeptConnection } from '../core/kept-connection.ts';
-import { ClientStream, ServerStream } from '../core/open-streams.ts';
 import { type QueuedEvent, Timer } from '../core/queued-event.ts';
-import type { Random } from '../hash/random.ts';
+import { LeftOutStreams, recordLeftOutRead } from './left-out-streams.ts';
 import { farUs, SkippedTimers } from './skipped-timers.ts';
 
-/** The watches of components end at random times, spread over this long. */
-const reopenUs = 300_000_000;
+/** The measured time from one renewal of an actor to the next: its timer starts when the request has been answered. */
+export class RenewalPeriods {
+  private readonly measured = new Map<ActorInstance, { lastUs: number; sumUs: number; count: number }>();
+
+  /** Records a renewal. The period that it ends counts if it began after `fromUs`. */
+  record(instance: ActorInstance, nowUs: number, fromUs: number): void {
+    const one = getOrCreate(this.measured, instance, () => ({ lastUs: 0, sumUs: 0, count: 0 }));
+    if (one.lastUs > fromUs) {
+      one.sumUs += nowUs - one.lastUs;
+      one.count++;
+    }
+    one.lastUs = nowUs;
+  }
+
+  forget(instance: ActorInstance): void {
+    this.measured.delete(instance);
+  }
+
+  meanUs(instance: ActorInstance): number | undefined {
+    const one = this.measured.get(instance);
+    return one?.count ? one.sumUs / one.count : undefined;
+  }
+}
 
 /** What is left out since a time. */
 export class LeftOutEvents {
   readonly sinceUs: number;
   readonly skipped: SkippedTimers;
+  private readonly streams: LeftOutStreams;
   private readonly core: EngineCore;
-  /** The actors with timers that stand still. */
-  private readonly stopped: readonly ActorInstance[];
-  /** The connections that carry their heartbeats, with the time of the last read. */
-  private readonly lastReads = new Map<KeptConnection, number>();
-  /** The last read of each connection, before its keep-alives were brought back. */
-  private readonly realReads = new Map<KeptConnection, number>();
-  private readonly serverStreams = new Map<ServerStream, ActorInstance>();
-  private readonly clientStreams = new Map<ClientStream, ActorInstance>();
+  /** The actors that get `fast-forward.switched`. All that leave out heartbeats or serve streams of them are. */
+  readonly told: readonly ActorInstance[];
+  /** When each had last read from its connection. */
+  private readonly lastReadsUs: readonly number[];
 
-  /** `repeating` are the actors that declare repetitions. */
-  constructor(core: EngineCore, repeating: readonly ActorInstance[]) {
+  constructor(core: EngineCore) {
     this.core = core;
     this.sinceUs = core.nowUs;
     this.skipped = new SkippedTimers(core);
-    this.stopped = repeating.filter(({ definition }) => definition.fastForward?.stops !== undefined);
-    for (const { root } of this.stopped)
-      if (root.connection !== undefined) this.lastReads.set(root.connection, root.connection.lastReadUs);
+    this.streams = new LeftOutStreams(core);
+    this.told = [...core.slots.values()].flatMap(({ instance }) =>
+      instance?.definition.fastForward?.isTold ? instance : [],
+    );
+    this.lastReadsUs = this.told.map(({ root }) => root.connection?.lastReadUs ?? 0);
   }
 
   /** Leaves out something that has come due, if it only repeats. Returns whether it does. */
   add(event: QueuedEvent, instance: ActorInstance): boolean {
-    if (event instanceof Timer) return this.#addTimer(event, instance);
-    // The first keep-alive tells the client who its server is.
-    if (event instanceof ServerStream && event.hasKeptAlive) this.serverStreams.set(event, instance);
-    else if (event instanceof ClientStream && event.server !== '') this.clientStreams.set(event, instance);
-    else return false;
-    event.handle = -1;
-    return true;
-  }
-
-  #addTimer(timer: Timer, instance: ActorInstance): boolean {
+    if (!(event instanceof Timer)) return this.streams.add(event, instance);
     const { core } = this;
     const repetitions = instance.definition.fastForward;
     if (repetitions === undefined) return false;
-    const delay = delayOf(timer.name);
-    if (repetitions.stops?.includes(delay)) {
-      core.schedule(timer, core.nowUs + farUs, instance.slot);
-      return true;
-    }
-    return this.skipped.add(timer, instance, repetitions.skips?.[delay]?.(instance.self));
+    const delay = delayOf(event.name);
+    if (repetitions.renews?.delay !== delay && !repetitions.stops?.includes(delay))
+      return this.skipped.add(event, instance, repetitions.skips?.[delay]?.(instance.self));
+    core.schedule(event, core.nowUs + farUs, instance.slot);
+    return true;
   }
 
-  /** Brings back everything. */
-  bringBackAll(random: Random): void {
-    const { core } = this;
-    const skippedUs = core.nowUs - this.sinceUs;
+  /** Brings back everything. Returns the heartbeats that would have been the last. */
+  bringBackAll(periods: RenewalPeriods): Heartbeats {
+    const skippedUs = this.core.nowUs - this.sinceUs;
+    const heartbeats: Record<string, number> = {};
     this.skipped.bringBackAll();
-    for (const instance of this.stopped) {
+    this.told.forEach((instance, i) => {
+      const { renews, stops } = instance.definition.fastForward ?? {};
       for (const timer of instance.timers?.values() ?? []) {
-        if (timer.handle < 0 || !instance.definition.fastForward?.stops?.includes(delayOf(timer.name))) continue;
-        this.#move(timer, (core.queue.timeOf(timer.handle) % farUs) + skippedUs, instance);
+        if (timer.handle < 0) continue;
+        const delay = delayOf(timer.name);
+        if (renews?.delay === delay) Object.assign(heartbeats, this.#renew(timer, instance, renews, periods));
+        if (!stops?.includes(delay)) continue;
+        this.#move(timer, this.#dueUs(timer) + skippedUs, instance);
+        recordLeftOutRead(instance.root.connection, (this.lastReadsUs[i] as number) + skippedUs);
       }
-    }
-    for (const [connection, lastReadUs] of this.lastReads) {
-      connection.lastReadUs = Math.max(connection.lastReadUs, lastReadUs + skippedUs);
-      connection.lastSignUs = Math.max(connection.lastSignUs, connection.lastReadUs);
-    }
-    for (const [stream, server] of this.serverStreams) this.#bringBackStream(stream, server, random);
-    for (const [stream, client] of this.clientStreams) resumeCheck(core, client, stream);
+    });
+    this.streams.bringBackAll(
+      this.told.filter(({ definition }) => definition.fastForward?.missedOn),
+      heartbeats,
+    );
+    return heartbeats;
   }
 
-  /** Brings both ends of a stream to where its last keep-alive would have left them. */
-  #bringBackStream(stream: ServerStream, server: ActorInstance, random: Random): void {
-    const { core } = this;
-    const client = core.slotOf(stream.client).instance;
-    const clientStream = client?.clientStreams?.get(stream.stream);
-    // A watch would have been reopened meanwhile, and got another phase. Without that, all keep that of the start.
-    const isReopened =
-      clientStream?.to === core.servers?.subject && random.next() * reopenUs < core.nowUs - this.sinceUs;
-    if (isReopened) stream.lastKeepAliveUs = core.nowUs - Math.floor(random.next() * keepAliveUs);
-    if (!resumeKeepAlives(core, server, stream)) return;
-    if (client === undefined || clientStream === undefined) return;
-    clientStream.lastReceivedUs = Math.max(clientStream.lastReceivedUs, stream.lastKeepAliveUs);
-    const { connection } = client.root;
-    if (connection?.server !== server.address) return;
-    // The pings of a connection without heartbeats count from the last bookmark of a reopened watch.
-    const readUs = getOrCreate(this.realReads, connection, () => connection.lastReadUs);
-    if (isReopened && !this.lastReads.has(connection)) connection.lastReadUs = Math.max(readUs, stream.lastKeepAliveUs);
-    recordKeepAlive(connection, stream.lastKeepAliveUs);
+  /** Brings back a renewal at its phase. Returns the actor's last heartbeats. */
+  #renew(timer: Timer, instance: ActorInstance, renewal: Renewal<never>, periods: RenewalPeriods): Heartbeats {
+    const { nowUs } = this.core;
+    const self = instance.self as never;
+    const everyUs = periods.meanUs(instance) ?? renewal.everyMs(self) * 1000;
+    const dueUs = this.#dueUs(timer);
+    const count = Math.max(0, Math.ceil((nowUs - dueUs) / everyUs));
+    const nextUs = dueUs + Math.ceil(count * everyUs);
+    this.#move(timer, nextUs, instance);
+    const written = renewal.writes(self, Math.max(0, Math.round(nowUs - nextUs + everyUs)) / 1000);
+    recordLeftOutRead(instance.root.connection, nowUs - Math.round(Math.min(...Object.values(written)) * 1000));
+    return written;
+  }
+
+  /** Returns when a timer is due, or was when it was left out. */
+  #dueUs({ handle }: Timer): number {
+    return this.core.queue.timeOf(handle) % farUs;
   }
 
   #move(timer: Timer, dueUs: number, { slot }: ActorInstance): void {

@@ -43,7 +43,7 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   'api-connections': () =>
     'an unhealthy API server keeps its clients: no liveness probe restarts it, and the load balancer does not close its connections',
   'fast-forward': () =>
-    'probes and heartbeats were left out while nothing disturbed the cluster, so Leases and heartbeat times are older, etcd has fewer revisions, and a silent API server can be noticed about 1.5 s early',
+    'probes and heartbeats were left out while nothing disturbed the cluster, so Leases and heartbeat times are older, and etcd has fewer revisions',
   'outside-servers': ({ subjects, word }) =>
     `${list(subjects)} ${word('is', 'are')} assumed to exist outside the cluster, and to answer every request`,
   'uncalled-services': ({ subjects, word }) =>

@@ -225,7 +225,8 @@ export class RunWatcher implements Recorder {
     if (lookupEnds.has(message.type)) this.#requests.handleLookupEnd(message, receiver, elapsedMs);
     if (message.type === 'request.refused') this.#reasons.handleRefusal(message, elapsedMs);
     if (message.type === 'send.failed') this.#handleFailure(message as SendFailed, elapsedMs);
-    if (message.type === 'fast-forward.switched') this.#nodes.switchFastForward((message as FastForwardSwitched).body);
+    if (message.type === 'fast-forward.switched')
+      this.#nodes.switchFastForward((message as FastForwardSwitched).body, elapsedMs);
     this.#countParts(message, receiver);
     if (message.type === 'key.changed') {
       for (const { kv } of (message as KeyChanged).body.events) this.handleStored(kv, atMs);

@@ -1,5 +1,6 @@
 /** The nodes of a run: what the API says of each, whether it really runs, and how long its silence goes unnoticed. */
 
+import { leaseKey } from '../../protocol/fast-forward.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { nodeStatus } from '../../protocol/kubernetes/kinds/core/node.ts';
 import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
@@ -93,11 +94,12 @@ export class WatchedNodes {
     if (watched.shown?.silentToMs !== undefined) this.#show(watched, atMs, watched.shown);
   }
 
-  /** Handles that renewals are left out from now on, or that they continue after some ms. */
-  switchFastForward({ isOn, skippedMs }: FastForwardSwitched['body']): void {
-    if (isOn === this.#isFastForward) return;
+  /** Handles that renewals are left out from now on, or that they continue. Only some notices have their times. */
+  switchFastForward({ isOn, heartbeats }: FastForwardSwitched['body'], atMs: number): void {
+    if (isOn === this.#isFastForward && heartbeats === undefined) return;
     this.#isFastForward = isOn;
-    for (const watched of this.#nodes.values()) if (watched.renewedMs > 0) watched.renewedMs += skippedMs;
+    for (const [name, watched] of this.#nodes)
+      if (!isOn && watched.renewedMs > 0) watched.renewedMs = atMs - (heartbeats?.[leaseKey(name)] ?? 0);
   }
 
   /** Handles the start or end of the kubelet or of the network. */

@@ -1,6 +1,7 @@
 /** Messages from the engine to an actor about its requests, streams, children, disk and processor. */
 
 import type { ProcessorUsage, StopReason } from '../actor.ts';
+import type { Heartbeats } from '../fast-forward.ts';
 import type { Message } from '../message.ts';
 
 /**
@@ -47,8 +48,11 @@ export type WorkDone = Message<'work.done', undefined>;
 /** The result of `self.processor.measure`: the CPU usage and pressure of a cgroup. */
 export type ProcessorMeasured = Message<'processor.measured', ProcessorUsage>;
 
-/** Heartbeats stand still from now on, or continue after `skippedMs`. Only in a run with `fastForward`. */
-export type FastForwardSwitched = Message<'fast-forward.switched', { isOn: boolean; skippedMs: number }>;
+/** Heartbeats are left out from now on, or continue after `skippedMs`. Only in a run with `fastForward`. */
+export type FastForwardSwitched = Message<
+  'fast-forward.switched',
+  { isOn: boolean; skippedMs: number; heartbeats?: Heartbeats }
+>;
 
 /** Any message from the engine to an actor. */
 export type SystemMessage =

@@ -188,8 +188,8 @@ export class ActorReplayer {
   }
 
   #mayBePutOff({ chart }: IsolatedActor, timer: string): boolean {
-    const { stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
-    return [...stops, ...Object.keys(skips)].includes(delayOf(timer));
+    const { renews, stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
+    return [renews?.delay, ...stops, ...Object.keys(skips)].includes(delayOf(timer));
   }
 
   /** Records what the actor did next in the record. */

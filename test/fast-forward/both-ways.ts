@@ -28,7 +28,7 @@ const toleranceMs = 100;
  */
 export function playBothWays(story: PreparedStory, seeds: number): BothWays {
   const first = playSeeds(story, 0, seeds);
-  const compared = [...new Set([...first.full, ...first.fast].flatMap((one) => [...one.keys()]))];
+  const compared = namesOf(first);
   const isSuspect = (name: string) =>
     seeds < 8
       ? isVerdict(name) && first.full.some((one, i) => one.get(name) !== first.fast[i]?.get(name))
@@ -37,6 +37,25 @@ export function playBothWays(story: PreparedStory, seeds: number): BothWays {
   const second = playSeeds(story, seeds, suspects.length === 0 ? 0 : Math.max(seeds, 10));
   const differences = suspects.filter((name) => differs(name, second)).map((name) => describe(name, second));
   return { differences, compared, wasInterrupted: first.wasInterrupted };
+}
+
+/** Returns what one seed shows at different times, or only in one way. */
+export function shiftsOf(story: PreparedStory): BothWays {
+  const { full, fast, wasInterrupted } = playSeeds(story, 0, 1);
+  const compared = namesOf({ full, fast });
+  const isShifted = (name: string) => {
+    const [a, b] = valuesOf(name, { full, fast }).flat() as [number, number];
+    return Math.abs(a - b) > toleranceMs;
+  };
+  return {
+    differences: compared.filter(isShifted).map((name) => describe(name, { full, fast })),
+    compared,
+    wasInterrupted,
+  };
+}
+
+function namesOf({ full, fast }: Samples): string[] {
+  return [...new Set([...full, ...fast].flatMap((one) => [...one.keys()]))];
 }
 
 function playSeeds(story: PreparedStory, after: number, count: number) {

@@ -50,7 +50,7 @@ function later(time: string): string {
 }
 
 /** Failures that only a missing heartbeat, keep-alive or probe reveals. */
-const silentFailures: Record<string, [fault: object, controlPlane?: object]> = {
+const silentFailures: Record<string, [fault: object, controlPlane?: object, atSeconds?: number]> = {
   'a node crashes': [{ crash: { node: 'node-1' } }],
   'a node is cut off for about the grace period': [{ cut: { node: 'node-1' }, for: '44s' }],
   'the leaders are paused': [
@@ -66,17 +66,23 @@ const silentFailures: Record<string, [fault: object, controlPlane?: object]> = {
     { cut: { component: 'kube-apiserver', replica: 0 }, for: '70s' },
     { 'kube-apiserver': 2 },
   ],
+  'an API server is cut off after all watches were reopened': [
+    { cut: { component: 'kube-apiserver', replica: 0 }, for: '70s' },
+    { 'kube-apiserver': 2 },
+    1000,
+  ],
+  'a node crashes after several status updates': [{ crash: { node: 'node-1' } }, {}, 1000],
 };
 
 export const silentFailureNames = Object.keys(silentFailures);
 
 /** Returns the story of a silent failure. */
 export function silentFailure(name: string): PreparedStory {
-  const [fault, controlPlane = {}] = silentFailures[name] ?? [];
+  const [fault, controlPlane = {}, atSeconds = 340] = silentFailures[name] ?? [];
   return smallStory({
     cluster: { nodes: 2, controlPlane },
     manifests: workload('web', { replicas: 2, container: { readinessProbe: { httpGet: { port: 80 } } } }),
-    story: [{ at: '340s', ...fault }],
-    end: '420s',
+    story: [{ at: `${atSeconds}s`, ...fault }],
+    end: `${atSeconds + 80}s`,
   });
 }

@@ -23,6 +23,7 @@ import { retryAfterOfStatus } from '../../../protocol/messages/retry-after.ts';
 import type { KubernetesObject, Status } from '../../../protocol/objects.ts';
 import { listObjects } from '../api-calls.ts';
 import { type Backoff, makeBackoff, stepBackoff } from '../backoff.ts';
+import { minWatchSeconds } from '../connection.ts';
 import { maxRetries } from '../rest.ts';
 import { passingChanges } from './change-filter.ts';
 import { applyEvent, type LocalStore, replaceAll } from './local-store.ts';
@@ -55,8 +56,7 @@ type InformerSelf = Self<InformerState>;
 
 /** The page size of client-go's pager. */
 const pageLimit = 500;
-/** As client-go's reflector: a watch lasts 5 to 10 min. One that ended within 1 s without an event has failed. */
-const minWatchSeconds = 300;
+/** As client-go's reflector: a watch that ended within 1 s without an event has failed. */
 const shortWatchMs = 1000;
 
 /** The informer: a child of an actor that needs the objects of a resource. To users it behaves like client-go's. */

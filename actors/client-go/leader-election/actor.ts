@@ -2,9 +2,12 @@
 
 import { assertEvent } from 'xstate';
 import { defineActor, type Self } from '../../../protocol/actor.ts';
+import { leaseKey } from '../../../protocol/fast-forward.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { LeaderElectionInput, LeadershipAcquired, LeadershipLost } from '../../../protocol/messages/informer.ts';
+import type { FastForwardSwitched } from '../../../protocol/messages/system.ts';
 import type { Lease } from '../../../protocol/objects.ts';
+import { fromRfc3339 } from '../../../protocol/time.ts';
 import { createObject, getObject, reasonOf, replaceObject } from '../api-calls.ts';
 import { type EventRecorder, makeEventRecorder, recordEvent, referenceTo } from '../event-recorder.ts';
 import { checkLease, claimLease, isSameRecord, releaseLease } from './lease.ts';
@@ -23,6 +26,8 @@ export interface LeaderElectionState {
   request: number;
   waitMs: number;
   recorder: EventRecorder;
+  /** From the end of fast-forwarding to the next read: whether the leader would have renewed since the last read. */
+  leftOut?: { readonly untilMs: number; readonly isNews: boolean } | undefined;
 }
 
 type LeaderElectionSelf = Self<LeaderElectionState>;
@@ -44,7 +49,14 @@ export const leaderElection = defineActor({
     recorder: makeEventRecorder(input.component ?? input.name),
   }),
   fastForward: {
-    stops: ['retryPeriod', 'jitteredRetryPeriod', 'leaseDuration'],
+    renews: {
+      delay: 'retryPeriod',
+      everyMs: ({ state }) => state.input.retryPeriodMs,
+      writes: ({ state: { input } }, agoMs) => ({ [leaseKey(input.name, input.namespace)]: agoMs }),
+    },
+    isTold: true,
+    hearsHeartbeats: true,
+    stops: ['jitteredRetryPeriod', 'leaseDuration'],
     isIdle: ({ state }) => state.observed?.spec?.holderIdentity === state.input.identity || !state.isLapsed,
   },
   implementations: {
@@ -59,6 +71,7 @@ export const leaderElection = defineActor({
       writeLease,
       confirmWrite,
       cancelRequest,
+      handleFastForward,
       requestVersion: (self) => {
         const { input } = self.state;
         self.state.request = getObject(self, input.apiserver, target(input), repeated(input));
@@ -120,7 +133,11 @@ function requestLease(self: LeaderElectionSelf): void {
 function handleLease(self: LeaderElectionSelf, event: RequestSucceeded): void {
   const { state } = self;
   const lease = event.body.object as Lease;
-  const isNews = !isSameRecord(state.observed, lease);
+  const { leftOut } = state;
+  const renewTime = lease.spec?.renewTime;
+  const isStale = leftOut !== undefined && renewTime !== undefined && fromRfc3339(renewTime) < leftOut.untilMs;
+  const isNews = isStale ? leftOut.isNews : !isSameRecord(state.observed, lease);
+  if (leftOut !== undefined) state.leftOut = undefined;
   state.observed = lease;
   if (isNews) {
     state.changedAtMs = self.now();
@@ -129,6 +146,16 @@ function handleLease(self: LeaderElectionSelf, event: RequestSucceeded): void {
   const isLapsed = state.input.agesByWallClock ? isLapsedByWallClock(self, lease) : state.isLapsed && !isNews;
   const availability = checkLease(lease, state.input.identity, isLapsed);
   self.raise({ type: `lease.${availability}` });
+}
+
+/** A standby's reads have stood still, while the leader's renewals return at their phase. */
+function handleFastForward(self: LeaderElectionSelf, { body }: FastForwardSwitched): void {
+  const { state } = self;
+  const { input, observed } = state;
+  const agoMs = body.heartbeats?.[leaseKey(input.name, input.namespace)];
+  if (agoMs === undefined || observed?.spec?.holderIdentity === input.identity) return;
+  state.changedAtMs += body.skippedMs;
+  state.leftOut = { untilMs: self.now(), isNews: self.now() - agoMs > state.changedAtMs };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type ActorTestKit, testActor } from '../../../engine/actor-test-kit.ts';
+import { leaseKey } from '../../../protocol/fast-forward.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { Lease } from '../../../protocol/objects.ts';
 import { leaderElection } from './actor.ts';
@@ -163,4 +164,19 @@ test('reads the Lease after a conflict, and does not overwrite another holder', 
   s.answer(s.takeOne('object.get'), 'request.succeeded', okReply(lease('other', 'b', 9)));
   expect(s.matches('leading.renewing.pausing')).toBe(true);
   expect(s.take('object.replace')).toHaveLength(0);
+});
+
+test.each([
+  ['after', 100, '2001-01-01T00:00:00.000000Z', true],
+  ['before', 1900, '2001-01-01T00:00:02.000000Z', false],
+])('after fast-forwarding, a standby goes by a left-out renewal %s its last read', (_, agoMs, stored, isNews) => {
+  const s = testActor(leaderElection, { input });
+  s.answer(s.takeOne('object.get'), 'request.succeeded', okReply(lease('other', '2001-01-01T00:00:00.000000Z', 5)));
+  s.advance(1000);
+  const heartbeats = { [leaseKey('kube-scheduler', 'kube-system')]: agoMs };
+  s.send('fast-forward.switched', { isOn: false, skippedMs: 0, heartbeats });
+  s.advance(3500);
+  s.answer(s.takeOne('object.get'), 'request.succeeded', okReply(lease('other', stored, 6)));
+  s.advance(12_000);
+  expect(s.matches('standby.lease.fresh')).toBe(isNews);
 });

@@ -13,7 +13,7 @@
 
 import { actions, delays, guards } from '../../../protocol/declare-names.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
-import type { RequestExpired } from '../../../protocol/messages/system.ts';
+import type { FastForwardSwitched, RequestExpired } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 
 type InternalEvent =
@@ -28,7 +28,7 @@ type InternalEvent =
 
 /** The statechart of a candidate. */
 export const machine = setup({
-  types: { events: {} as RequestSucceeded | RequestRefused | RequestExpired | InternalEvent },
+  types: { events: {} as RequestSucceeded | RequestRefused | RequestExpired | FastForwardSwitched | InternalEvent },
   actions: actions(
     'begin',
     'requestLease',
@@ -37,6 +37,7 @@ export const machine = setup({
     'writeLease',
     'confirmWrite',
     'cancelRequest',
+    'handleFastForward',
     'requestVersion',
     'releaseLease',
     'markLapsed',
@@ -50,6 +51,7 @@ export const machine = setup({
 }).createMachine({
   id: 'leader-election',
   initial: 'standby',
+  on: { 'fast-forward.switched': { actions: 'handleFastForward' } },
   states: {
     standby: {
       entry: 'begin',

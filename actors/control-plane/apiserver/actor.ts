@@ -59,7 +59,8 @@ import {
   openKeyWatch,
   startInitialList,
 } from './watch/fill-caches.ts';
-import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch, switchWatches } from './watch/serve-watch.ts';
+import { missedOnWatch, switchWatches } from './watch/left-out-watches.ts';
+import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch } from './watch/serve-watch.ts';
 import { callOfNote } from './webhooks/send-calls.ts';
 
 /** The ms before a failed call to etcd is made again, while the server does not serve yet. */
@@ -114,7 +115,7 @@ export const apiserver = defineActor({
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
   // A server with limits can be too busy for the renewal of a Lease.
-  fastForward: { isIdle: ({ state }) => state.load === undefined, isTold: true },
+  fastForward: { isIdle: ({ state }) => state.load === undefined, missedOn: missedOnWatch, isTold: true },
   implementations: {
     actions: {
       switchWatches,

@@ -72,7 +72,12 @@ export const etcd = defineActor({
   kind: 'etcd',
   machine,
   initialState,
-  fastForward: { stops: ['heartbeatInterval', 'quorumInterval', 'untilImpatient'], isTold: true },
+  fastForward: {
+    stops: ['heartbeatInterval', 'quorumInterval', 'untilImpatient'],
+    // Its streams are the API servers' watches of all keys.
+    missedOn: () => ({ carries: '' }),
+    isTold: true,
+  },
   implementations: {
     actions: {
       readDisk,

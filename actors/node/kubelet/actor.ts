@@ -37,7 +37,11 @@ export const kubelet = defineActor({
   machine,
   initialState: initialState,
   readings: { shutdown: shutdown.readShutdown },
-  fastForward: { stops: ['renewInterval'], skips: { statusFrequency: writer.findIdleUpdates }, isTold: true },
+  fastForward: {
+    renews: { delay: 'renewInterval', everyMs: renewPeriodMs, writes: writer.lastHeartbeats },
+    skips: { statusFrequency: writer.findIdleUpdates },
+    isTold: true,
+  },
   implementations: {
     actions: {
       countSkippedPosts: writer.countSkippedPosts,
@@ -147,9 +151,7 @@ export const kubelet = defineActor({
     delays: {
       reconnectPeriod: () => 1000,
       registrationBackOff: registration.registrationBackOffMs,
-      // As the node lease controller, with a jitter of up to 4 %.
-      renewInterval: (self) =>
-        renewIntervalMs(self.state.input.config['node-lease-duration-seconds']) * (1 + 0.04 * self.state.jitter),
+      renewInterval: renewPeriodMs,
       leaseBackOff: ({ state }) => leaseBackOffMs(state.leaseTries),
       statusFrequency: writer.statusPeriodMs,
       nextLook: eviction.msUntilNextLook,
@@ -165,6 +167,11 @@ export const kubelet = defineActor({
     },
   },
 });
+
+/** As the node lease controller, with a jitter of up to 4 %. */
+function renewPeriodMs({ state }: Pick<KubeletSelf, 'state'>): number {
+  return renewIntervalMs(state.input.config['node-lease-duration-seconds']) * (1 + 0.04 * state.jitter);
+}
 
 /** Starts the kubelet. Informers keep its view of the API; the one for pods starts when the node itself is known. */
 function begin(self: KubeletSelf): void {

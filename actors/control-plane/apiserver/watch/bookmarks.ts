@@ -11,11 +11,11 @@ import type { Watcher } from './watcher-index.ts';
 /**
  * The ms between two bookmarks, and from the last bookmark to the end of a watch (the cacher's `bookmarkFrequency`).
  */
-const bookmarkEveryMs = 60_000;
-const lastBookmarkMs = 2_000;
+export const bookmarkEveryMs = 60_000;
+export const lastBookmarkMs = 2_000;
 
-/** Returns the key of the deadline for a watch's last bookmark. */
-function lastBookmarkKey({ id }: Watcher): string {
+/** Returns the key of the deadline for a bookmark that is not in the queue, such as a watch's last. */
+export function bookmarkKey({ id }: Watcher): string {
   return `mark ${id}`;
 }
 
@@ -31,7 +31,7 @@ export function scheduleBookmark(self: ApiServerSelf, watcher: Watcher): void {
     state.bookmarks.ids.push(watcher.id);
     state.bookmarks.dueMs.push(dueMs);
     wakeBy(self, dueMs);
-  } else if (lastMs > nowMs) schedule(self, lastBookmarkKey(watcher), lastMs);
+  } else if (lastMs > nowMs) schedule(self, bookmarkKey(watcher), lastMs);
 }
 
 /** Sends the bookmarks of the queue that are due. */
@@ -48,7 +48,7 @@ export function sendDueBookmarks(self: ApiServerSelf): void {
 /** Cancels the next bookmark of a watch that was removed. */
 export function cancelBookmark(self: ApiServerSelf, watcher: Watcher): void {
   const { due, bookmarks } = self.state;
-  removeDeadline(due, lastBookmarkKey(watcher));
+  removeDeadline(due, bookmarkKey(watcher));
   if (bookmarks?.ids[bookmarks.head] === watcher.id) dropClosed(self.state, bookmarks);
 }
 
@@ -65,7 +65,7 @@ function dropClosed({ watchers }: ApiServerState, queue: BookmarkQueue): void {
 /** Sends a bookmark if the watch is still open and does not know the current revision yet. */
 export function sendBookmark(self: ApiServerSelf, id: string): void {
   const watcher = self.state.watchers.get(id);
-  if (watcher === undefined || watcher.isStopped) return;
+  if (watcher === undefined) return;
   const { revision } = self.state;
   if (revision > watcher.toldRevision) {
     watcher.toldRevision = revision;

@@ -6,9 +6,7 @@ import { versionOf, versionSyntaxRefusal } from '../../../../protocol/kubernetes
 import { type Selection, selectionOf } from '../../../../protocol/kubernetes/storage/selection.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, WatchOpened } from '../../../../protocol/messages/api.ts';
-import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
-import { isComponent, podOf } from '../../../../protocol/subjects.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import { authorizeRequest, isForbidden } from '../request/authorize.ts';
@@ -125,7 +123,7 @@ function sendFirstEvents(self: ApiServerSelf, watcher: Watcher, start: WatchStar
 }
 
 /** The key of the watch's deadline. */
-const endKey = ({ id }: Watcher) => `end ${id}`;
+export const endKey = ({ id }: Watcher) => `end ${id}`;
 
 /** Removes a watch whose client has closed it. */
 export function removeWatch(self: ApiServerSelf, id: string): Watcher | undefined {
@@ -143,22 +141,6 @@ export function removeWatch(self: ApiServerSelf, id: string): Watcher | undefine
 export function endWatch(self: ApiServerSelf, id: string, reason: string): void {
   const watcher = removeWatch(self, id);
   if (watcher !== undefined) self.endStream(watcher, reason);
-}
-
-/** Lets the timeouts and bookmarks of the components' watches stand still, or continue. */
-export function switchWatches(self: ApiServerSelf, { body }: FastForwardSwitched): void {
-  for (const watcher of self.state.watchers.values()) {
-    if (body.isOn && isComponent(watcher.from) && podOf(watcher.from) === undefined) {
-      watcher.isStopped = true;
-      removeDeadline(self.state.due, endKey(watcher));
-      cancelBookmark(self, watcher);
-    } else if (watcher.isStopped) {
-      watcher.isStopped = false;
-      watcher.endsAtMs += body.skippedMs;
-      schedule(self, endKey(watcher), watcher.endsAtMs);
-      scheduleBookmark(self, watcher);
-    }
-  }
 }
 
 /** Ends all watches. */

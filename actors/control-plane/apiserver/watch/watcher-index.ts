@@ -26,8 +26,8 @@ export interface Watcher extends StreamKey {
   toldRevision: number;
   readonly wantsBookmarks: boolean;
   endsAtMs: number;
-  /** Whether its timeout and its bookmarks stand still, in a run with `fastForward`. */
-  isStopped?: boolean;
+  /** While `fastForward` leaves them out: the time from which its bookmarks count, and the ends that it would have. */
+  leftOut?: { readonly markedMs: number; readonly endsMs: readonly number[] } | undefined;
   /** The events that wait for their conversion; undefined if there are none. */
   unconverted?: UnconvertedEvent[] | undefined;
 }

@@ -52,7 +52,11 @@ export function defineController<Cache>(
         source: sync,
       })),
     stages: { [reconciler.kind]: reconciler.stages },
-    fastForward: reconciler.fastForward && { isIdle: reconciler.fastForward.isIdle, isTold: true },
+    fastForward: reconciler.fastForward && {
+      isIdle: reconciler.fastForward.isIdle,
+      isTold: true,
+      hearsHeartbeats: true,
+    },
     implementations: {
       actions: {
         subscribeToRequired: (self) => {

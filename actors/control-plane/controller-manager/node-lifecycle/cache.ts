@@ -24,8 +24,8 @@ export interface NodeCache {
   evicting: Set<string>;
   /** The nodes with pods that still have to be marked as not ready. */
   unmarked: Set<string>;
-  /** How far away the next health check was when fast-forwarding began. */
-  untilCheckMs?: number;
+  /** When the next health check was due as fast-forwarding began. */
+  nextCheckMs?: number;
 }
 
 /** The `self` of the node-lifecycle controller. */

@@ -1,6 +1,7 @@
-/** The health check in a run with `fastForward`: it stands still together with the heartbeats that it checks. */
+/** The health check in a run with `fastForward`: it is left out together with the heartbeats that it checks. */
 
 import type { Self } from '../../../../protocol/actor.ts';
+import { leaseKey } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
 import { deadlineOf } from '../../../client-go/deadline-heap.ts';
@@ -17,19 +18,26 @@ export function isIdle(self: Self<NodeController['state']>, calmMs: number): boo
   });
 }
 
-/** Stops the health check, or continues it as if no time had passed. */
-export function handleSwitch(self: NodeController, { isOn, skippedMs }: FastForwardSwitched['body']): void {
-  const { known, queue } = self.state;
+/** Stops the health check, or continues it at its phase, with what the checks in between would have seen. */
+export function handleSwitch(self: NodeController, { isOn, heartbeats = {} }: FastForwardSwitched['body']): void {
+  const { known, queue, input } = self.state;
   const nowMs = self.monotonic();
   if (isOn) {
-    known.untilCheckMs = (deadlineOf(queue.delayed, healthKey) ?? nowMs) - nowMs;
+    known.nextCheckMs = deadlineOf(queue.delayed, healthKey) ?? nowMs;
     removeKey(queue, healthKey);
     return;
   }
-  for (const [name, { ready, heardAtMs, renewTime }] of known.health) {
-    // The status that a node has posted meanwhile is no new heartbeat.
+  const { nextCheckMs = nowMs } = known;
+  const periodMs = input.config['node-monitor-period'];
+  const checkAfter = (ms: number) => nextCheckMs + Math.ceil((ms - nextCheckMs) / periodMs) * periodMs;
+  for (const [name, { ready }] of known.health) {
+    // A kubelet without heartbeats is renewing its Lease just now.
+    const agoMs = Math.min(heartbeats[leaseKey(name)] ?? 0, heartbeats[`nodes/${name}`] ?? 0);
+    const heardAtMs = checkAfter(nowMs - agoMs);
+    // What the cache has is no new heartbeat, unless the last one has come after the last check.
     const posted = conditionOf(known.nodes.objects.get(name)?.status?.conditions, 'Ready');
-    known.health.set(name, { ready: posted ?? ready, heardAtMs: heardAtMs + skippedMs, renewTime });
+    const renewTime = heardAtMs < nowMs ? known.leases.get(name)?.spec?.renewTime : undefined;
+    known.health.set(name, { ready: posted ?? ready, heardAtMs, renewTime });
   }
-  addAfter(queue, healthKey, known.untilCheckMs ?? 0, nowMs);
+  addAfter(queue, healthKey, checkAfter(nowMs) - nowMs, nowMs);
 }

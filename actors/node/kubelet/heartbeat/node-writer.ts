@@ -1,7 +1,7 @@
 /** The kubelet's reports of its node's status to the API server. */
 
 import type { Self } from '../../../../protocol/actor.ts';
-import type { Repetition } from '../../../../protocol/fast-forward.ts';
+import { type Heartbeats, leaseKey, type Repetition } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
 import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
@@ -138,11 +138,20 @@ export function findIdleUpdates(reader: Self<KubeletState>): Repetition | undefi
 
 /** Counts the posts of an unchanged status that were left out, so that the next one comes at its time. */
 export function countSkippedPosts(self: KubeletSelf, { body }: FastForwardSwitched): void {
-  if (body.isOn) return;
-  const { state } = self;
+  if (!body.isOn) self.state.postedAt = lastPostMs(self);
+}
+
+/** Returns the ms since the last renewal of the Lease and the last post of the status, also if they were left out. */
+export function lastHeartbeats(self: Self<KubeletState>, renewedAgoMs: number): Heartbeats {
+  const { name } = self.state.input.node;
+  return { [leaseKey(name)]: renewedAgoMs, [`nodes/${name}`]: self.monotonic() - lastPostMs(self as KubeletSelf) };
+}
+
+function lastPostMs(self: KubeletSelf): number {
+  const { input, postedAt } = self.state;
   const periodMs = statusPeriodMs(self);
-  const everyMs = Math.max(1, Math.ceil(state.input.config['node-status-report-frequency'] / periodMs)) * periodMs;
-  state.postedAt += Math.floor((self.monotonic() - state.postedAt) / everyMs) * everyMs;
+  const everyMs = Math.max(1, Math.ceil(input.config['node-status-report-frequency'] / periodMs)) * periodMs;
+  return postedAt + Math.floor((self.monotonic() - postedAt) / everyMs) * everyMs;
 }
 
 /** Posts the status. */

@@ -10,6 +10,7 @@ import type { TraceOrigin } from '../../page/recorded/trace-page.ts';
 import { isOwnTrace, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import type { Branch } from '../../replay/rerun/rerun.ts';
 import { recordOtherRun } from '../../replay/whatif/other-run.ts';
 import { printNote } from '../shared/terminal.ts';
 import { missingLinesUntil } from './damage.ts';
@@ -23,14 +24,14 @@ export interface PlayedTrace {
   remove(): void;
 }
 
-/** Plays the recorded run again. @throws TraceError if this Troupe plays another run */
-export function playSameRun(path: string): PlayedTrace {
+/** Plays the recorded run again, and saves the moment of a branch. @throws TraceError if this Troupe plays another run */
+export function playSameRun(path: string, branch?: Branch): PlayedTrace {
   const run = readRecordedRun(path);
   printNote(`${path} has only outside inputs: rerunning it`);
   return writeTemporary((temporary) => {
     const record = new RunRecorder({ path: temporary, level: 'messages' }, run.header);
     try {
-      playAgain(run, { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record) });
+      playAgain(run, { recorder: record.recorder, onCheckpoint: record.recordCheckpoint.bind(record), branch });
     } finally {
       record.close();
     }

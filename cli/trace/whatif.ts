@@ -5,15 +5,16 @@ import { componentsOf } from '../../deploy/cluster/components.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { formatElapsed } from '../../deploy/text/text-output.ts';
-import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
+import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { version } from '../../deploy/version.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { StoryError } from '../../lab/story/play/story-error.ts';
 import { checkChangeable, explainRerunError, isOneOfHosts } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { type Branch, canBranch } from '../../replay/rerun/rerun.ts';
 import type { RunChange } from '../../replay/whatif/change.ts';
-import { type ChangedPeriod, runWithChange } from '../../replay/whatif/what-if.ts';
+import { type ChangedPeriod, type ChangedRun, RerunWithChange } from '../../replay/whatif/what-if.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option } from '../shared/cli-command.ts';
@@ -67,14 +68,21 @@ export const command = defineCommand({
       componentsOf(supplyAddons(run.header, rawArgs).cluster.addons);
       checkChangeable(run);
       const { header } = run;
-      const withMessages = () => {
-        if (header.level === 'inputs') played ??= playSameRun(path);
+      const withMessages = (branch?: Branch) => {
+        if (header.level === 'inputs') played ??= playSameRun(path, branch);
         return played?.reader.path ?? path;
       };
       const { change, atMs } = parseWhatIfChange(args, run, withMessages);
-      const { missing, ...span } = comparedPeriod(withMessages(), run, atMs, args.for);
+      const wantedMs =
+        atMs + (args.for === undefined ? Number.POSITIVE_INFINITY : parseDurationOption('for', args.for));
+      const begin = (setUp: RecordedSetUp) => new RunRecorder(changedRun, { ...setUp, version: version() });
+      // Both runs still have to be played, and their beginning only once.
+      const isShared = header.level === 'inputs' && played === undefined && canBranch(run, atMs);
+      const branch = isShared ? new RerunWithChange(run, change, atMs, begin) : undefined;
+      const { missing, ...span } = comparedPeriod(withMessages(branch), run, atMs, wantedMs);
       const isJson = args.json === true;
-      runChanged(run, change, span, changedRun, isJson);
+      const result = (branch ?? new RerunWithChange(run, change, atMs, begin)).play(span.untilMs);
+      printChange(result, change, atMs, isJson);
       const names = ['recorded', 'what if'] as const;
       printComparison([withMessages(), changedRun.path], { names, toMs: span.untilMs, isJson, missing });
       return missing.length > 0 ? 1 : 0;
@@ -106,26 +114,20 @@ function recordingFor(args: Parameters<typeof parseRecordingOptions>[0], path: s
   return recording;
 }
 
-function runChanged(
-  run: RecordedRun,
+/** @throws InputError if the change had no effect */
+function printChange(
+  { descriptions, hasTouched, failure }: ChangedRun,
   change: RunChange,
-  span: ChangedPeriod,
-  recording: RecordingOptions,
+  atMs: number,
   isQuiet: boolean,
 ): void {
-  const { descriptions, hasTouched, failure } = runWithChange(
-    run,
-    change,
-    span,
-    (header) => new RunRecorder(recording, { ...header, version: version() }),
-  );
   if (!hasTouched) {
     const what = 'has no effect: messages within one process cannot be lost';
     throw new InputError([{ file: change.option, what }]);
   }
   if (failure !== undefined) printNote(`it ends early: ${failure.message.split('\n')[0]}`);
   if (isQuiet) return;
-  printLine(`at ${formatElapsed(span.atMs)}  ${descriptions.length === 0 ? change.option : descriptions.join('; ')}`);
+  printLine(`at ${formatElapsed(atMs)}  ${descriptions.length === 0 ? change.option : descriptions.join('; ')}`);
 }
 
 /**
@@ -138,9 +140,8 @@ function comparedPeriod(
   withMessages: string,
   { path }: RecordedRun,
   atMs: number,
-  duration: string | undefined,
+  wantedMs: number,
 ): ChangedPeriod & { readonly missing: readonly string[] } {
-  const wantedMs = duration === undefined ? Number.POSITIVE_INFINITY : atMs + parseDurationOption('for', duration);
   const [given, played] = [new TraceReader(path), new TraceReader(withMessages)];
   try {
     const missing = missingLinesUntil(given, wantedMs);

@@ -6,6 +6,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { externalActorKind } from '../../engine/external-actor.ts';
 import type { StopReason } from '../../protocol/actor.ts';
+import { keep } from './saved-state.ts';
 
 /** The agents of a node that its systemd restarts; everything else is a pod. */
 const nodeAgents: readonly string[] = ['kubelet', 'container-runtime', 'network'];
@@ -41,8 +42,8 @@ export interface Supervision {
  * too. Returns a function that ends it.
  */
 export function superviseProcesses(engine: Engine, name: string, { needsRestart, onCrash }: Supervision): () => void {
-  const records = new Map<string, CrashRecord>();
-  const lastingFaults = new Set<string>();
+  const records = keep(engine, new Map<string, CrashRecord>());
+  const lastingFaults = keep(engine, new Set<string>());
   const staysDown = (address: string) => lastingFaults.has(staysDownId(address));
   return engine.record({
     faultReported: (_what, _atMs, boundary) => {

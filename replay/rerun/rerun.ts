@@ -3,6 +3,7 @@
 import type { Cluster } from '../../deploy/cluster/cluster.ts';
 import { AddressPlacement } from '../../deploy/cluster/cluster-part.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
+import { keptOf, SavedState } from '../../deploy/cluster/saved-state.ts';
 import { setUpCluster } from '../../deploy/cluster/set-up.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { replayTransport } from '../../engine/core/transport.ts';
@@ -19,6 +20,22 @@ export interface RerunOptions {
   readonly onCheckpoint?: (mark: RunCheckpoint) => void;
   /** The actor definitions; those of this Troupe and of the run's add-ons by default. */
   readonly definitions?: readonly ActorDefinition[];
+  /** Another run with the same beginning. `play` saves the moment at which it branches off. */
+  readonly branch?: Branch | undefined;
+}
+
+/** A run that is the same as a rerun until a time, in ms since the beginning. It records that part, too. */
+export interface Branch extends Pick<RerunOptions, 'recorder' | 'onCheckpoint'> {
+  readonly atMs: number;
+  /** The inputs and checkpoints of the whole branch. */
+  readonly entries: RecordedRun['entries'];
+  /** `goBack` takes the rerun back to that time, from where it continues as the branch. */
+  onSaved(goBack: () => Rerun): void;
+}
+
+/** Returns whether a run can go back to a moment. Add-ons may keep state of their own, and a host's transport does. */
+export function canBranch({ header, entries }: Pick<RecordedRun, 'header' | 'entries'>, atMs: number): boolean {
+  return !header.cluster.addons?.length && header.part === undefined && atMs * 1000 < (entries.at(-1)?.atUs ?? 0);
 }
 
 /** A rerun in progress, event by event. */
@@ -26,11 +43,12 @@ export class Rerun {
   readonly engine: Engine;
   readonly cluster: Cluster;
   readonly #replay: InputReplay;
+  readonly #saveBranch: (() => void) | undefined;
 
   /** Sets up the cluster as it was recorded. */
   constructor({ header, entries }: Pick<RecordedRun, 'header' | 'entries'>, options: RerunOptions = {}) {
     const { seed, epochMs, cluster, boots, disks, part, numbersFrom = 0, isSupervised } = header;
-    const { recorder, onCheckpoint, definitions = componentsOf(cluster.addons).definitions } = options;
+    const { recorder, onCheckpoint, branch, definitions = componentsOf(cluster.addons).definitions } = options;
     this.engine = new Engine({
       seed,
       definitions,
@@ -38,12 +56,31 @@ export class Rerun {
       boots,
       onFailure: isSupervised ? 'crash' : 'stop',
       disks: (address) => disks.get(address),
-      ...(recorder !== undefined && { recorder }),
       ...(part !== undefined && { transport: replayTransport(new AddressPlacement(cluster.name, part)), numbersFrom }),
     });
-    this.cluster = setUpCluster(this.engine, header);
-    this.#replay = this.engine.replay(entries);
-    this.#replay.onCheckpoint = onCheckpoint;
+    const { engine } = this;
+    const [stopOwn, stopBranch] = [recorder, branch?.recorder].map((one) => one && engine.record(one));
+    this.cluster = setUpCluster(engine, header);
+    this.#replay = engine.replay(entries);
+    this.#replay.onCheckpoint = (mark) => {
+      onCheckpoint?.(mark);
+      branch?.onCheckpoint?.(mark);
+    };
+    if (branch === undefined) return;
+    this.#saveBranch = () => {
+      this.playTo(branch.atMs);
+      stopBranch?.();
+      this.#replay.onCheckpoint = onCheckpoint;
+      const saved = new SavedState([engine, this.cluster, this.#replay, disks, keptOf(engine)], definitions);
+      branch.onSaved(() => {
+        saved.restore();
+        stopOwn?.();
+        if (branch.recorder !== undefined) engine.record(branch.recorder);
+        this.#replay.continueWith(branch.entries.slice(this.inputs + this.checkpoints)).onCheckpoint =
+          branch.onCheckpoint;
+        return this;
+      });
+    };
   }
 
   /** Returns how many inputs were applied. */
@@ -93,6 +130,7 @@ export class Rerun {
 
   /** Plays the rest of the run. @throws ReplayDivergedError where the run differs from the record */
   play(): this {
+    this.#saveBranch?.();
     this.#replay.play();
     return this;
   }

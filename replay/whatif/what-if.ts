@@ -5,14 +5,15 @@ import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
 import { passTimeOf } from '../../deploy/kubectl/pass-time.ts';
 import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
-import { combineRecorders } from '../../engine/core/recorder.ts';
+import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
+import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import type { ActionContext } from '../../lab/story/play/run-context.ts';
 import { storyRandom } from '../../lab/story/play/story-random.ts';
 import type { TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { ObjectHistory } from '../diff/object-history.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
-import { Rerun } from '../rerun/rerun.ts';
+import { type Branch, Rerun } from '../rerun/rerun.ts';
 import type { RunChange } from './change.ts';
 
 /** The time of the change and the end of the run, both in ms since its beginning. */
@@ -43,31 +44,59 @@ export function runWithChange(
   { atMs, untilMs }: ChangedPeriod,
   begin: (header: RecordedSetUp) => RunRecording,
 ): ChangedRun {
-  const { header } = run;
-  const changes = [...(header.changes ?? []), { atMs, what: change.option }];
-  const record = begin({ ...header, changes });
-  const objects = new ObjectHistory(() => {});
-  const { epochMs } = header;
-  const recorder = combineRecorders([
-    record.recorder,
-    { sent: (message, at) => objects.handleMessage(message, at - epochMs) },
-  ]);
-  const entries = run.entries.map((entry) =>
-    entry.atUs < atMs * 1000 ? entry : (change.adaptInput?.(entry) ?? entry),
-  );
-  try {
-    const rerun = new Rerun(
-      { header, entries },
-      { ...(recorder && { recorder }), onCheckpoint: (mark) => record.recordCheckpoint(mark) },
-    );
-    rerun.playTo(atMs);
-    const descriptions: string[] = [];
-    const hasTouched = change.make(actionContextOf(rerun, objects, ({ subject }) => descriptions.push(subject)));
-    const failure = failureOf(() => rerun.playModified(untilMs));
-    if (failure === undefined) record.recordCheckpoint(rerun.engine.checkpoint());
-    return { descriptions: descriptions, hasTouched: hasTouched(), failure };
-  } finally {
-    record.close();
+  return new RerunWithChange(run, change, atMs, begin).play(untilMs);
+}
+
+/** A run with a change. As the `branch` of a rerun without the change, it starts from the moment that this saves. */
+export class RerunWithChange implements Branch {
+  readonly atMs: number;
+  readonly entries: RecordedRun['entries'];
+  readonly recorder: Recorder;
+  readonly #header: RecordedRun['header'];
+  readonly #change: RunChange;
+  readonly #record: RunRecording;
+  readonly #objects = new ObjectHistory(() => {});
+  #goBack: (() => Rerun) | undefined;
+
+  /** Begins the recording. */
+  constructor(
+    { header, entries }: Pick<RecordedRun, 'header' | 'entries'>,
+    change: RunChange,
+    atMs: number,
+    begin: (header: RecordedSetUp) => RunRecording,
+  ) {
+    this.atMs = atMs;
+    this.entries = entries.map((entry) => (entry.atUs < atMs * 1000 ? entry : (change.adaptInput?.(entry) ?? entry)));
+    this.#header = header;
+    this.#change = change;
+    this.#record = begin({ ...header, changes: [...(header.changes ?? []), { atMs, what: change.option }] });
+    this.recorder = combineRecorders([
+      this.#record.recorder,
+      { sent: (message, at) => this.#objects.handleMessage(message, at - header.epochMs) },
+    ]) as Recorder;
+  }
+
+  readonly onCheckpoint = (mark: RunCheckpoint): void => this.#record.recordCheckpoint(mark);
+
+  onSaved(goBack: () => Rerun): void {
+    this.#goBack = goBack;
+  }
+
+  /** Plays the run until a time, and ends the recording. @throws ReplayDivergedError */
+  play(untilMs: number): ChangedRun {
+    const { atMs, entries, recorder, onCheckpoint } = this;
+    try {
+      const rerun =
+        this.#goBack?.() ?? new Rerun({ header: this.#header, entries }, { recorder, onCheckpoint }).playTo(atMs);
+      const descriptions: string[] = [];
+      const context = actionContextOf(rerun, this.#objects, ({ subject }) => descriptions.push(subject));
+      const hasTouched = this.#change.make(context);
+      const failure = failureOf(() => rerun.playModified(untilMs));
+      if (failure === undefined) onCheckpoint(rerun.engine.checkpoint());
+      return { descriptions, hasTouched: hasTouched(), failure };
+    } finally {
+      this.#record.close();
+    }
   }
 }
 

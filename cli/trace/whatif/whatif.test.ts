@@ -3,8 +3,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import type { Engine } from '../../../engine/engine.ts';
 import { messageId } from '../../../protocol/message.ts';
 import { recordShortStory } from '../../../replay/diff/testing/short-story.ts';
 import { castWith, recordShortRun } from '../../../replay/rerun/testing/short-run.ts';
@@ -21,6 +23,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Returns the printed rows that begin with a text. */
 const rows = (start: string) => output.out.split('\n').filter((line) => line.startsWith(start));
+
+function crashSchedulerTwice(engine: Engine): void {
+  for (const _ of [1, 2]) {
+    engine.crash('c.master.scheduler.0');
+    engine.runFor(3_000);
+  }
+}
 
 describe('troupe whatif', () => {
   test('injects a fault at a given time, and records a run that can be played again', async () => {
@@ -83,6 +92,28 @@ describe('troupe whatif', () => {
     reader.close();
     expect(faults).toEqual(['crash c.node.node-1.kubelet', 'restart c.node.node-1.kubelet']);
   });
+
+  // The crashes of the run without the change must not count towards the back-off of the other.
+  test.each([['--fault', 'crash: { component: kube-scheduler }'], ['--without-fault']])(
+    'plays the beginning of a trace of inputs only once, and gets the run from the start: %s',
+    async (...change) => {
+      const playedFrom = async (level: 'inputs' | 'messages') => {
+        const path = join(folder, `supervised-${level}`);
+        recordShortRun(path, level, { isSupervised: true, play: crashSchedulerTwice });
+        const starts = vi.spyOn(Cluster.prototype, 'start');
+        expect(await runTroupe(['whatif', path, '--at', '14s', ...change, '--record', other])).toBe(0);
+        expect(starts).toHaveBeenCalledTimes(1);
+        starts.mockRestore();
+        const reader = new TraceReader(other);
+        const records = [...reader.records()].filter(({ what }) => what !== 'actor.saved');
+        reader.close();
+        return { count: records.length, checkpoints: records.filter(({ what }) => what === 'run.marked') };
+      };
+      const [shared, fromStart] = [await playedFrom('inputs'), await playedFrom('messages')];
+      expect(shared.checkpoints.length).toBeGreaterThan(1);
+      expect(shared).toEqual(fromStart);
+    },
+  );
 
   test('refuses a run that already diverges before the change', async () => {
     const path = join(folder, 'old-code');

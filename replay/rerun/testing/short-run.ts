@@ -24,6 +24,7 @@ export const smallCluster = {
 
 interface ShortRunOptions {
   readonly seed?: number;
+  readonly isSupervised?: boolean;
   readonly cast?: readonly ActorDefinition[];
   /** What else happens in the run, at its end. */
   readonly play?: (engine: Engine, cluster: Cluster, user: ExternalActor) => void;
@@ -33,13 +34,13 @@ interface ShortRunOptions {
 export function recordShortRun(
   path: string,
   level: TraceLevel,
-  { seed = 5, cast = actorDefinitions, play }: ShortRunOptions = {},
+  { seed = 5, isSupervised = false, cast = actorDefinitions, play }: ShortRunOptions = {},
 ): string {
   const engine = new Engine({ seed, definitions: cast });
   const header = { version: 'test', seed, epochMs: engine.epochMs, cluster: smallCluster, boots: 0 };
-  const record = new RunRecorder({ path, level }, { ...header, isSupervised: false, disks: new Map() });
+  const record = new RunRecorder({ path, level }, { ...header, isSupervised, disks: new Map() });
   engine.record(record.recorder);
-  const cluster = setUpCluster(engine, { cluster: smallCluster, isSupervised: false });
+  const cluster = setUpCluster(engine, { cluster: smallCluster, isSupervised });
   const user = engine.addExternalActor(clientAddress('c', 'user'), undefined, { machine: externalMachine });
   engine.runFor(8_000);
   record.recordCheckpoint(engine.checkpoint());

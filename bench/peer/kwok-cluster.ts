@@ -1,6 +1,6 @@
 /** A real control plane with KWOK on loopback, from programs that the caller has. */
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,14 +16,29 @@ const programNames = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube
 /** The path of each program. */
 export type Programs = Record<(typeof programNames)[number], string>;
 
-/** Finds each program in the first folder that has it. @throws Error if none has */
+/** Finds each program in the first folder that has it. @throws Error if none has, or etcd is too old */
 export function findPrograms(folders: readonly string[]): Programs {
   const paths = programNames.map((name) => {
     const path = folders.map((folder) => join(folder, name)).find(existsSync);
     if (path === undefined) throw new Error(`${name} is not in ${folders.join(' or ')}: add the folder that has it`);
     return [name, path];
   });
-  return Object.fromEntries(paths);
+  const programs: Programs = Object.fromEntries(paths);
+  checkEtcd(programs.etcd);
+  return programs;
+}
+
+/**
+ * The API server needs etcd's progress requests (3.4.31, 3.5.13) for KWOK's watches. Without them it ends each at once,
+ * so KWOK renews Leases from a stale cache, and its nodes do not stay Ready.
+ */
+function checkEtcd(path: string): void {
+  const version = /\d{1,3}\.\d{1,3}\.\d{1,3}/.exec(execFileSync(path, ['--version'], { encoding: 'utf8' }))?.[0] ?? '';
+  const least = version.startsWith('3.4.') ? '3.4.31' : '3.5.13';
+  if (version.localeCompare(least, 'en', { numeric: true }) < 0)
+    throw new Error(
+      `${path} is etcd ${version}, with which KWOK's watches fail: put a folder with ${least} or later first`,
+    );
 }
 
 /** Starts the programs, with Kubernetes's default rate limits and leases, as Troupe has them. @throws Error */

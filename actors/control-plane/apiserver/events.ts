@@ -6,6 +6,7 @@ import type { ServerFailed, ServerResponded } from '../../../protocol/messages/e
 import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type { HealthReported } from '../../../protocol/messages/health.ts';
 import type { PacketForward } from '../../../protocol/messages/network.ts';
+import type { ContainerFind, ContainerFound, ContainerUnfound } from '../../../protocol/messages/streaming.ts';
 import type {
   FastForwardSwitched,
   RequestExpired,
@@ -13,7 +14,7 @@ import type {
   StreamClosed,
   WorkDone,
 } from '../../../protocol/messages/system.ts';
-import type { TokenProject, TokenProjected, TokenSigned } from '../../../protocol/messages/tokens.ts';
+import type { TokenProject, TokenProjected, TokenSign, TokenSigned } from '../../../protocol/messages/tokens.ts';
 
 /** The note of a health check: the component, and the ID of the request that waits for it. */
 export interface HealthNote {
@@ -38,14 +39,28 @@ export type ServerCallNote =
   | number
   | HealthNote
   | PodRequestNote
+  | KubeletNote
   | { readonly webhook: CallNumber };
+
+/** An HTTP request of a pod, or its head. */
+export type PodRequest = PacketForward | api.RequestRoute;
 
 /** A request of a pod, and what it waits for. */
 export type PodRequestNote =
-  | { readonly stage: 'key'; readonly question: PacketForward }
-  | { readonly stage: 'reply'; readonly question: PacketForward }
-  | { readonly stage: 'signature'; readonly question: PacketForward; readonly reply: api.RequestSucceeded['body'] }
-  | { readonly stage: 'projection'; readonly question: TokenProject; readonly projected: TokenProjected['body'] };
+  | { readonly stage: 'key'; readonly question: PodRequest }
+  | { readonly stage: 'reply'; readonly question: PodRequest }
+  | { readonly stage: 'signature'; readonly question: PodRequest; readonly reply: api.RequestSucceeded['body'] }
+  | {
+      readonly stage: 'projection';
+      readonly question: TokenProject | TokenSign;
+      readonly projected: TokenProjected['body'];
+    };
+
+/** A pod's request that is passed on to a kubelet. */
+export interface KubeletNote {
+  readonly stage: 'kubelet';
+  readonly question: ContainerFind;
+}
 
 /** The note of the processor time for a reply, with the ID of its request. */
 export interface AnswerNote {
@@ -94,9 +109,13 @@ export type ApiServerEvent =
   | ClientRequest
   | api.ServerDrain
   | api.CacheLag
+  | api.RequestRoute
+  | ContainerFind
   | TokenProject
+  | TokenSign
   | CallReply<etcd.KvRanged | etcd.KvCommitted | etcd.LeaseGranted | etcd.LeaseDescribed | etcd.EtcdRefused>
   | CallReply<api.RequestSucceeded | api.RequestRefused | HealthReported | TokenSigned>
+  | CallReply<ContainerFound | ContainerUnfound>
   | WebhookReply
   | etcd.WatchCreated
   | etcd.WatchCompacted

@@ -30,7 +30,7 @@ import type {
   PortRefused,
   PortsListed,
 } from '../../../../protocol/messages/network.ts';
-import type { AttachRun, ExecRun, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
+import type { AttachRun, ExecRun, InputOpen, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
 import type {
   ProcessorMeasured,
   RequestExpired,
@@ -43,7 +43,7 @@ import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
 import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
 import { setup } from '../../../../protocol/setup.ts';
 import type { PoolHastened } from '../../../network/http/pool-state.ts';
-import type { MessageNote } from '../../../programs/built-in-program.ts';
+import type { ApiClientMessage, MessageNote } from '../../../programs/built-in-program.ts';
 import type { ApiNote, CountersNote, LookupNote, TokenNote, VolumesNote, WorkPurpose } from './state.ts';
 
 /** Events that a container raises to itself. */
@@ -53,6 +53,18 @@ type InternalEvent =
   | { type: 'memory.reckoned' }
   | { type: 'plan.made' }
   | { type: 'shutdown.begun' };
+
+/** The messages that go to the programs of the process as they are. */
+const passed = [
+  ...(['server.responded', 'server.failed', 'ports.listed', 'content.read', 'content.received'] as const),
+  ...(['exec.run', 'input.typed', 'stream.broken', 'request.routed', 'watch.opened', 'object.changed'] as const),
+  ...(['object.connected', 'container.found', 'container.unfound', 'log.written', 'output.written'] as const),
+  ...(['command.ended', 'input.open'] as const),
+];
+const onPassed = Object.fromEntries(passed.map((type) => [type, { actions: 'passMessage' }])) as Record<
+  (typeof passed)[number],
+  { actions: 'passMessage' }
+>;
 
 export const machine = setup({
   types: {
@@ -89,12 +101,14 @@ export const machine = setup({
       | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
       | RequestAbandon
       | WithNote<WorkDone, WorkPurpose | undefined>
-      | WithNote<RequestSucceeded | RequestRefused, ApiNote>
+      | WithNote<RequestSucceeded | RequestRefused, ApiNote | MessageNote>
       | WithNote<
           ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed,
           MessageNote
         >
-      | WithNote<TokenProjected, TokenNote>
+      | WithNote<TokenProjected, TokenNote | MessageNote>
+      | WithNote<ApiClientMessage, MessageNote>
+      | InputOpen
       | LogRead
       | ExecRun
       | AttachRun
@@ -269,17 +283,10 @@ export const machine = setup({
         'request.expired': { actions: 'handleTimeout' },
         'request.succeeded': { actions: 'handleApiReply' },
         'request.refused': { actions: 'handleApiReply' },
-        'server.responded': { actions: 'passMessage' },
-        'ports.listed': { actions: 'passMessage' },
-        'server.failed': { actions: 'passMessage' },
         'informer.changed': { actions: 'updateObjects' },
         'informer.synced': { actions: 'handleSynced' },
-        'content.read': { actions: 'passMessage' },
-        'content.received': { actions: 'passMessage' },
-        'exec.run': { actions: 'passMessage' },
         'attach.run': { actions: 'attach' },
-        'input.typed': { actions: 'passMessage' },
-        'stream.broken': { actions: 'passMessage' },
+        ...onPassed,
       },
       states: {
         program: {

@@ -1,0 +1,54 @@
+/** The mark by which Troupe knows the binaries that it has built: a custom section at the end of the file. */
+
+import { createHash } from 'node:crypto';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { overlayHash } from './overlay.ts';
+
+/** What a binary says about itself. */
+export interface BinaryMark {
+  /** The version of the interface between the binary and its host, which must be the same on both sides. */
+  readonly hostInterface: string;
+  /** The import path of its main package. */
+  readonly main: string;
+  /** The user's own files that only a build for Linux has, for people. */
+  readonly leftOut?: string | undefined;
+}
+
+/** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
+const meteringVersion = 2;
+/** The section's name, after its length. */
+const sectionName = '\x06troupe';
+const maxMarkBytes = 4096;
+let current: string | undefined;
+
+/** Returns the version of the interface that this Troupe has. */
+export function currentInterface(): string {
+  current ??= `${overlayHash('library')}.${meteringVersion}`;
+  return current;
+}
+
+/** Returns a binary with a mark. */
+export function withMark(binary: Uint8Array, mark: BinaryMark): Buffer {
+  const content = Buffer.from(`${sectionName}${JSON.stringify(mark)}`);
+  // The id of a custom section, and its size in LEB128.
+  return Buffer.concat([binary, Buffer.from([0, (content.length & 0x7f) | 0x80, content.length >> 7]), content]);
+}
+
+/** Returns the mark of a file, or undefined if Troupe has not built it. */
+export function readMark(file: string): BinaryMark | undefined {
+  const [descriptor, end] = [openSync(file, 'r'), Buffer.alloc(maxMarkBytes)];
+  try {
+    const length = readSync(descriptor, end, { position: Math.max(0, fstatSync(descriptor).size - maxMarkBytes) });
+    const mark = JSON.parse(end.toString('utf8', 0, length).split(sectionName).at(-1) ?? '');
+    return typeof mark.hostInterface === 'string' && typeof mark.main === 'string' ? mark : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Returns the hash by which traces and the cache name a binary: the first digits of its SHA-256. */
+export function hashOfBinary(binary: Uint8Array): string {
+  return createHash('sha256').update(binary).digest('hex').slice(0, 12);
+}

@@ -1,8 +1,14 @@
 /** Goal: a program's HTTP requests to the API server fare as they would in a real cluster. */
 
+import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { accountFolder } from '../../../protocol/messages/tokens.ts';
+import type { Pod } from '../../../protocol/objects.ts';
 import { protobufType } from '../../../protocol/rest/http.ts';
 import { readEnvelope, writeEnvelope } from '../../../protocol/rest/protobuf/envelope.ts';
+import { startTestCluster } from '../../../test/test-cluster.ts';
+import { ClientFaults } from '../../faults/client-faults.ts';
+import { withAuthority } from './authority.ts';
 import { ClientPod } from './testing/client-pod.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';
@@ -141,5 +147,24 @@ test('a short partition only delays a request, and a long one loses the connecti
   pod.world.runFor('43s');
   expect(lost.ending).toBeUndefined();
   pod.world.runFor('2s');
-  expect([lost.ending, watch.ending]).toEqual(['lost', 'lost']);
+  expect(lost.ending).toBe('lost');
+  expect(watch.ending).toBeDefined();
+});
+
+test('an empty ca.crt becomes a certificate, and that of a gateway stays', () => {
+  const path = `${accountFolder}/ca.crt`;
+  expect(new X509Certificate(withAuthority(path, '') ?? '').ca).toBe(true);
+  expect([withAuthority(path, 'real'), withAuthority('/ca.crt', '')]).toEqual(['real', '']);
+});
+
+test('a fault of a single client is refused if it names a Go program, by its user or its command', () => {
+  const images = [{ image: 'operator', workload: { go: 'operator', program: 'operator', ports: [] } }];
+  const cluster = startTestCluster({ nodes: 1, images, programs: [{ name: 'operator', isLoaded: true }] });
+  const containers = [{ name: 'main', image: 'operator', command: ['/bin/manager'] }];
+  cluster.create<Pod>({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec: { containers } });
+  cluster.advance(10_000);
+  const check = (client: string) => () => new ClientFaults(() => 0).checkIsOutside(client, cluster.engine);
+  expect(check('manager')).toThrow('matches the Go program in the pod a');
+  expect(check('system:serviceaccount:default:*')).toThrow('matches the Go program');
+  expect(check('kubectl')).not.toThrow();
 });

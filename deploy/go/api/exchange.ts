@@ -94,7 +94,9 @@ export interface ClientStep {
 }
 
 /** The ms after which a request is sent again, as TCP would resend it. The API server recognizes a repeated write. */
-export const resendMs = 2000;
+export const resendMs = 400;
+/** A slow server would do a read twice, so those wait longer. */
+const readResendMs: Readonly<Record<string, number>> = { 'object.get': 1000, 'object.list': 5000 };
 
 /** Sends a request for an exchange. Its reply continues the exchange. */
 export function ask(
@@ -104,8 +106,7 @@ export function ask(
   { type, body }: ApiCall,
   deadlineMs = maxRequestMs,
 ): void {
-  // A slow server would compute a list again.
-  const retryMs = type === 'object.list' ? 5 * resendMs : resendMs;
+  const retryMs = readResendMs[type] ?? resendMs;
   const options = { note: { exchange: exchange.id }, deadlineMs, retries: Math.ceil(deadlineMs / retryMs), retryMs };
   exchange.awaited = process.actor.request<Message>(to, type, body, options);
 }

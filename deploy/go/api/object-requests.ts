@@ -128,13 +128,16 @@ export function handleWatched(step: ClientStep, exchange: Exchange, stage: Stage
   output.write(exchange.id, encode((event as ObjectChanged).body));
 }
 
-/** Ends a watch whose stream has ended. One that a lost message has kept from opening is tried again, as by TCP. */
+/**
+ * Ends a watch whose stream has ended. TCP would have resent a lost message, so that is no error: the client resumes the
+ * watch, and one that has not opened yet is opened again. Only the health check gives up a current connection.
+ */
 function handleBrokenWatch(step: ClientStep, exchange: Exchange, stage: StageOf<'watching'>, reason: string): void {
   const { connection } = exchange;
   const isOpen = stage.sent !== 'nothing';
   if (reason === 'closed' || reason === 'refused') retire(step, connection);
   const isCurrent = step.state.connections.get(connection.key) === connection;
-  if (isOpen) end(step, exchange, reason === 'silent' ? 'lost' : undefined);
+  if (isOpen) end(step, exchange, reason === 'silent' && !isCurrent ? 'lost' : undefined);
   else if (isCurrent && (reason === 'silent' || reason === 'gap')) read(step, exchange, connection.server, stage.call);
   else end(step, exchange, 'reset');
 }

@@ -14,8 +14,8 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
+	"time"
 )
 
 var (
@@ -91,11 +91,27 @@ func dial(ctx context.Context, peer net.Addr) (net.Conn, error) {
 	return s, nil
 }
 
-var standIn = sync.OnceValue(func() *tls.Config {
-	public, key, _ := ed25519.GenerateKey(nil)
-	certificate, _ := x509.CreateCertificate(rand.Reader, &x509.Certificate{}, &x509.Certificate{}, public, key)
-	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: key}}}
-})
+var standIns = map[string]*tls.Config{}
+
+// standIn returns one configuration for both ends. Its certificate is for the name, since some clients check that again.
+func standIn(name string) *tls.Config {
+	if standIns[name] == nil {
+		template := &x509.Certificate{NotAfter: time.Unix(1<<36, 0), DNSNames: []string{name}}
+		if ip := net.ParseIP(name); ip != nil {
+			template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
+		}
+		public, key, _ := ed25519.GenerateKey(nil)
+		encoded, _ := x509.CreateCertificate(rand.Reader, template, template, public, key)
+		certificate, _ := x509.ParseCertificate(encoded)
+		roots := x509.NewCertPool()
+		roots.AddCert(certificate)
+		standIns[name] = &tls.Config{
+			Certificates: []tls.Certificate{{Certificate: [][]byte{encoded}, PrivateKey: key}},
+			ServerName:   name, RootCAs: roots, CurvePreferences: []tls.CurveID{tls.X25519},
+		}
+	}
+	return standIns[name]
+}
 
 // endTLS puts a TLS server between a client and a simulated server. Other Go programs get the client's own bytes.
 func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
@@ -110,8 +126,12 @@ func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
 		runtime.TroupeOmit("the check of the certificate of a simulated server")
 	}
 	client, server := pipe(conn.LocalAddr(), peer)
-	go splice(tls.Server(server, standIn()), conn)
-	return client, &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.X25519}}
+	name := peer.IP.String()
+	if config != nil && config.ServerName != "" {
+		name = config.ServerName
+	}
+	go splice(tls.Server(server, standIn(name)), conn)
+	return client, standIn(name)
 }
 
 // A listener is an open port.

@@ -104,6 +104,7 @@ describe('in a healthy cluster', () => {
   test('what is not simulated fails with 501, and the run says so', () => {
     expect(pod.request('GET', '/healthz').text).toBe('ok');
     expect(pod.request('POST', '/api/v1/namespaces/default/pods/client/portforward').status).toBe(501);
+    expect(pod.request('GET', '/apis/metrics.k8s.io/v1beta1').status).toBe(501);
     expect(JSON.stringify(pod.world.assumptions)).toContain('pods/portforward is not simulated');
   });
 

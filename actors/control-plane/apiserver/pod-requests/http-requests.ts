@@ -1,7 +1,7 @@
 /** What only the API server knows about the HTTP request of a pod: its user, its kind, and the documents. */
 
 import { encodeBytes } from '../../../../protocol/byte-text.ts';
-import { apiVersionOf, findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
+import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import type { Requester, RequestRoute, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { PacketForward, Payload } from '../../../../protocol/messages/network.ts';
@@ -75,14 +75,18 @@ function kindOf({ kinds }: ApiServerState, info: ResourceRequest): RequestedKind
 
 /** Returns what a request needs that is not simulated, if anything. `hasStreams`: its client sends messages itself. */
 function unservedPart(state: ApiServerState, info: ResourceRequest, hasStreams: boolean): string | undefined {
-  const { group, version, verb, subresource } = info;
+  const { verb, subresource } = info;
   if (verb === 'watch' && !hasStreams) return 'a watch';
   if (isConnecting(info) && !(hasStreams && /^(log|exec|attach)$/.test(subresource)))
     return `${info.resource}/${subresource}`;
+  return aggregatedPart(state, info.group, info.version);
+}
+
+function aggregatedPart(state: ApiServerState, group: string, version: string): string | undefined {
   const service = findCached(state, 'apiservices.apiregistration.k8s.io', '', `${version}.${group}`);
   const isAggregated =
     group === 'metrics.k8s.io' || (service as { spec?: { service?: object } } | undefined)?.spec?.service;
-  return isAggregated ? `the aggregated API ${apiVersionOf(info)}` : undefined;
+  return isAggregated ? `the aggregated API ${group}/${version}` : undefined;
 }
 
 /** Returns the kind of a request about objects that are served. */
@@ -132,6 +136,9 @@ function documentOf(self: ApiServerSelf, info: PathRequest, request: HttpRequest
   if (known !== undefined) return known;
   if (path === '/version') return textResponse(200, serverVersion(version), 'json', true);
   if (/^\/($|openapi|metrics|flagz|statusz)/.test(path)) throw new NotSimulatedError(`the path ${path}`);
+  const [, root, group = '', groupVersion] = path.split('/');
+  const aggregated = root === 'apis' && groupVersion && aggregatedPart(self.state, group, groupVersion);
+  if (aggregated) throw new NotSimulatedError(aggregated);
   const custom = [...kinds.values()].flatMap(({ crd }) => customKindsOf(crd as KubernetesObject));
   const groups = groupResources([...resourceKinds, ...custom].map(servedResource));
   return new Discovery(groups, address).respond(path, info.query, request) ?? notFound;

@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { builtProgram } from '../built.ts';
+import { goCache } from '../go/has-go.ts';
 import { Terminal } from './terminal.ts';
 import { type Page, placeOf, root, type TranscriptStep, withOutputs } from './transcripts.ts';
 
@@ -34,14 +35,21 @@ export async function renewPage(page: Page): Promise<string> {
   }
 }
 
+/** Returns whether the commands of a page build a Go program. */
+export function needsGo({ text }: Page): boolean {
+  return /^Building \S+ with go/m.test(text);
+}
+
 /** Gives a folder the command `troupe`, the experiments, and the files that the page takes for granted. */
-function prepareFolder({ path }: Page, home: string): { cwd: string; env: NodeJS.ProcessEnv } {
+function prepareFolder(page: Page, home: string): { cwd: string; env: NodeJS.ProcessEnv } {
   const main = join(builtProgram(), 'cli', 'main.js');
   writeInto(home, '.bin/troupe', `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`, 0o755);
   writeInto(home, '.kube/config', 'apiVersion: v1\nkind: Config\n');
   for (const folder of ['experiments', 'examples']) cpSync(join(root, folder), join(home, folder), { recursive: true });
-  const env = { HOME: home, PATH: `${home}/.bin:${process.env.PATH}:/usr/sbin`, LANG: 'C.UTF-8', NO_COLOR: '1' };
-  const files = join(import.meta.dirname, 'files', basename(path, '.md'));
+  const usual = { HOME: home, PATH: `${home}/.bin:${process.env.PATH}:/usr/sbin`, LANG: 'C.UTF-8', NO_COLOR: '1' };
+  // Go would compile its library again in the new home.
+  const env = needsGo(page) ? { ...usual, GOCACHE: goCache() } : usual;
+  const files = join(import.meta.dirname, 'files', basename(page.path, '.md'));
   if (existsSync(files)) cpSync(files, home, { recursive: true });
   if (existsSync(join(home, 'setup.sh')))
     execFileSync('bash', ['-eu', 'setup.sh'], { cwd: home, env: { ...env, CHECKOUT: root } });

@@ -2,11 +2,12 @@
 
 import { join } from 'node:path';
 import { test } from 'vitest';
+import { hasGo } from '../go/has-go.ts';
 import { hasNatsPy } from '../nats-py.ts';
-import { renewPage } from './page-session.ts';
+import { needsGo, renewPage } from './page-session.ts';
 import { placeOf, readPages, root } from './transcripts.ts';
 
 for (const page of readPages().filter((one) => placeOf(one) === 'live'))
-  test.skipIf(page.text.includes('nats-py') && !hasNatsPy)(page.path, { timeout: 900_000 }, async ({ expect }) => {
+  test.skipIf((page.text.includes('nats-py') && !hasNatsPy) || (needsGo(page) && !hasGo))(page.path, { timeout: 900_000 }, async ({ expect }) => {
     await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
   });

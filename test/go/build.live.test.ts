@@ -10,7 +10,7 @@ import { goAddonOf, loadGoImage, readGoModule } from '../../deploy/addons/go-mod
 import { buildGoPackage } from '../../deploy/go/build/build-package.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { startTestCluster } from '../test-cluster.ts';
-import { hasGo } from './has-go.ts';
+import { goCache, hasGo } from './has-go.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe go '));
 const output = captureOutput();
@@ -82,7 +82,7 @@ function run(root: string, containers: readonly object[]) {
 
 beforeEach(() => {
   // Go's own cache is below this folder too, and stays where it is.
-  if (hasGo) vi.stubEnv('GOCACHE', execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim());
+  if (hasGo) vi.stubEnv('GOCACHE', goCache());
   vi.stubEnv('XDG_CACHE_HOME', join(folder, 'cache'));
 });
 afterEach(() => vi.unstubAllEnvs());

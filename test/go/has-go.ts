@@ -3,3 +3,8 @@
 import { spawnSync } from 'node:child_process';
 
 export const hasGo = spawnSync('go', ['version']).status === 0;
+
+/** Returns the folder of Go's build cache, for tests that change the user's folders. */
+export function goCache(): string {
+  return spawnSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).stdout.trim();
+}

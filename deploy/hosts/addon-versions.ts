@@ -26,7 +26,11 @@ export function checkAddons({ frame }: ClusterDocument, own: readonly AddonModul
         ? `copy ${missing.sources.join(', ')} from a running host`
         : 'copy the same source, or the .wasm file from troupe generate wasm';
     const uses = `uses the add-on ${file} with the hash ${missing.hash}`;
-    if (other === undefined) throw refuse(`${uses}, which this host lacks`, `${copy}, and add --addon ${missing.go === undefined ? file : 'PATH'}`);
+    if (other === undefined)
+      throw refuse(
+        `${uses}, which this host lacks`,
+        `${copy}, and add --addon ${missing.go === undefined ? file : 'PATH'}`,
+      );
     throw refuse(`${uses}, but ${other.file} has the hash ${other.hash}`, `${copy}; ${howToChange}`);
   }
   if (extra[0] !== undefined)

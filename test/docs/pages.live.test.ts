@@ -8,6 +8,10 @@ import { needsGo, renewPage } from './page-session.ts';
 import { placeOf, readPages, root } from './transcripts.ts';
 
 for (const page of readPages().filter((one) => placeOf(one) === 'live'))
-  test.skipIf((page.text.includes('nats-py') && !hasNatsPy) || (needsGo(page) && !hasGo))(page.path, { timeout: 900_000 }, async ({ expect }) => {
-    await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
-  });
+  test.skipIf((page.text.includes('nats-py') && !hasNatsPy) || (needsGo(page) && !hasGo))(
+    page.path,
+    { timeout: 900_000 },
+    async ({ expect }) => {
+      await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
+    },
+  );

@@ -5,9 +5,11 @@ import { actorDefinitions } from '../../deploy/cluster/components.ts';
 import { setUpCluster } from '../../deploy/cluster/set-up.ts';
 import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
 import { Engine } from '../../engine/engine.ts';
+import type { Message } from '../../protocol/message.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { clusterSpecOf } from '../story/story-cluster.ts';
 import { LiveAssumptions } from './live-assumptions.ts';
+import { ReportedOmissions } from './reported-omissions.ts';
 import { definition } from './testing/small-app.ts';
 
 function start() {
@@ -38,4 +40,15 @@ test('custom objects are named once, except those that a client watches', () => 
   client.open(cluster.apiserver, 'object.watch', { resource: 'gadgets.example.com', user });
   expect(look()).toEqual(['nothing acts on Widget/a']);
   expect(look()).toEqual([]);
+});
+
+test('a program in a pod is taken to act on the custom kinds that it watches, but not on built-in ones', () => {
+  const reported = new ReportedOmissions(clusterSpecOf({ name: 'a' }));
+  const watch = (from: string, resource: string) =>
+    reported.delivered({ type: 'object.watch', from, body: { resource, user: { name: 'a' } } } as Message, 'a');
+  const container = 'c.node.node-1.pod.1234.container.manager.0';
+  watch(container, 'gadgets.example.com');
+  watch(container, 'ingresses.networking.k8s.io');
+  watch('c.master.controller-manager.0.garbage-collector', 'widgets.example.com');
+  expect([...reported.watched]).toEqual(['gadgets.example.com']);
 });

@@ -7,6 +7,7 @@ import type { Recorder } from '../../engine/core/recorder.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import { findResource } from '../../protocol/kubernetes/resources.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
 import type { NameResolved } from '../../protocol/messages/network.ts';
@@ -18,7 +19,7 @@ const keptMax = 1000;
 
 /** A recorder of what a run has not simulated. */
 export class ReportedOmissions implements Recorder {
-  /** The resources that clients outside the cluster have watched. */
+  /** The resources that clients outside the cluster have watched, and the custom ones that programs in pods have. */
   readonly watched = new Set<string>();
   private readonly byName = new Map<string, Map<string, Omission>>();
   readonly #apiServers: number;
@@ -41,8 +42,10 @@ export class ReportedOmissions implements Recorder {
       const { name, addresses } = (message as NameResolved).body;
       if (addresses.some(isOutside) && podOf(receiver) !== undefined)
         this.#add({ name: 'outside-servers', subject: name });
-    } else if (message.type === 'object.watch' && !isComponent(message.from)) {
+    } else if (message.type === 'object.watch') {
       const { resource, user, fieldSelector } = (message as ObjectWatch).body;
+      // Operators also watch pods and Ingresses, which does not make up for what Troupe leaves out of those.
+      if (isComponent(message.from) && (findResource(resource) || podOf(message.from) === undefined)) return;
       // `kubectl wait` and `kubectl delete` watch one object, and act on none.
       if (user !== undefined && !fieldSelector?.includes('metadata.name=')) this.watched.add(resource);
     }

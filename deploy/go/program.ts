@@ -6,7 +6,7 @@ import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } fro
 import type { GoNote, GoProcess, GoState } from './process/state.ts';
 import { GoSteps } from './process/steps.ts';
 import { InstancePool } from './wasm/process-memory.ts';
-import { wasm } from './wasm/web-assembly.ts';
+import { compile } from './wasm/web-assembly.ts';
 
 export interface GoProgramOptions {
   /**
@@ -18,7 +18,7 @@ export interface GoProgramOptions {
 
 /** Returns the program in a WebAssembly binary that Troupe has built. `read` is called when a container first runs it. */
 export function goProgram(name: string, read: () => Uint8Array, options: GoProgramOptions = {}): BuiltInProgram {
-  const pool = new InstancePool(() => new wasm.Module(read()));
+  const pool = new InstancePool(() => compile(read()));
   const steps = new GoSteps(pool, options.reusesInit === true);
   const api = apiHandlers((view, work) => {
     const process = view as unknown as GoProcess;

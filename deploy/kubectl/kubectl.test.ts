@@ -275,3 +275,17 @@ test('the same calls at the same times make the same run', () => {
   };
   expect(run()).toEqual(run());
 });
+
+test('a manifest that is too large for the last-applied annotation is applied without it', () => {
+  // Regression: no story could install Kueue, whose largest CRD needs `kubectl apply --server-side`.
+  const large = (letter: string) =>
+    ({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'a' },
+      data: { a: letter.repeat(300_000) },
+    }) as ConfigMap;
+  expect(admin.apply(large('a')).object.metadata.annotations).toBeUndefined();
+  expect(admin.apply(large('a')).did).toBe('unchanged');
+  expect(admin.apply(large('b')).object.data).toEqual(large('b').data);
+});

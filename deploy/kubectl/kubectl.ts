@@ -4,7 +4,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import { planApply } from '../../protocol/kubernetes/kubectl/apply.ts';
+import { planInstall } from '../../protocol/kubernetes/kubectl/apply.ts';
 import { changeTaints, parseTaints } from '../../protocol/kubernetes/kubectl/taints.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
@@ -136,7 +136,7 @@ export class Kubectl implements KubectlVerbs {
     const placed = target.namespace === undefined ? object : withMeta(object, { namespace: target.namespace });
     for (let attempt = 1; ; attempt++) {
       const live = this.find<T>(target);
-      const plan = planApply(placed, live);
+      const plan = planInstall(placed, live);
       if (plan.do === 'create') return { did: 'created', object: this.create(plan.object, options) };
       if (plan.do === 'nothing') return { did: 'unchanged', object: live as T };
       try {

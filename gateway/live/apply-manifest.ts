@@ -1,6 +1,6 @@
 /** Applies manifests to a live cluster, as `kubectl apply -f` does. */
 
-import { planApply } from '../../protocol/kubernetes/kubectl/apply.ts';
+import { planInstall } from '../../protocol/kubernetes/kubectl/apply.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import { schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
@@ -45,7 +45,7 @@ export async function applyObject(
   for (let tries = 1; ; tries++) {
     try {
       const live = await findObject(client, apiserver, named);
-      const plan = planApply(object, live);
+      const plan = planInstall(object, live);
       if (plan.do === 'nothing') return 'unchanged';
       if (plan.do === 'create') {
         await createObject(client, apiserver, { ...target, object: plan.object }, isCustom);

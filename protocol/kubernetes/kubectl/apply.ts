@@ -6,6 +6,7 @@ import { goJson } from '../apply/go-json.ts';
 import { lastAppliedAnnotation } from '../apply/last-applied.ts';
 import { withMeta } from '../meta.ts';
 import { schemaOf } from '../schema/schema.ts';
+import { validateAnnotations } from '../validation/metadata.ts';
 import { threeWayPatch } from './three-way-patch.ts';
 
 /** What `kubectl apply` has to do for one object. */
@@ -23,9 +24,22 @@ export type ApplyPlan<T extends KubernetesObject> =
  * applied, stay.
  */
 export function planApply<T extends KubernetesObject>(manifest: T, live: T | undefined): ApplyPlan<T> {
+  return planChange(withLastApplied(manifest), live);
+}
+
+/**
+ * Decides as `planApply`, for the manifests that Troupe installs. One that is too large for the annotation, as the CRDs
+ * of many operators are, goes without it, as with `kubectl apply --server-side` or Helm.
+ */
+export function planInstall<T extends KubernetesObject>(manifest: T, live: T | undefined): ApplyPlan<T> {
   const modified = withLastApplied(manifest);
+  const isTooLong = validateAnnotations(modified.metadata.annotations, '').some(({ type }) => type === 'TooLong');
+  return planChange(isTooLong ? manifest : modified, live);
+}
+
+function planChange<T extends KubernetesObject>(modified: T, live: T | undefined): ApplyPlan<T> {
   if (live === undefined) return { do: 'create', object: modified };
-  const shape = schemaOf(manifest.apiVersion, manifest.kind);
+  const shape = schemaOf(modified.apiVersion, modified.kind);
   const patch = threeWayPatch(lastAppliedOf(live), fieldsOf(modified), fieldsOf(live), shape);
   return Object.keys(patch).length === 0 ? { do: 'nothing' } : { do: 'patch', patch };
 }

@@ -9,6 +9,7 @@
 
 import { Envelope } from '../../engine/core/envelope.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { type SavedObject, SavesItself } from '../saves-itself.ts';
 
 /** The fields of requests and actors whose values never change, although another value may take their place. */
 const constantFields: readonly string[] = ['body', 'chartState'];
@@ -24,16 +25,6 @@ export function keptOf(engine: object): object[] {
 export function keep<State extends object>(engine: object, state: State): State {
   keptOf(engine).push(state);
   return state;
-}
-
-/** What one object held. */
-export interface SavedObject {
-  restore(): void;
-}
-
-/** An object whose state is not in plain fields. */
-export abstract class SavesItself {
-  abstract save(): SavedObject;
 }
 
 /** Saves an object, and adds all that it holds to `held`. */

@@ -23,9 +23,8 @@ export function sourcesOf({ settings }: Pick<Toolchain, 'settings'>, all: readon
     ...lists
       .filter((list) => list !== '' && list !== 'off')
       .flatMap((list) => [list, ...listNames.map((name) => join(dirname(list), name))]),
-    // A pattern is followed as far as it has no wildcard.
     ...own.flatMap(({ Dir = '', EmbedPatterns = [] }) =>
-      EmbedPatterns.map((pattern) => join(Dir, pattern.replace(/^all:/, '').replace(/[^/]*[*?[\\].*/, ''))),
+      EmbedPatterns.map((pattern) => join(Dir, fixedPartOf(pattern))),
     ),
   ];
   return { packages: own.map(({ Dir = '' }) => Dir), paths: [...new Set(paths)] };
@@ -43,6 +42,13 @@ export function stampOf({ packages, paths }: Sources): string {
 }
 
 const isCode = /(?<!_test)\.(go|s|h|syso|pgo)$/;
+
+/** Returns the path in a pattern of `//go:embed`, as far as it has no wildcard. */
+function fixedPartOf(pattern: string): string {
+  const path = pattern.replace(/^all:/, '');
+  const wildcard = path.search(/[*?[\\]/);
+  return wildcard < 0 ? path : path.slice(0, path.lastIndexOf('/', wildcard) + 1);
+}
 
 function entriesOf(folder: string, recursive: boolean): string[] {
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return [];

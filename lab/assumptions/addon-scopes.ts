@@ -3,12 +3,14 @@
  * components that they replace. In browsers, `no-addons.ts` takes the place of this module.
  */
 
+import { basename } from 'node:path';
 import type { Addon, ResourceUse } from '../../actors/addons/addon.ts';
 import { controllerManagerScope } from '../../actors/control-plane/controller-manager/scope.ts';
 import { volumeScope } from '../../actors/control-plane/controller-manager/volume/scope.ts';
 import { dnsScope } from '../../actors/control-plane/dns/scope.ts';
 import { schedulerNameOf, schedulerScope } from '../../actors/control-plane/scheduler/scope.ts';
 import { kubeProxyScope } from '../../actors/node/kube-proxy/scope.ts';
+import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
 import { type UserAddon, userAddonsOf } from '../../deploy/addons/addon-parts.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
@@ -66,7 +68,7 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
     modelsOf,
     omissions: [
       ...own.map(describeAddon),
-      ...inventory.addons.flatMap(findLeftOutFiles),
+      ...inventory.addons.flatMap((module) => findGoGuesses(module, inventory)),
       ...own.flatMap(({ addon }) => findUnusedSettings(addon, inventory)),
       ...findBlindAutoscaler(own, inventory),
       ...others
@@ -76,9 +78,18 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
   };
 }
 
-function findLeftOutFiles({ names: [subject = ''], leftOut }: AddonModule): Omission[] {
-  const text = `${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`;
-  return leftOut === undefined ? [] : [{ name: 'programs', subject, text }];
+/** Returns where a Go program may differ from what its real image runs. */
+function findGoGuesses({ names: [subject = ''], leftOut }: AddonModule, { containers }: Inventory): Omission[] {
+  const texts: string[] = [];
+  if (leftOut !== undefined)
+    texts.push(`${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`);
+  const commands = containers.flatMap(({ program, container: { command = [] } }) =>
+    program.go !== subject || isKnownCommand(command) ? [] : command.slice(0, 1).map((path) => basename(path)),
+  );
+  const names = [...new Set(commands)];
+  if (names.length > 1)
+    texts.push(`the commands ${names.join(' and ')} are assumed to be the same program, ${subject}`);
+  return texts.map((text) => ({ name: 'programs', subject, text }));
 }
 
 /** Returns what counts as simulated of a pod that kube-scheduler does not schedule: defaults, and what others act on. */

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
 import { binaryOf } from '../../deploy/addons/go-modules.ts';
-import { currentInterface, withMark } from '../../deploy/go/build/binary.ts';
+import { type BinaryMark, currentInterface, withMark } from '../../deploy/go/build/binary.ts';
+import { deployment, play, textOf } from '../assumptions/testing/small-app.ts';
 import { parseStory, type StoryOptions } from './prepared-story.ts';
 import { writtenStory } from './story-addons.ts';
 
@@ -23,8 +24,11 @@ afterEach(() => {
 
 const main = 'example.com/operator/cmd';
 
-function writeBinary(name: string, hostInterface = currentInterface()): void {
-  writeFileSync(join(folder, name), withMark(Buffer.from(folder + name), { hostInterface, main }));
+function writeBinary(name: string, mark: Partial<BinaryMark> = {}): void {
+  writeFileSync(
+    join(folder, name),
+    withMark(Buffer.from(folder + name), { hostInterface: currentInterface(), main, ...mark }),
+  );
 }
 
 function read(workloads: readonly object[], options: StoryOptions = {}, from = folder) {
@@ -58,7 +62,7 @@ test.each([
   [{ go: 'older.wasm', forward: '9443' }, /has both "go" and "forward"/],
 ])('%j is refused', (workload, message) => {
   for (const name of ['foreign.wasm', 'main.go']) writeFileSync(join(folder, name), '\0asm');
-  writeBinary('older.wasm', 'older');
+  writeBinary('older.wasm', { hostInterface: 'older' });
   expect(() => read([workload])).toThrow(message);
 });
 
@@ -80,4 +84,17 @@ test("without the cache, a trace finds a binary only in the reader's project", (
   expect(binaryOf(recorded)).toBe(module.file);
   writeFileSync(module.file, 'changed');
   expect(() => binaryOf(recorded)).toThrow("is not in Troupe's cache");
+});
+
+test.each([
+  [{ leftOut: 'a/mount_linux.go' }, ['manager'], 'without the files that need Linux or cgo: a/mount_linux.go'],
+  [{}, ['manager', 'migrate'], 'the commands manager and migrate are assumed to be the same program'],
+])('a run says where a program may differ from that of its image: %j %j', (mark, commands, text) => {
+  writeBinary('a.wasm', mark);
+  // Its pods find no node, so the binary does not run.
+  const manifests = commands.map((name) =>
+    deployment(name, { image: 'a', command: [`/${name}`] }, { nodeSelector: { no: 'node' } }),
+  );
+  const images = [{ image: 'a', workload: { go: join(folder, 'a.wasm') } }];
+  expect(textOf(play(manifests, { cluster: { images }, end: '5s' }), 'programs')).toContain(text);
 });

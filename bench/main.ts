@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { heapOptions, stopPretenuring } from '../deploy/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
+import { measureGoController } from './go-controller.ts';
 import { printScaleOut } from './nats/scale-out.ts';
 import { compare, comparisonLines } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
@@ -116,6 +117,8 @@ if (requestedRow === 'growth') {
     console.log(name, JSON.stringify(await measureFlightRecorder(name, seconds)));
 } else if (requestedRow === 'quiet-day') {
   console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24))));
+} else if (requestedRow === 'go-controller') {
+  console.log(JSON.stringify(await measureGoController()));
 } else if (requestedRow === 'against' && requestedSize !== '') {
   process.exitCode = printTable(requestedSize);
 } else if (requestedRow === 'pull-requests') {
@@ -128,7 +131,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'quiet-day', 'against DIST', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

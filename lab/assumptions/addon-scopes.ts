@@ -76,7 +76,8 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
   };
 }
 
-function findLeftOutFiles({ names: [subject = ''], leftOut }: AddonModule): Omission[] {
+/** Returns the omission of a Go program that was built without some of its files. */
+export function findLeftOutFiles({ names: [subject = ''], leftOut }: AddonModule): Omission[] {
   const text = `${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`;
   return leftOut === undefined ? [] : [{ name: 'programs', subject, text }];
 }

@@ -75,6 +75,8 @@ export interface RecordedRun {
   readonly leftOut?: readonly string[];
   /** Writes of a status that have no effect, and why. */
   readonly lostStatuses?: readonly string[];
+  /** What a program in virtual time has needed that is not simulated, one thing a line. */
+  readonly omissions?: readonly string[];
   /** What may have stopped the workload, one thing a line; only of an undisturbed run that does not end as it should. */
   readonly causes?: readonly string[];
   /** The last lines of the controller, where it ended by itself. */

@@ -38,23 +38,25 @@ export function describeCauses({
   causes = [],
   firstError,
   lostStatuses = [],
+  omissions = [],
 }: RecordedRun): string[] {
   return [
     ...lastLines,
     ...lostStatuses,
+    ...omissions,
     ...(firstError === undefined || lastLines.includes(firstError) ? [] : [`it logs: ${firstError}`]),
     // A controller that does not run has done nothing.
     ...(isBroken ? [] : causes),
   ];
 }
 
-/** Describes what undisturbed runs say against the controller or the test: writes in vain, and writes without plans. */
+/** Describes what undisturbed runs say against the controller or the test: writes in vain, omissions, writes without plans. */
 export function describeWarnings(runs: readonly RecordedRun[]): string[] {
   const leftOut = [...new Set(runs.flatMap((run) => run.leftOut ?? []))];
   const more = leftOut.length - shownMasks;
   const names = [...leftOut.slice(0, shownMasks), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   return [
-    ...new Set(runs.flatMap(({ lostStatuses = [] }) => lostStatuses)),
+    ...new Set(runs.flatMap(({ lostStatuses = [], omissions = [] }) => [...lostStatuses, ...omissions])),
     ...(leftOut.length === 0 ? [] : [`excluded from faults and comparison: ${names}`]),
   ];
 }

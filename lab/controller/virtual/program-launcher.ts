@@ -15,6 +15,8 @@ import type { Packet, PacketForward } from '../../../protocol/messages/network.t
 import { childAddress, clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
 import type { StoredObjects } from '../../invariants/cluster/stored-objects.ts';
 import { type ControllerCommand, expandVariables } from '../controller-command.ts';
+import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
+import { findLeftOutFiles } from '../../assumptions/addon-scopes.ts';
 import { ControllerOutput } from '../controller-output.ts';
 import { connectionError, errorRestMs, loggedError } from '../logged-error.ts';
 import { type ApiAccess, type AskServer, createAccess } from './api-access.ts';
@@ -42,6 +44,8 @@ export class ProgramLauncher implements Launcher {
   readonly definitions = [];
   readonly #controller: ControllerProgram;
   readonly #objects: StoredObjects;
+  /** What any run has met that is not simulated. */
+  readonly #omissions = new Set<string>();
   /** Stands in for the container runtime and the network of a node. */
   private node!: ExternalActor;
   private access!: ApiAccess;
@@ -64,6 +68,14 @@ export class ProgramLauncher implements Launcher {
     };
     this.node = engine.addExternalActor(clientAddress(spec.name, 'node'), handle, { machine: externalMachine });
     this.node.keepsReceived = false;
+    const { program, module } = this.#controller;
+    for (const { text = '' } of findLeftOutFiles({ ...module, names: [program] })) this.#omissions.add(text);
+    engine.record({
+      logged: (address, _level, message, fields) => {
+        const { text, subject } = (fields?.omission ?? {}) as Omission;
+        if (message === omissionMessage && this.inputs.has(address)) this.#omissions.add(text ?? subject);
+      },
+    });
   }
 
   addressOf(cluster: Cluster, replica: number): string {
@@ -126,6 +138,7 @@ export class ProgramLauncher implements Launcher {
     return {
       output,
       lastLines: this.lastLines,
+      omissions: [...this.#omissions],
       ...(firstError !== undefined && { firstError }),
       ...(lastError !== undefined && { connectionError: lastError }),
       ...(faultMs !== undefined && { log: since(faultMs).slice(-shownLines).map(shorten) }),

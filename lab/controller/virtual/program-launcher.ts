@@ -72,8 +72,9 @@ export class ProgramLauncher implements Launcher {
     for (const { text = '' } of findLeftOutFiles({ ...module, names: [program] })) this.#omissions.add(text);
     engine.record({
       logged: (address, _level, message, fields) => {
-        const { text, subject } = (fields?.omission ?? {}) as Omission;
-        if (message === omissionMessage && this.inputs.has(address)) this.#omissions.add(text ?? subject);
+        // One without a text says only that this is a Go program.
+        const { text } = (fields?.omission ?? {}) as Omission;
+        if (message === omissionMessage && text !== undefined && this.inputs.has(address)) this.#omissions.add(text);
       },
     });
   }

@@ -58,6 +58,12 @@ export interface ActorCode {
   withFlags<T>(kind: string, holder: T): T;
 }
 
+/** Returns whether an actor can continue from a saved state. That of a container lacks the memory of a Go program. */
+export function isResumable({ state }: Pick<ActorSaved, 'state'>): boolean {
+  const { programs = {} } = ((state as SavedActor).memory ?? {}) as { programs?: object };
+  return Object.values(programs).every((program) => program?.memory?.notSaved === undefined);
+}
+
 /** Replays one address. */
 export class ActorReplayer {
   readonly address: string;
@@ -188,8 +194,8 @@ export class ActorReplayer {
   }
 
   #mayBePutOff({ chart }: IsolatedActor, timer: string): boolean {
-    const { stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
-    return [...stops, ...Object.keys(skips)].includes(delayOf(timer));
+    const { renews, stops = [], skips = {} } = (this.run.isFastForward && chart.definition.fastForward) || {};
+    return [renews?.delay, ...stops, ...Object.keys(skips)].includes(delayOf(timer));
   }
 
   /** Records what the actor did next in the record. */

@@ -23,7 +23,7 @@ import {
 import { armClock, untilNextDue } from './deadlines.ts';
 import { setLimits } from './load/answering.ts';
 import { machine } from './machine.ts';
-import { resumePodRequest, servePod, serveToken } from './pod-requests/serve-pods.ts';
+import { askKubelet, resumePodRequest, servePod, serveToken } from './pod-requests/serve-pods.ts';
 import { refusalReply, sendReply } from './request/answer.ts';
 import { beginRequest, checkAccess } from './request/begin-request.ts';
 import { bodyOf, type InFlightRequest } from './request/in-flight-request.ts';
@@ -59,7 +59,8 @@ import {
   openKeyWatch,
   startInitialList,
 } from './watch/fill-caches.ts';
-import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch, switchWatches } from './watch/serve-watch.ts';
+import { missedOnWatch, switchWatches } from './watch/left-out-watches.ts';
+import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch } from './watch/serve-watch.ts';
 import { callOfNote } from './webhooks/send-calls.ts';
 
 /** The ms before a failed call to etcd is made again, while the server does not serve yet. */
@@ -114,7 +115,7 @@ export const apiserver = defineActor({
   activities: ({ pending }) => [...pending.values()].map(activityOf),
   stages: requestStages,
   // A server with limits can be too busy for the renewal of a Lease.
-  fastForward: { isIdle: ({ state }) => state.load === undefined, isTold: true },
+  fastForward: { isIdle: ({ state }) => state.load === undefined, missedOn: missedOnWatch, isTold: true },
   implementations: {
     actions: {
       switchWatches,
@@ -136,6 +137,7 @@ export const apiserver = defineActor({
       servePod,
       refusePod: (self, event) => answerDirectly(self, event, { kind: 'reset', reason: 'refused' }),
       serveToken,
+      askKubelet,
       resumePodRequest,
       openWatch,
       refuseWatch: (self, event) => refuseWatch(self, event, notServing),

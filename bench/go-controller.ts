@@ -15,7 +15,11 @@ import { buildController } from '../lab/controller/virtual/go-controller.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
 import type { Figures } from './shared/measure.ts';
 
-type Play = (test: Omit<ControllerTest, 'command'>, request: RunRequest, onPassed?: PassedHandler) => Promise<RecordedRun>;
+type Play = (
+  test: Omit<ControllerTest, 'command'>,
+  request: RunRequest,
+  onPassed?: PassedHandler,
+) => Promise<RecordedRun>;
 
 const folder = resolve('experiments/controller');
 const { signal } = new AbortController();
@@ -30,7 +34,9 @@ export async function measureGoController(): Promise<Figures> {
     execFileSync('go', ['build', '-o', native.program, '.'], { cwd: join(folder, 'go') });
     const built = buildController({ ...native, program: join(folder, 'go') }, workload);
     // The virtual runs come first, so they pay for compiling the code that both use.
-    const virtual = await measureTest(test, true, async (one, request) => playVirtualRun({ ...one, command: built }, request));
+    const virtual = await measureTest(test, true, async (one, request) =>
+      playVirtualRun({ ...one, command: built }, request),
+    );
     const real = await measureTest(test, false, (one, request, onPassed) =>
       playRun({ ...one, command: native }, request, signal, onPassed),
     );

@@ -176,10 +176,19 @@ test.each([
   ['manger', 'no such file', 'did you mean "FOLDER/manager"?'],
   ['operator', 'no such file', 'build it, or correct the path'],
   ['story.yaml', 'is not executable', 'chmod +x FOLDER/story.yaml'],
-  ['.', 'is a folder', 'give the path of the executable in it'],
+  ['.', 'is a folder', 'give the path of the executable in it, or add --virtual for a Go package'],
 ])('troupe test-controller refuses the program %s before it runs anything', async (name, what, fix) => {
   writeFileSync(join(folder, 'manager'), '', { mode: 0o755 });
   const program = `${folder}/${name}`;
   expect(await runTroupe(['test-controller', program, '--workload', 'nowhere.yaml'])).toBe(1);
   expect(output.err).toBe(`${program}: ${what}\n    fix: ${fix.replace('FOLDER', folder)}\n`);
+});
+
+test.each([
+  [['--speed', '20'], 'virtual time always runs as fast as it can'],
+  [['--host-network'], 'the controller has no real network'],
+  [['--attach', 'true'], 'Troupe runs the controller itself'],
+])('troupe test controller --virtual refuses %j', async (option, reason) => {
+  expect(await runTroupe(['test', 'controller', '--virtual', '.', '--workload', 'nowhere.yaml', ...option])).toBe(2);
+  expect(output.err).toContain(`${option[0]} cannot be used with --virtual: ${reason}`);
 });

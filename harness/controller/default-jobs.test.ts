@@ -1,7 +1,7 @@
 /** Goal: a test plays as many runs at a time as the machine can handle. */
 
 import { expect, test } from 'vitest';
-import { defaultJobs } from './default-jobs.ts';
+import { defaultJobs, virtualJobs } from './default-jobs.ts';
 
 const gibibyte = 2 ** 30;
 
@@ -12,4 +12,12 @@ test.each([
   ['little memory', 0.07, 16, 15, 30],
 ])('%s', (_, busyShare, cores, gibibytes, jobs) => {
   expect(defaultJobs(busyShare, cores, gibibytes * gibibyte)).toBe(jobs);
+});
+
+test.each([
+  ['few plans', 8, 16, 64, 1],
+  ['many plans', 500, 16, 64, 16],
+  ['little memory', 500, 16, 3, 3],
+])('in virtual time: %s', (_, plans, cores, gibibytes, jobs) => {
+  expect(virtualJobs(plans, cores, gibibytes * gibibyte)).toBe(jobs);
 });

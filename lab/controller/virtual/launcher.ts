@@ -11,7 +11,8 @@ import type { ControllerFunction } from './controller-function.ts';
 import { controllerActors, replicaAddress, startController } from './controller-process.ts';
 
 /** What a controller has printed in a run, and what that tells. */
-export interface LoggedOutput extends Pick<RecordedRun, 'firstError' | 'connectionError' | 'lastLines' | 'log' | 'omissions'> {
+export interface LoggedOutput
+  extends Pick<RecordedRun, 'firstError' | 'connectionError' | 'lastLines' | 'log' | 'omissions'> {
   readonly output: readonly string[];
 }
 

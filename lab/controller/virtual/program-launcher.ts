@@ -10,13 +10,13 @@ import { type AddonModule, goDefaults } from '../../../deploy/addons/addon-modul
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../../engine/external-actor.ts';
+import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import { childAddress, clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
+import { findLeftOutFiles } from '../../assumptions/addon-scopes.ts';
 import type { StoredObjects } from '../../invariants/cluster/stored-objects.ts';
 import { type ControllerCommand, expandVariables } from '../controller-command.ts';
-import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
-import { findLeftOutFiles } from '../../assumptions/addon-scopes.ts';
 import { ControllerOutput } from '../controller-output.ts';
 import { connectionError, errorRestMs, loggedError } from '../logged-error.ts';
 import { type ApiAccess, type AskServer, createAccess } from './api-access.ts';

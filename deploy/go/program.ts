@@ -10,8 +10,8 @@ import { wasm } from './wasm/web-assembly.ts';
 
 export interface GoProgramOptions {
   /**
-   * Whether starts share the initialization of the packages, which takes most of their time. `init` then sees the start
-   * of the day, and random numbers that depend on the container and its restarts, but not on the seed.
+   * Whether starts share the initialization of the packages, which takes most of their time. `init` then sees about the
+   * start of the day. That time and its random numbers depend on the container's ID, not on the seed.
    */
   readonly reusesInit?: boolean;
 }

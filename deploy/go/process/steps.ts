@@ -79,8 +79,8 @@ export class GoSteps {
   /** Initializes the packages with a seed and a time that depend only on the container, so that runs can share that. */
   #initialize(process: GoProcess, known: Map<string, Initialized>): void {
     const { state, input } = process;
-    const wallMs = process.now() - (process.now() % dayMs);
-    const key = JSON.stringify([argumentsOf(process), variablesOf(process), input.config.attempt, wallMs]);
+    const dayStartMs = process.now() - (process.now() % dayMs);
+    const key = JSON.stringify([argumentsOf(process), variablesOf(process), input.containerId, dayStartMs]);
     const found = known.get(key);
     if (found !== undefined) {
       const { image, effects, clockNs, heapBytes, files } = found;
@@ -89,7 +89,10 @@ export class GoSteps {
       this.#finish(process, effects);
       return;
     }
-    const system = new GoSystem(process, { ...surroundingsOf(process), wallMs, random: randomOf(key) });
+    const random = randomOf(key);
+    // Some packages seed their generators with the time, as k8s.io/apimachinery/pkg/util/rand does.
+    const wallMs = dayStartMs - random() * 1000;
+    const system = new GoSystem(process, { ...surroundingsOf(process), wallMs, random });
     const ending = execute(process, system);
     const { effects } = system;
     if (ending === undefined && !system.files.hasWritten && known.size < initializedMax) {

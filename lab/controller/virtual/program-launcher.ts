@@ -107,7 +107,7 @@ export class ProgramLauncher implements Launcher {
     const dns = controlPlaneGroup(spec.name, 'dns');
     const place = { runtime, pause, dns, namespace: 'default', pod, hostname: env.HOSTNAME ?? pod, ip };
     const address = this.addressOf(cluster, replica);
-    this.#spawn(cluster, address, { ...place, containerId: pod, config, workload, logMaxBytes });
+    this.#spawn(cluster, address, { ...place, config, workload, logMaxBytes });
   }
 
   startAgain(cluster: Cluster, address: string): void {
@@ -146,7 +146,9 @@ export class ProgramLauncher implements Launcher {
     };
   }
 
-  #spawn({ engine }: Cluster, address: string, input: ContainerInput): void {
+  #spawn({ engine }: Cluster, address: string, fields: Omit<ContainerInput, 'containerId'>): void {
+    // What a Go program draws while its packages are initialized depends on this alone.
+    const input = { ...fields, containerId: `${fields.pod}-${engine.seed}-${fields.config.attempt}` };
     this.inputs.set(address, input);
     this.running.add(address);
     engine.spawn(address, 'container', input, { machine: externalMachine });

@@ -118,7 +118,7 @@ if (requestedRow === 'growth') {
 } else if (requestedRow === 'quiet-day') {
   console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24))));
 } else if (requestedRow === 'go-controller') {
-  console.log(JSON.stringify(await measureGoController()));
+  console.log(JSON.stringify(measureGoController()));
 } else if (requestedRow === 'against' && requestedSize !== '') {
   process.exitCode = printTable(requestedSize);
 } else if (requestedRow === 'pull-requests') {

@@ -39,7 +39,8 @@ const [firstRuns, runsMax] = [2, 8];
 /** One run of the command. */
 export class ControllerTestSession {
   readonly #options: TestControllerOptions;
-  readonly #test: ControllerTest;
+  /** The test, with what is known of undisturbed runs. */
+  #test: ControllerTest;
   readonly #pool: TrialPool;
   readonly #signal: AbortSignal;
   readonly #reporter: TestReporter;
@@ -48,7 +49,6 @@ export class ControllerTestSession {
   /** The seed of the undisturbed run that was begun last. */
   #lastSeed = 0;
   #learningMs = 0;
-  #reference: Reference | undefined;
   /** Absent for a controller that is started elsewhere, and in virtual time. */
   #coverage: GoCoverage | undefined;
 
@@ -121,7 +121,7 @@ export class ControllerTestSession {
     const log = this.#logOf(`learning-${this.#lastSeed}`);
     const counters = this.#coverage?.folderOf('workload');
     const request = { plans: [], seed: this.#lastSeed, ...log, ...(counters !== undefined && { counters }) };
-    const run = await this.#pool.play(this.#presentTest, request);
+    const run = await this.#pool.play(this.#test, request);
     if (run.problem === undefined && run.isSettled) this.#undisturbed.push(run);
     return run;
   }
@@ -131,14 +131,15 @@ export class ControllerTestSession {
       ...this.#options.ignored.map((field) => maskOf('*', field)),
       ...unfinishedFields(this.#undisturbed, this.#test.workload),
     ];
-    this.#reference = learnReference(this.#undisturbed, ignored);
-    return this.#reference;
+    const reference = learnReference(this.#undisturbed, ignored);
+    this.#test = { ...this.#test, reference };
+    return reference;
   }
 
   /** Plays one more undisturbed run, unless there are enough. */
   async #learnMore(): Promise<void> {
     if (this.#lastSeed >= runsMax) return;
-    const before = this.#reference?.masked;
+    const before = this.#test.reference?.masked;
     await this.#playUndisturbed();
     const masks = [...this.#compareUndisturbed().masked].filter((mask) => before?.has(mask) !== true);
     if (masks.length === 0) return;
@@ -225,7 +226,7 @@ export class ControllerTestSession {
     const work = { planned: plans.length, playedBefore: results.length, jobs, runMs };
     const shown = new PlanProgress(this.#status, stderrStatus.isTerminal, work);
     const playing = playPlans(left, {
-      reference: () => this.#reference as Reference,
+      reference: () => this.#test.reference as Reference,
       learnMore: () => this.#learnMore(),
       jobs,
       sharesRuns: !isVirtual,
@@ -248,11 +249,6 @@ export class ControllerTestSession {
     return results.sort((a, b) => plans.indexOf(a.plan) - plans.indexOf(b.plan));
   }
 
-  /** The test with what is known of undisturbed runs. */
-  get #presentTest(): ControllerTest {
-    return { ...this.#test, ...(this.#reference !== undefined && { reference: this.#reference }) };
-  }
-
   #playRun(plans: readonly TestPlan[], attempt: number, onPassed: PassedHandler): Promise<RecordedRun> {
     const { record, isVirtual } = this.#options;
     const [plan] = plans;
@@ -265,7 +261,7 @@ export class ControllerTestSession {
       ...(plan !== undefined && this.#logOf(fileNameOf(plan))),
       ...(this.#coverage !== undefined && { counters: this.#coverage.folderOf('plans') }),
     };
-    return this.#pool.play(this.#presentTest, request, onPassed);
+    return this.#pool.play(this.#test, request, onPassed);
   }
 
   /** Returns the file for the output of the controller in a run, if anything is recorded. */
@@ -278,7 +274,7 @@ export class ControllerTestSession {
   #tell(result: PlanResult): void {
     const { verdict, plan, sameAs } = result;
     const { again, record } = this.#options;
-    const reference = this.#reference as Reference;
+    const reference = this.#test.reference as Reference;
     const hasPage = record !== undefined && sameAs === undefined && (verdict === 'failed' || verdict === 'unsure');
     const page = hasPage ? join(record, `${fileNameOf(plan)}.html`) : undefined;
     if (page !== undefined) writeFileSync(page, findingPage(reference, result, again, `${fileNameOf(plan)}.troupe`));

@@ -14,6 +14,8 @@ const module = new URL(import.meta.url.replace(/trial-pool(?=\.\w+$)/, 'trial-pr
 export class TrialPool {
   readonly #idle: ChildProcess[] = [];
   readonly #all = new Set<ChildProcess>();
+  /** What each process has got last. A test with its reference is large, and seldom changes. */
+  readonly #tests = new WeakMap<ChildProcess, ControllerTest>();
   readonly #isolation: Isolation;
   /** The largest share of its time in which the process of a run had to work. */
   busyShare = 0;
@@ -26,7 +28,8 @@ export class TrialPool {
   /** Plays a run. @throws Error when its process fails */
   async play(test: ControllerTest, run: RunRequest, onPassed: PassedHandler = () => {}): Promise<RecordedRun> {
     const child = this.#idle.pop() ?? this.#start();
-    send(child, { test });
+    if (this.#tests.get(child) !== test) send(child, { test });
+    this.#tests.set(child, test);
     send(child, { run });
     const answer = await answerOf(child, onPassed);
     if ('error' in answer) throw new Error(answer.error);

@@ -68,7 +68,7 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
     modelsOf,
     omissions: [
       ...own.map(describeAddon),
-      ...inventory.addons.flatMap((module) => findGoGuesses(module, inventory)),
+      ...inventory.addons.flatMap((module) => [...findLeftOutFiles(module), ...findSharedCommands(module, inventory)]),
       ...own.flatMap(({ addon }) => findUnusedSettings(addon, inventory)),
       ...findBlindAutoscaler(own, inventory),
       ...others
@@ -78,18 +78,20 @@ export function scopeWithAddons(inventory: Inventory, scopes: readonly DeclareSc
   };
 }
 
-/** Returns where a Go program may differ from what its real image runs. */
-function findGoGuesses({ names: [subject = ''], leftOut }: AddonModule, { containers }: Inventory): Omission[] {
-  const texts: string[] = [];
-  if (leftOut !== undefined)
-    texts.push(`${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`);
+/** Returns the omission of a Go program that was built without some of its files. */
+export function findLeftOutFiles({ names: [subject = ''], leftOut }: AddonModule): Omission[] {
+  const text = `${subject} is built for WebAssembly, without the files that need Linux or cgo: ${leftOut}`;
+  return leftOut === undefined ? [] : [{ name: 'programs', subject, text }];
+}
+
+/** Finds containers that run a Go program under different commands, which its real image may have as several programs. */
+function findSharedCommands({ names: [subject = ''] }: AddonModule, { containers }: Inventory): Omission[] {
   const commands = containers.flatMap(({ program, container: { command = [] } }) =>
     program.go !== subject || isKnownCommand(command) ? [] : command.slice(0, 1).map((path) => basename(path)),
   );
   const names = [...new Set(commands)];
-  if (names.length > 1)
-    texts.push(`the commands ${names.join(' and ')} are assumed to be the same program, ${subject}`);
-  return texts.map((text) => ({ name: 'programs', subject, text }));
+  const text = `the commands ${names.join(' and ')} are assumed to be the same program, ${subject}`;
+  return names.length > 1 ? [{ name: 'programs', subject, text }] : [];
 }
 
 /** Returns what counts as simulated of a pod that kube-scheduler does not schedule: defaults, and what others act on. */

@@ -32,9 +32,9 @@ export interface SteadyAnswer {
 export const longestSkipMs = 3_600_000;
 
 /** The ms since the last heartbeat that wrote an object, by `resource/namespace/name` or `resource/name`. */
-export type Heartbeats = Readonly<Record<string, number>>;
+export type HeartbeatAges = Readonly<Record<string, number>>;
 
-/** Returns the key of a Lease in `Heartbeats`. */
+/** Returns the key of a Lease in `HeartbeatAges`. */
 export function leaseKey(name: string, namespace = 'kube-node-lease'): string {
   return `leases.coordination.k8s.io/${namespace}/${name}`;
 }
@@ -45,7 +45,7 @@ export interface Renewal<Self> {
   /** Its period, unless the engine has measured it together with the time that the request takes. */
   everyMs(self: Self): number;
   /** Returns the actor's last heartbeats, given the ms since this one. */
-  writes(self: Self, agoMs: number): Heartbeats;
+  writes(self: Self, agoMs: number): HeartbeatAges;
 }
 
 /** What was left out on a stream. */

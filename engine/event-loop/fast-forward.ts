@@ -8,7 +8,7 @@
  * It ends before the disturbance takes effect, and never looks ahead: it is the same whatever a story does later.
  */
 
-import { delayOf, fastForwardLogs, type Heartbeats, longestSkipMs } from '../../protocol/fast-forward.ts';
+import { delayOf, fastForwardLogs, type HeartbeatAges, longestSkipMs } from '../../protocol/fast-forward.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { FastForwardSwitched } from '../../protocol/messages/system.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
@@ -168,7 +168,7 @@ export class FastForward implements FastForwardHooks, CancellableTask {
   }
 
   /** Delivers at once: the fault that follows may end the receiver, or start another one at its address. */
-  #tell({ told }: LeftOutEvents, change: FastForwardSwitched['body'], heartbeats?: Heartbeats): void {
+  #tell({ told }: LeftOutEvents, change: FastForwardSwitched['body'], heartbeats?: HeartbeatAges): void {
     const { core } = this;
     const { causeFrom, causeSeq, nowMs } = core;
     for (const { isLiving, address, slot, definition } of told) {

@@ -1,6 +1,6 @@
 /** The timers and keep-alives that one period of fast-forwarding leaves out, and how each comes back. Times are in µs. */
 
-import { delayOf, type Heartbeats, type Renewal } from '../../protocol/fast-forward.ts';
+import { delayOf, type HeartbeatAges, type Renewal } from '../../protocol/fast-forward.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ActorInstance } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
@@ -68,7 +68,7 @@ export class LeftOutEvents {
   }
 
   /** Brings back everything. Returns the heartbeats that would have been the last. */
-  bringBackAll(periods: RenewalPeriods): Heartbeats {
+  bringBackAll(periods: RenewalPeriods): HeartbeatAges {
     const skippedUs = this.core.nowUs - this.sinceUs;
     const heartbeats: Record<string, number> = {};
     this.skipped.bringBackAll();
@@ -91,7 +91,7 @@ export class LeftOutEvents {
   }
 
   /** Brings back a renewal at its phase. Returns the actor's last heartbeats. */
-  #renew(timer: Timer, instance: ActorInstance, renewal: Renewal<never>, periods: RenewalPeriods): Heartbeats {
+  #renew(timer: Timer, instance: ActorInstance, renewal: Renewal<never>, periods: RenewalPeriods): HeartbeatAges {
     const { nowUs } = this.core;
     const self = instance.self as never;
     const everyUs = periods.meanUs(instance) ?? renewal.everyMs(self) * 1000;

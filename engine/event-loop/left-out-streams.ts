@@ -1,6 +1,6 @@
 /** Brings streams and their connections to where the messages that were left out would have left them. Times are in µs. */
 
-import type { Heartbeats } from '../../protocol/fast-forward.ts';
+import type { HeartbeatAges } from '../../protocol/fast-forward.ts';
 import { resumeCheck } from '../bus/client-stream.ts';
 import { recordKeepAlive } from '../bus/connection-health.ts';
 import { resumeKeepAlives } from '../bus/server-stream.ts';
@@ -39,7 +39,7 @@ export class LeftOutStreams {
   }
 
   /** Brings back all. `servers` are the actors that know what else their streams have missed. */
-  bringBackAll(servers: readonly ActorInstance[], heartbeats: Heartbeats): void {
+  bringBackAll(servers: readonly ActorInstance[], heartbeats: HeartbeatAges): void {
     for (const server of servers)
       for (const streams of server.serverStreams?.values() ?? [])
         for (const stream of streams.values()) if (stream.hasKeptAlive) this.served.set(stream, server);
@@ -94,7 +94,7 @@ export class LeftOutStreams {
 }
 
 /** Returns the ms since the last heartbeat for each key, and for each of its beginnings, down to the empty one. */
-function latestByPrefix(heartbeats: Heartbeats): Map<string, number> {
+function latestByPrefix(heartbeats: HeartbeatAges): Map<string, number> {
   const latest = new Map<string, number>();
   for (const [key, agoMs] of Object.entries(heartbeats)) {
     const parts = key.split('/');

@@ -1,7 +1,7 @@
 /** Messages from the engine to an actor about its requests, streams, children, disk and processor. */
 
 import type { ProcessorUsage, StopReason } from '../actor.ts';
-import type { Heartbeats } from '../fast-forward.ts';
+import type { HeartbeatAges } from '../fast-forward.ts';
 import type { Message } from '../message.ts';
 
 /**
@@ -51,7 +51,7 @@ export type ProcessorMeasured = Message<'processor.measured', ProcessorUsage>;
 /** Heartbeats are left out from now on, or continue after `skippedMs`. Only in a run with `fastForward`. */
 export type FastForwardSwitched = Message<
   'fast-forward.switched',
-  { isOn: boolean; skippedMs: number; heartbeats?: Heartbeats }
+  { isOn: boolean; skippedMs: number; heartbeats?: HeartbeatAges }
 >;
 
 /** Any message from the engine to an actor. */

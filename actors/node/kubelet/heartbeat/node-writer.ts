@@ -1,7 +1,7 @@
 /** The kubelet's reports of its node's status to the API server. */
 
 import type { Self } from '../../../../protocol/actor.ts';
-import { type Heartbeats, leaseKey, type Repetition } from '../../../../protocol/fast-forward.ts';
+import { type HeartbeatAges, leaseKey, type Repetition } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
 import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
@@ -142,7 +142,7 @@ export function countSkippedPosts(self: KubeletSelf, { body }: FastForwardSwitch
 }
 
 /** Returns the ms since the last renewal of the Lease and the last post of the status, also if they were left out. */
-export function lastHeartbeats(self: Self<KubeletState>, renewedAgoMs: number): Heartbeats {
+export function lastHeartbeats(self: Self<KubeletState>, renewedAgoMs: number): HeartbeatAges {
   const { name } = self.state.input.node;
   return { [leaseKey(name)]: renewedAgoMs, [`nodes/${name}`]: self.monotonic() - lastPostMs(self as KubeletSelf) };
 }

@@ -10,9 +10,11 @@ import { type AddonModule, goDefaults } from '../../../deploy/addons/addon-modul
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../../engine/external-actor.ts';
+import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';
 import type { Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import { childAddress, clientAddress, controlPlaneGroup } from '../../../protocol/subjects.ts';
+import { findLeftOutFiles } from '../../assumptions/addon-scopes.ts';
 import type { StoredObjects } from '../../invariants/cluster/stored-objects.ts';
 import { type ControllerCommand, expandVariables } from '../controller-command.ts';
 import { ControllerOutput } from '../controller-output.ts';
@@ -42,6 +44,8 @@ export class ProgramLauncher implements Launcher {
   readonly definitions = [];
   readonly #controller: ControllerProgram;
   readonly #objects: StoredObjects;
+  /** What any run has met that is not simulated. */
+  readonly #omissions = new Set<string>();
   /** Stands in for the container runtime and the network of a node. */
   private node!: ExternalActor;
   private access!: ApiAccess;
@@ -64,6 +68,15 @@ export class ProgramLauncher implements Launcher {
     };
     this.node = engine.addExternalActor(clientAddress(spec.name, 'node'), handle, { machine: externalMachine });
     this.node.keepsReceived = false;
+    const { program, module } = this.#controller;
+    for (const { text = '' } of findLeftOutFiles({ ...module, names: [program] })) this.#omissions.add(text);
+    engine.record({
+      logged: (address, _level, message, fields) => {
+        // One without a text says only that this is a Go program.
+        const { text } = (fields?.omission ?? {}) as Omission;
+        if (message === omissionMessage && text !== undefined && this.inputs.has(address)) this.#omissions.add(text);
+      },
+    });
   }
 
   addressOf(cluster: Cluster, replica: number): string {
@@ -94,7 +107,7 @@ export class ProgramLauncher implements Launcher {
     const dns = controlPlaneGroup(spec.name, 'dns');
     const place = { runtime, pause, dns, namespace: 'default', pod, hostname: env.HOSTNAME ?? pod, ip };
     const address = this.addressOf(cluster, replica);
-    this.#spawn(cluster, address, { ...place, containerId: pod, config, workload, logMaxBytes });
+    this.#spawn(cluster, address, { ...place, config, workload, logMaxBytes });
   }
 
   startAgain(cluster: Cluster, address: string): void {
@@ -126,13 +139,16 @@ export class ProgramLauncher implements Launcher {
     return {
       output,
       lastLines: this.lastLines,
+      omissions: [...this.#omissions],
       ...(firstError !== undefined && { firstError }),
       ...(lastError !== undefined && { connectionError: lastError }),
       ...(faultMs !== undefined && { log: since(faultMs).slice(-shownLines).map(shorten) }),
     };
   }
 
-  #spawn({ engine }: Cluster, address: string, input: ContainerInput): void {
+  #spawn({ engine }: Cluster, address: string, fields: Omit<ContainerInput, 'containerId'>): void {
+    // What a Go program draws while its packages are initialized depends on this alone.
+    const input = { ...fields, containerId: `${fields.pod}-${engine.seed}-${fields.config.attempt}` };
     this.inputs.set(address, input);
     this.running.add(address);
     engine.spawn(address, 'container', input, { machine: externalMachine });

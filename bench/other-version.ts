@@ -5,13 +5,13 @@ import { fileURLToPath } from 'node:url';
 import { secondsOfQuietCluster } from './quiet-day.ts';
 import type { Figures } from './shared/measure.ts';
 import { secondsOfProgram, withStory } from './shared/program-time.ts';
-import type { Line } from './table.ts';
+import type { TableLine } from './table.ts';
 import { lateVariants } from './trials.ts';
 
 const own = fileURLToPath(new URL('..', import.meta.url));
 const cliOf = (dist: string) => join(dist, 'cli/main.js');
 
-export const comparisonLines: readonly Line<string>[] = [
+export const comparisonLines: readonly TableLine<string>[] = [
   [
     'speedup over the other version: a quiet day with `fastForward`',
     'quiet-day',

@@ -6,9 +6,9 @@ import type { Figures } from './shared/measure.ts';
 export type RowName = keyof typeof benchmarks;
 
 /** What a line says, the row that measures it, and its figures: `{name}` is a whole number, and `{name.2}` has decimals. */
-export type Line<Row> = readonly [what: string, row: Row, figures: string];
+export type TableLine<Row> = readonly [what: string, row: Row, figures: string];
 
-export const ratioLines: readonly Line<RowName>[] = [
+export const ratioLines: readonly TableLine<RowName>[] = [
   [
     'speedup of five variants that differ after minute 10 of 12, by their shared beginning',
     'variants',
@@ -37,7 +37,7 @@ export const ratioLines: readonly Line<RowName>[] = [
 
 const cluster = '{wallSeconds.1} s for {virtualSeconds} virtual s, {messages} messages, {peakMiB} MiB';
 
-export const machineLines: readonly Line<RowName>[] = [
+export const machineLines: readonly TableLine<RowName>[] = [
   ['100 nodes and 3,000 pods, from empty until all are Ready', 'small', cluster],
   ['… idle', 'small', '{restSecondsPerSecond} × real time'],
   [
@@ -83,7 +83,7 @@ export const machineLines: readonly Line<RowName>[] = [
 ];
 
 /** Prints each line as soon as its row is measured. A row that fails costs only its own lines. Returns whether none did. */
-export function printLines<Row>(lines: readonly Line<Row>[], measure: (row: Row) => Figures | undefined): boolean {
+export function printLines<Row>(lines: readonly TableLine<Row>[], measure: (row: Row) => Figures | undefined): boolean {
   for (const [what, row, text] of lines) {
     const figures = measure(row);
     const cell = text.replace(/\{(\w+)(?:\.(\d))?\}/g, (_, name: string, digits = '0') =>

@@ -1,7 +1,7 @@
 /** The end of a Go process: its exit, or a loop, a recursion or a heap that the host has stopped, with the place. */
 
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import type { Ending } from '../wasm/instance.ts';
+import type { ProgramEnd } from '../wasm/instance.ts';
 import type { InstancePool } from '../wasm/process-memory.ts';
 import { recursionStarts, type StackTop } from '../wasm/runaway.ts';
 import type { GoProcess } from './state.ts';
@@ -18,7 +18,7 @@ interface StackFrame {
 }
 
 /** Logs the last output of a process, and ends it. */
-export function endProcess(process: GoProcess, pool: InstancePool, ending: Ending, { output }: Effects): void {
+export function endProcess(process: GoProcess, pool: InstancePool, ending: ProgramEnd, { output }: Effects): void {
   const { state } = process;
   state.hasEnded = true;
   if (ending.is === 'exit' && ending.isOutOfMemory) {
@@ -27,9 +27,8 @@ export function endProcess(process: GoProcess, pool: InstancePool, ending: Endin
     if (last !== undefined) last.text = before;
     printOutput(process, output);
     const hasLimit = process.input.config.resources.memoryLimitBytes !== undefined;
-    const frames = [...dump.matchAll(/^(\S+)\(.*\n\t(\S+)/gm)].map(([, name = '', place = '']) => ({ name, place }));
     const what = hasLimit ? "the heap has reached the container's memory limit" : 'the heap has reached 1.75 GiB';
-    logFatal(process, what, frames, !hasLimit);
+    logFatal(process, what, parseTraceback(dump), !hasLimit);
     process.exit(137, 'OOMKilled');
     return;
   }
@@ -57,10 +56,19 @@ function logFatal(process: GoProcess, what: string, all: readonly StackFrame[], 
   reportOmission(process.actor, { name: 'programs', subject: place, text });
 }
 
+/** Returns the frames in Go's own traceback, where a call is followed by a line with a tab and its place. */
+function parseTraceback(text: string): StackFrame[] {
+  const lines = text.split('\n');
+  return lines.flatMap((line, i) => {
+    const [call = '', [place = '']] = [lines[i - 1], line.trim().split(' ')];
+    return line.startsWith('\t') && call.endsWith(')') ? { name: call.slice(0, call.lastIndexOf('(')), place } : [];
+  });
+}
+
 /** Lets a new instance name the frames of a stack. */
 function describe(process: GoProcess, pool: InstancePool, stack: StackTop): StackFrame[] {
-  const surroundings = { wallMs: 0, monotonicNs: 1, heapBytesMax: 2 ** 30, random: () => 0.5, stack };
-  const system = new GoSystem(process, surroundings);
+  const stepInput = { wallMs: 0, monotonicNs: 1, heapBytesMax: 2 ** 30, random: () => 0.5, stack };
+  const system = new GoSystem(process, stepInput);
   pool.create().run(system);
   const lines = system.effects.output.flatMap(({ text }) => text.split('\n').filter(Boolean));
   return lines.map((line) => line.split('\t')).map(([name = '', place = '']) => ({ name, place }));

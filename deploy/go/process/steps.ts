@@ -2,13 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { reportOmission } from '../../../protocol/assumptions.ts';
-import type { Ending, Image } from '../wasm/instance.ts';
+import type { Image, ProgramEnd } from '../wasm/instance.ts';
 import { type InstancePool, ProcessMemory } from '../wasm/process-memory.ts';
 import { endProcess, printOutput } from './endings.ts';
 import type { Frame } from './frames.ts';
 import { carryOut } from './network.ts';
 import { type GoProcess, type GoState, initialState } from './state.ts';
-import { argumentsOf, type Effects, GoSystem, type Surroundings, variablesOf } from './system.ts';
+import { argumentsOf, type Effects, GoSystem, type StepInput, variablesOf } from './system.ts';
 
 /** Addresses in system calls have a sign, so the whole memory stays below 2 GiB. */
 const heapBytesMax = 1.75 * 1024 ** 3;
@@ -38,7 +38,7 @@ export class GoSteps {
     process.state = initialState(new ProcessMemory(this.#pool), process.monotonic());
     process.takeOverLog();
     reportOmission(process.actor, { name: 'go', subject: process.workload.program ?? process.argv0 });
-    if (this.#initialized === undefined) this.#run(process, surroundingsOf(process));
+    if (this.#initialized === undefined) this.#run(process, stepInputOf(process));
     else this.#initialize(process, this.#initialized);
     this.step(process);
   }
@@ -48,7 +48,7 @@ export class GoSteps {
     const { state } = process;
     state.inbox.push(...frames);
     if (state.hasEnded || state.isHung) return;
-    this.#run(process, surroundingsOf(process), state.inbox.splice(0));
+    this.#run(process, stepInputOf(process), state.inbox.splice(0));
     if (state.hasEnded) return;
     process.updateMemory();
     state.hasEnded = process.enforceMemoryLimit();
@@ -63,12 +63,12 @@ export class GoSteps {
     else setTimer(process, 0);
   }
 
-  #run(process: GoProcess, surroundings: Surroundings, inbox?: readonly Frame[]): void {
-    const system = new GoSystem(process, surroundings, inbox);
+  #run(process: GoProcess, stepInput: StepInput, inbox?: readonly Frame[]): void {
+    const system = new GoSystem(process, stepInput, inbox);
     this.#finish(process, system.effects, execute(process, system));
   }
 
-  #finish(process: GoProcess, effects: Effects, ending?: Ending): void {
+  #finish(process: GoProcess, effects: Effects, ending?: ProgramEnd): void {
     for (const what of effects.omissions) process.notSimulated(what);
     // What a program that never blocks has sent would only be a part of what a real one sends.
     if (ending === undefined || ending.is === 'exit') for (const frame of effects.frames) carryOut(process, frame);
@@ -92,7 +92,7 @@ export class GoSteps {
     const random = randomOf(key);
     // Some packages seed their generators with the time, as k8s.io/apimachinery/pkg/util/rand does.
     const wallMs = dayStartMs - random() * 1000;
-    const system = new GoSystem(process, { ...surroundingsOf(process), wallMs, random });
+    const system = new GoSystem(process, { ...stepInputOf(process), wallMs, random });
     const ending = execute(process, system);
     const { effects } = system;
     if (ending === undefined && !system.files.hasWritten && known.size < initializedMax) {
@@ -103,7 +103,7 @@ export class GoSteps {
   }
 }
 
-function execute(process: GoProcess, system: GoSystem): Ending | undefined {
+function execute(process: GoProcess, system: GoSystem): ProgramEnd | undefined {
   const { state } = process;
   const instance = state.memory.use();
   const ending = instance.run(system);
@@ -112,7 +112,7 @@ function execute(process: GoProcess, system: GoSystem): Ending | undefined {
   return ending;
 }
 
-function surroundingsOf(process: GoProcess): Surroundings {
+function stepInputOf(process: GoProcess): StepInput {
   const { state, input } = process;
   const limit = input.config.resources.memoryLimitBytes;
   const room = limit === undefined ? heapBytesMax : limit - process.usedMemoryBytes() + state.heapBytes;

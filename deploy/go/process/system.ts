@@ -15,7 +15,7 @@ const outputBytesMax = 4 * 1024 * 1024;
 const sentBytesMax = 256 * 1024 * 1024;
 
 /** What a run takes from outside the program. */
-export interface Surroundings {
+export interface StepInput {
   readonly wallMs: number;
   readonly monotonicNs: number;
   readonly heapBytesMax: number;
@@ -40,10 +40,10 @@ export class GoSystem implements System {
   readonly #calls: ProcessCalls;
   #outputBytes = 0;
 
-  constructor(process: GoProcess, surroundings: Surroundings, inbox: readonly Frame[] = []) {
-    this.heapBytesMax = surroundings.heapBytesMax;
+  constructor(process: GoProcess, stepInput: StepInput, inbox: readonly Frame[] = []) {
+    this.heapBytesMax = stepInput.heapBytesMax;
     this.files = new FileCalls(process, (fd, bytes) => this.#print(fd === 1 ? 'stdout' : 'stderr', bytes));
-    this.#calls = new ProcessCalls(process, surroundings, inbox.map(encodeFrame).reverse(), this.effects);
+    this.#calls = new ProcessCalls(process, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
   }
 
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | undefined {
@@ -73,22 +73,22 @@ export class GoSystem implements System {
 class ProcessCalls {
   memory!: Buffer;
   readonly #process: GoProcess;
-  readonly #surroundings: Surroundings;
+  readonly #input: StepInput;
   /** The next frame is the last. */
   readonly #inbox: Uint8Array[];
   readonly #effects: Effects;
   #sentBytes = 0;
 
-  constructor(process: GoProcess, surroundings: Surroundings, inbox: Uint8Array[], effects: Effects) {
+  constructor(process: GoProcess, stepInput: StepInput, inbox: Uint8Array[], effects: Effects) {
     this.#process = process;
-    this.#surroundings = surroundings;
+    this.#input = stepInput;
     this.#inbox = inbox;
     this.#effects = effects;
   }
 
   clock_time_get(clock: number, _: bigint, at: number) {
     const { state } = this.#process;
-    const { monotonicNs, wallMs } = this.#surroundings;
+    const { monotonicNs, wallMs } = this.#input;
     const ns = Math.max(monotonicNs, state.clockNs + clockStepNs);
     state.clockNs = ns;
     if (clock === 0)
@@ -100,7 +100,7 @@ class ProcessCalls {
     return 0;
   }
   random_get(at: number, size: number) {
-    for (let i = 0; i < size; i++) this.memory[at + i] = this.#surroundings.random() * 256;
+    for (let i = 0; i < size; i++) this.memory[at + i] = this.#input.random() * 256;
     return 0;
   }
   args_sizes_get(countAt: number, sizeAt: number) {
@@ -155,7 +155,7 @@ class ProcessCalls {
     if (omissions.size < 100) omissions.add(this.memory.toString('utf8', at, at + size));
   }
   stack(at: number, size: number) {
-    const { stack } = this.#surroundings;
+    const { stack } = this.#input;
     return stack === undefined
       ? 0
       : Buffer.from(stack.buffer, stack.byteOffset, stack.byteLength).copy(this.memory, at, 0, size);

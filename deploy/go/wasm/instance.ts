@@ -22,7 +22,7 @@ export class Exit extends Error {
 }
 
 /** How a run has ended, unless the program is idle. */
-export type Ending =
+export type ProgramEnd =
   | { readonly is: 'exit'; readonly code: number; readonly isOutOfMemory: boolean }
   | { readonly is: 'loop' | 'recursion'; readonly stack: StackTop }
   | { readonly is: 'trap'; readonly message: string };
@@ -94,7 +94,7 @@ export class GoInstance {
   }
 
   /** Runs the program until no goroutine can continue. */
-  run(system: System): Ending | undefined {
+  run(system: System): ProgramEnd | undefined {
     this.#system = system;
     this.#watch = new RunawayWatch();
     this.#isOutOfMemory = false;

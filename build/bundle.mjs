@@ -20,6 +20,7 @@ const innerEntries = [
   'bench/soak/clock',
   'cli/troupe',
   'deploy/code-version',
+  'deploy/go/program',
   'deploy/running-build',
   'lab/live/worker',
   'lab/trial/worker',
@@ -49,6 +50,13 @@ const ownPlaces = {
   },
 };
 
+/** Keeps what runs Go programs out of the modules that every run loads. */
+const lazyGo = {
+  name: 'lazy-go',
+  resolveId: (source, importer) =>
+    importer !== undefined && source.endsWith('/go/program.ts') ? join(root, 'deploy/go/lazy-program.ts') : null,
+};
+
 /** Bundles the program, and returns the ids of its modules. Packages stay outside. */
 async function bundleProgram(folder, entries) {
   const build = await rolldown({
@@ -56,7 +64,7 @@ async function bundleProgram(folder, entries) {
     input: Object.fromEntries([...entries, ...innerEntries].map((entry) => [entry, `./${entry}.ts`])),
     platform: 'node',
     external: (id) => !/^[./]/.test(id),
-    plugins: [ownPlaces],
+    plugins: [ownPlaces, lazyGo],
   });
   const written = await build.write({
     dir: folder,

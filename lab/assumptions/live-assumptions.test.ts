@@ -52,3 +52,12 @@ test('a program in a pod is taken to act on the custom kinds that it watches, bu
   watch('c.master.controller-manager.0.garbage-collector', 'widgets.example.com');
   expect([...reported.watched]).toEqual(['gadgets.example.com']);
 });
+
+test('the annotations in the domain of a watched custom kind are left to its controller', () => {
+  const { cluster, client, look, apply, user } = start();
+  const annotations = { 'gadgets.dev/size': 'large', 'ca.gadgets.dev/inject': 'true', 'my-gadgets.dev/size': 'large' };
+  apply(definition('gadgets.dev', 'Gadget'));
+  client.open(cluster.apiserver, 'object.watch', { resource: 'gadgets.gadgets.dev', user });
+  apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'default', annotations } });
+  expect([...look(), ...look()]).toEqual(['the annotation my-gadgets.dev/size of ConfigMap/a has no effect']);
+});

@@ -11,6 +11,7 @@ import { istioScope } from '../../actors/programs/ingress/istio/scope.ts';
 import { ingressScope } from '../../actors/programs/ingress/scope.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
+import { findResource } from '../../protocol/kubernetes/resources.ts';
 import type { DeclareScope } from '../../protocol/model-scope.ts';
 import { scopeWithAddons } from './addon-scopes.ts';
 import { findGuesses } from './guessed-programs.ts';
@@ -41,7 +42,7 @@ export function modelScopesOf(modules: Inventory['addons']): DeclareScope[] {
 export interface OutsideUse {
   /** The hosts to which traffic is sent. */
   readonly visited?: readonly string[];
-  /** The resources that a controller outside the simulation watches. */
+  /** The resources that a real controller watches. */
   readonly watched?: ReadonlySet<string>;
 }
 
@@ -54,11 +55,19 @@ export function findOmissions(
   const services = new ServiceIndex(inventory);
   const isWatched = watched.has('ingresses.networking.k8s.io');
   return [
-    ...findUndeclared(inventory.entries, modelsOf, watched),
+    ...findUndeclared(inventory.entries, modelsOf, watched).filter((one) => !isKeyOfOperator(one, watched)),
     ...omissions.filter(({ subject, owner = subject }) => !(isWatched && owner.startsWith('Ingress/'))),
     ...findUndescribedCalls(inventory, services, visited),
     ...findGuesses(inventory, services),
   ];
+}
+
+/** Returns whether an omission is a label or annotation in the domain of a custom resource that is watched. */
+function isKeyOfOperator({ name, subject }: Omission, watched: ReadonlySet<string>): boolean {
+  if (name !== 'labels' && name !== 'annotations') return false;
+  return [...watched].some(
+    (resource) => !findResource(resource) && `.${subject}`.includes(`${resource.slice(resource.indexOf('.'))}/`),
+  );
 }
 
 function scopeOf(inventory: Inventory): ClusterScope {

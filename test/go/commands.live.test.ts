@@ -11,6 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { currentContextOf } from '../../cli/live/kubeconfig-contexts.ts';
+import type { TraceHeader } from '../../deploy/trace/header.ts';
+import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { RestClient } from '../../harness/cluster/rest-client.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
@@ -18,6 +20,7 @@ import { runTrial } from '../../lab/trial/run-trial.ts';
 import { withBeginnings } from '../../lab/trial/trial-job.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { TraceReplay } from '../../replay/actor/replay.ts';
 import { builtProgram } from '../built.ts';
 import { eventually } from '../hosts/eventually.ts';
 import { hasGo } from './has-go.ts';
@@ -93,30 +96,38 @@ describe.skipIf(!hasGo)('a Go controller', { timeout: 300_000 }, () => {
     expect(fingerprints).toEqual(jobs.map((job) => runTrial(job.script, job).fingerprint));
   });
 
-  test('is repeated from a trace, and inspected backwards', async () => {
-    expect(await run('a', 'run story.yaml --set end=5m --record run.troupe')).toContain('PASSED');
+  test('is repeated from a trace, but not from a state without its memory', async () => {
+    expect(await run('a', 'run story.yaml --record run.troupe')).toContain('PASSED');
     expect(await run('b', 'trace rerun run.troupe')).toContain('SAME');
     expect(await run('b', 'trace replay run.troupe')).toMatch(/\d\nSAME/);
-    const commands = (...lines: string[]) =>
-      execFileSync(process.execPath, [main, 'trace', 'walk', 'run.troupe', ...lines], { cwd: folder }).toString();
-    const [address] = /\S+\.container\.manager/.exec(commands('until 1m', 'actors')) ?? [];
-    const inspect = ['until 3m', `actor ${address}`];
-    const dataOf = (output: string) => output.slice(output.lastIndexOf('\nstate '));
-    expect(dataOf(commands(...inspect))).toContain('example.com/mirror/cmd/manager');
-    expect(dataOf(commands('until 4m', `actor ${address}`, ...inspect))).toBe(dataOf(commands(...inspect)));
+
+    // A recording that begins in the middle of a run has the states of its actors.
+    const reader = new TraceReader(join(folder, 'run.troupe'));
+    onTestFinished(() => reader.close());
+    const [header, records, differences] = [reader.header as TraceHeader, [...reader.records()], [] as unknown[]];
+    const replay = new TraceReplay(header, (address) => address.endsWith('.container.manager'), {
+      onDifference: (difference) => differences.push(difference),
+    });
+    const middle = records.findIndex(({ clockMs }) => clockMs > header.epochMs + 65_000);
+    for (const record of records.slice(0, middle)) replay.handleRecord(record);
+    const [{ address = '', actor = undefined } = {}] = replay.replayers.values();
+    const state = structuredClone(actor?.save());
+    replay.forget();
+    replay.handleRecord({ what: 'actor.saved', address, state, host: '', atMs: 0, clockMs: 0 });
+    for (const record of records.slice(middle)) replay.handleRecord(record);
+    replay.finish();
+    expect(differences).toEqual([]);
+    expect(replay.skippedInputs).toBeGreaterThan(0);
   });
 
-  test('runs again in a live cluster that starts from its data, and is named where a trace lacks its memory', async () => {
+  test('runs again in a live cluster that starts from its data', async () => {
     const live = `${up} --speed 10 --data-dir data`;
     const first = await startHost('a', `${live} --nodes 1 --images images.yaml --apply config`);
     await expectMirror('first');
     first.child.kill('SIGTERM');
     await once(first.child, 'exit');
-    await startHost('a', `${live} --flight-recorder 10m`);
+    await startHost('a', live);
     await expectMirror('second');
-    await expectMirror('third');
-    await run('a', 'trace record --last 5s -o last.troupe');
-    expect(await run('a', 'trace replay last.troupe')).toMatch(/inputs were not replayed: .*\nSAME/);
   });
 
   test.skipIf(!hasNatsServer)('runs on a host that joins, and on the workers of a lab', async () => {

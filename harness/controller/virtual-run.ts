@@ -1,7 +1,6 @@
 /** Plays a run of `troupe test controller --virtual`. */
 
 import { writeFileSync } from 'node:fs';
-import { setFlagsFromString } from 'node:v8';
 import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { version } from '../../deploy/version.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
@@ -12,9 +11,6 @@ import type { ControllerProgram } from '../../lab/controller/virtual/program-lau
 import { SeededTrials } from '../../lab/controller/virtual/seeded-trials.ts';
 import type { VirtualTrial } from '../../lab/controller/virtual/virtual-trial.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
-
-// A controller runs much code, and little of it often. Optimizing it as early as V8 does takes longer than the test.
-setFlagsFromString('--wasm-tiering-budget=2000000000');
 
 /** Those of the one test that this process plays. They are the same in each process. */
 let trials: SeededTrials | undefined;

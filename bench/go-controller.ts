@@ -18,7 +18,8 @@ export function measureGoController(): Figures {
     const [source, native, binary] = [join(folder, 'go'), join(scratch, 'manager'), join(scratch, 'manager.wasm')];
     execFileSync('go', ['build', '-o', native, '.'], { cwd: source });
     secondsOfProgram(program, 'generate', 'wasm', source, binary);
-    const [virtual, real] = [measureTest(scratch, '--virtual', binary), measureTest(scratch, native)];
+    // The short runs vary most.
+    const [virtual, real] = [measureTest(scratch, ['--virtual', binary], 3), measureTest(scratch, [native], 1)];
     return {
       plans: virtual.plans,
       virtualPerSecond: virtual.perSecond,
@@ -33,12 +34,13 @@ export function measureGoController(): Figures {
 }
 
 /** Returns the processor time of the whole command, and the plans that pass in a second of it after the undisturbed runs. */
-function measureTest(scratch: string, ...controller: readonly string[]) {
+function measureTest(scratch: string, controller: readonly string[], times: number) {
   const junit = join(scratch, 'junit.xml');
   const files = ['--crds', join(folder, 'boxes.yaml'), '--workload', join(folder, 'resize.yaml')];
   const command = [program, 'test', 'controller', ...controller, ...files, '--fresh'];
-  const learningSeconds = secondsOfProgram(...command, '--list');
-  const seconds = secondsOfProgram(...command, '--junit', junit);
+  const meanSeconds = (...options: string[]) =>
+    Array.from({ length: times }, () => secondsOfProgram(...command, ...options)).reduce((a, b) => a + b) / times;
+  const [learningSeconds, seconds] = [meanSeconds('--list'), meanSeconds('--junit', junit)];
   // The others have an element inside.
   const plans = readFileSync(junit, 'utf8').match(/^<testcase [^<]*\/>$/gm)?.length ?? 0;
   return { plans, seconds, perSecond: plans / (seconds - learningSeconds) };

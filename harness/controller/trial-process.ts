@@ -56,5 +56,6 @@ function measureBusyShare(): () => number {
 }
 
 function tell(message: TrialReply | TrialProgress): void {
-  if (process.connected) process.send?.(message);
+  // A run in virtual time does not notice that the parent has disconnected meanwhile.
+  if (process.connected) process.send?.(message, undefined, {}, () => {});
 }

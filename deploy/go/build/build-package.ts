@@ -65,7 +65,11 @@ function build(found: Toolchain): LastBuild {
     const sources = sourcesOf(go, packages);
     // Taken first, so that a file that is saved during the build counts as changed.
     const stamp = stampOf(sources);
-    const mark = { hostInterface: currentInterface(), main: packages.at(-1)?.ImportPath ?? '', leftOut: describeLeftOut(packages) };
+    const mark = {
+      hostInterface: currentInterface(),
+      main: packages.at(-1)?.ImportPath ?? '',
+      leftOut: describeLeftOut(packages),
+    };
     return { sources, stamp, hash: storeBinary(withMark(meterLoops(link(go, packages, scratch)), mark)).hash };
   } finally {
     rmSync(scratch, { recursive: true });
@@ -73,7 +77,9 @@ function build(found: Toolchain): LastBuild {
 }
 
 function describeLeftOut(packages: readonly GoPackage[]): string | undefined {
-  const files = packages.flatMap(({ ImportPath, linuxFiles = [] }) => linuxFiles.map((file) => `${ImportPath}/${file}`));
+  const files = packages.flatMap(({ ImportPath, linuxFiles = [] }) =>
+    linuxFiles.map((file) => `${ImportPath}/${file}`),
+  );
   if (files.length === 0) return undefined;
   return `${files.slice(0, 3).join(', ')}${files.length > 3 ? ` and ${files.length - 3} more` : ''}`;
 }

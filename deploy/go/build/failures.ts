@@ -31,7 +31,9 @@ export function explainFailure(output: string, packages: readonly GoPackage[]): 
   const end = lines.findIndex((line, i) => i > start && line.startsWith('# '));
   const errors = lines.slice(start + 1, end < 0 ? undefined : end);
   // A released dependency compiles for Linux. In the user's own code, only missing names point to the platform.
-  const lacksName = failed.linuxFiles?.length ? /undefined|undeclared/ : /undefined: (syscall|unix)\.|type \*?syscall\./;
+  const lacksName = failed.linuxFiles?.length
+    ? /undefined|undeclared/
+    : /undefined: (syscall|unix)\.|type \*?syscall\./;
   if (!failed.Module?.Main || errors.some((line) => lacksName.test(line)))
     return notPortable(failed, packages, `:${quote(errors)}`);
   return new BuildFailure(`${failed.ImportPath} does not compile:${quote(errors)}`, 'correct these errors');

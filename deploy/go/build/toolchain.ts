@@ -64,7 +64,11 @@ export function withOverlayableRoot(go: Toolchain, scratch: string): Toolchain {
  *
  * @throws GoError if it fails, BuildFailure if it is not installed
  */
-export function runGo({ program, folder, env }: Omit<Toolchain, 'settings'>, args: readonly string[], log?: number): string {
+export function runGo(
+  { program, folder, env }: Omit<Toolchain, 'settings'>,
+  args: readonly string[],
+  log?: number,
+): string {
   const stdio: StdioOptions = ['ignore', 'pipe', log ?? 'pipe'];
   const ran = spawnSync(program, args, { cwd: folder, env, stdio, encoding: 'utf8', maxBuffer: 2 ** 28 });
   if ((ran.error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
@@ -72,7 +76,8 @@ export function runGo({ program, folder, env }: Omit<Toolchain, 'settings'>, arg
       'there is no "go" on the PATH',
       `install Go ${supportedReleases.join(' or ')}, or name a .wasm file that Troupe has built on another machine`,
     );
-  if (ran.status !== 0) throw new GoError(ran.stderr?.trim() || ran.error?.message || `go ended with ${ran.signal ?? ran.status}`);
+  if (ran.status !== 0)
+    throw new GoError(ran.stderr?.trim() || ran.error?.message || `go ended with ${ran.signal ?? ran.status}`);
   return ran.stdout;
 }
 

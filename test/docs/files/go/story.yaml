@@ -7,7 +7,7 @@ manifests: config/install.yaml
 story:
   - { when: { ready: all }, crash: { pod: { matching: app=mirror }, container: manager } }
   - after: 1s
-    apply: { apiVersion: v1, kind: ConfigMap, metadata: { name: db, labels: { mirror: 'yes' } }, data: { user: ada } }
+    apply: { apiVersion: v1, kind: ConfigMap, metadata: { name: db, labels: { mirror: "yes" } }, data: { user: ada } }
 end: 2m
 expect:
   - cel: secrets.exists(s, s.metadata.name == 'db')

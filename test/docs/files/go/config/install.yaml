@@ -6,8 +6,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: mirror }
 rules:
-  - { apiGroups: [''], resources: [configmaps], verbs: [list] }
-  - { apiGroups: [''], resources: [secrets], verbs: [create] }
+  - { apiGroups: [""], resources: [configmaps], verbs: [list] }
+  - { apiGroups: [""], resources: [secrets], verbs: [create] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

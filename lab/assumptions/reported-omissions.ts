@@ -19,7 +19,7 @@ const keptMax = 1000;
 
 /** A recorder of what a run has not simulated. */
 export class ReportedOmissions implements Recorder {
-  /** The resources that clients outside the cluster have watched, and the custom ones that programs in pods have. */
+  /** The resources that clients outside the cluster have watched, and the custom ones that Go programs in pods have. */
   readonly watched = new Set<string>();
   private readonly byName = new Map<string, Map<string, Omission>>();
   readonly #apiServers: number;
@@ -44,8 +44,10 @@ export class ReportedOmissions implements Recorder {
         this.#add({ name: 'outside-servers', subject: name });
     } else if (message.type === 'object.watch') {
       const { resource, user, fieldSelector } = (message as ObjectWatch).body;
+      // A Go program watches from its container. Troupe's own programs have informers, and say themselves what they leave out.
+      const isGo = podOf(message.from) !== undefined && message.from.split('.').at(-2) === 'container';
       // Operators also watch pods and Ingresses, which does not make up for what Troupe leaves out of those.
-      if (isComponent(message.from) && (findResource(resource) || podOf(message.from) === undefined)) return;
+      if (isComponent(message.from) && (!isGo || findResource(resource))) return;
       // `kubectl wait` and `kubectl delete` watch one object, and act on none.
       if (user !== undefined && !fieldSelector?.includes('metadata.name=')) this.watched.add(resource);
     }

@@ -42,13 +42,14 @@ test('custom objects are named once, except those that a client watches', () => 
   expect(look()).toEqual([]);
 });
 
-test('a program in a pod is taken to act on the custom kinds that it watches, but not on built-in ones', () => {
+test('a Go program is taken to act on the custom kinds that it watches, but not on built-in ones', () => {
   const reported = new ReportedOmissions(clusterSpecOf({ name: 'a' }));
   const watch = (from: string, resource: string) =>
     reported.delivered({ type: 'object.watch', from, body: { resource, user: { name: 'a' } } } as Message, 'a');
-  const container = 'c.node.node-1.pod.1234.container.manager.0';
+  const container = 'c.node.node-1.pod.1234.container.manager';
   watch(container, 'gadgets.example.com');
   watch(container, 'ingresses.networking.k8s.io');
+  watch(`${container}.informer.routes`, 'httproutes.gateway.networking.k8s.io');
   watch('c.master.controller-manager.0.garbage-collector', 'widgets.example.com');
   expect([...reported.watched]).toEqual(['gadgets.example.com']);
 });

@@ -2,7 +2,7 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -46,6 +46,18 @@ test('prints one line when the cluster is ready, and ends on SIGINT', async () =
   child.kill('SIGINT');
   expect(await once(child, 'exit')).toEqual([0, null]);
   expect(lines).toHaveLength(1);
+});
+
+test('applies manifests also if it waits for no node', async () => {
+  const file = join(folder, 'map.yaml');
+  writeFileSync(file, 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: first }\n');
+  const { child, ready } = await start('--nodes', '0', '--apply', file, '--end-with-stdin');
+  const client = clientOf(ready.url);
+  const stored = await client.get('/api/v1/namespaces/default/configmaps/first').catch(String);
+  client.close();
+  child.stdin.end();
+  await once(child, 'exit');
+  expect(stored).toMatchObject({ metadata: { name: 'first' } });
 });
 
 test('ends when the program that started it is killed', async () => {

@@ -8,6 +8,7 @@ import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import type { FlightOptions } from '../../deploy/trace/flight/flight-folder.ts';
 import { version } from '../../deploy/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
+import { serversReady } from '../../gateway/live/readiness.ts';
 import { describeFlight, type FlightLimits, flightOptionsOf } from './flight-folders.ts';
 import { warnOfInvalidObjects } from './invalid-objects.ts';
 import type { MetricsAddress } from './metrics-address.ts';
@@ -186,6 +187,7 @@ export abstract class LiveSession<Options extends SessionOptions> {
     const checked = this.#checkStoredObjects(cluster);
     // Otherwise the API servers may not answer yet: they may need hosts that start later.
     if (waits) await Promise.race([checked, whenAborted(this.signal)]);
+    else if (manifests.length > 0) await serversReady(cluster.link, cluster.apiserver, this.signal);
     if (this.signal.aborted) return;
     await applyAll(cluster, [...(cluster.firstManifests ?? []), ...manifests], this.output);
     this.#isReady = true;

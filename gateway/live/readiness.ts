@@ -58,6 +58,15 @@ export async function checkHealth(client: ClusterClient, apiserver: string): Pro
   return { isSynced: true, isDraining: false, etcd: status?.message ?? 'context deadline exceeded' };
 }
 
+/** Waits until the API servers serve, for at most a minute. */
+export async function serversReady(client: ClusterClient, apiserver: string, signal: AbortSignal): Promise<void> {
+  for (const untilMs = performance.now() + 60_000; !signal.aborted && performance.now() < untilMs; ) {
+    const { isSynced, etcd } = await checkHealth(client, apiserver);
+    if (isSynced && etcd === undefined) return;
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+
 /** Returns why the API servers cannot serve; undefined if they can. */
 export async function findApiFailure(client: ClusterClient, apiserver: string): Promise<string | undefined> {
   const { isSynced, etcd } = await checkHealth(client, apiserver);

@@ -49,7 +49,7 @@ export async function watchMany(
   return {
     eventsPerSecond: (total * 1000) / (lastAt - startedAt),
     lost: written * watches - total,
-    lagSeconds: (lastAt - writtenAt) / 1000,
+    lagSeconds: Math.max(0, lastAt - writtenAt) / 1000,
   };
 }
 

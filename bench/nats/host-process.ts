@@ -49,12 +49,14 @@ export class HostProcess {
   }
 }
 
-/** Returns the CPU time that the threads of a process have used, in seconds. Linux counts it in ns here. */
+/** Returns the CPU time of a process and its children, in seconds. A large cluster runs in a child with a larger heap. */
 export function usedSeconds(pid: number): number {
   const times = readdirSync(`/proc/${pid}/task`).map((task) =>
     readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'latin1'),
   );
-  return times.reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e9;
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').split(' ').filter(Boolean).map(Number);
+  const ownNs = times.reduce((sum, text) => sum + Number.parseInt(text, 10), 0);
+  return children.reduce((sum, child) => sum + usedSeconds(child), ownNs / 1e9);
 }
 
 /** Returns the resident memory of a process, in MiB. */

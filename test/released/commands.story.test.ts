@@ -118,7 +118,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
 
 /** The commands that start clusters on data folders, and those that read nothing that an earlier version has stored. */
 const otherCommands =
-  /^(check|up|down|status|init|(cluster|fault) .*|trace record|lab worker|test envtest|generate (chart|systemd .*|image|files|site|completion))$/;
+  /^(check|up|down|status|init|(cluster|fault) .*|trace record|lab worker|test envtest|generate (chart|systemd .*|image|files|site|wasm|completion))$/;
 
 test('every command is listed here', async () => {
   const paths = (await completedCommands(rootCommand)).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));

@@ -1,1 +1,1 @@
-cp experiments/controller/* .
+cp -r experiments/controller/* .

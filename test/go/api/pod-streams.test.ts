@@ -4,7 +4,7 @@ import { constants, inflateSync } from 'node:zlib';
 import { beforeAll, expect, test } from 'vitest';
 import { HeaderPacker } from '../../../gateway/spdy/headers.ts';
 import { readFrames, writeFrame } from '../../../protocol/rest/connect/spdy-frames.ts';
-import { ClientPod, type Received } from './testing/client-pod.ts';
+import { ClientPod, type Received } from './client-pod.ts';
 
 const target = '/api/v1/namespaces/default/pods/target';
 const exec = `${target}/exec?stdin=1&stdout=1&stderr=1&command=sh&command=-c&command=cat%3Becho+oh+>%262%3Bexit+3`;

@@ -2,14 +2,14 @@
 
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { ClientFaults } from '../../../deploy/faults/client-faults.ts';
+import { withAuthority } from '../../../deploy/go/api/authority.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { protobufType } from '../../../protocol/rest/http.ts';
 import { readEnvelope, writeEnvelope } from '../../../protocol/rest/protobuf/envelope.ts';
 import { startTestCluster } from '../../../test/test-cluster.ts';
-import { ClientFaults } from '../../faults/client-faults.ts';
-import { withAuthority } from './authority.ts';
-import { ClientPod } from './testing/client-pod.ts';
+import { ClientPod } from './client-pod.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';
 const mapOf = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { a: '1' } });

@@ -1,12 +1,8 @@
 /** A cluster with a pod whose program hands a test's requests to its API client, as a Go program does. */
 
-import { containerWith } from '../../../../actors/node/container/app/actor.ts';
-import type { BuiltInProcess, BuiltInProgram } from '../../../../actors/programs/built-in-program.ts';
-import { World } from '../../../../lab/world/world.ts';
-import { joinBytes } from '../../../../protocol/byte-text.ts';
-import { accountFolder } from '../../../../protocol/messages/tokens.ts';
-import type { HttpResponse } from '../../../../protocol/rest/http.ts';
-import { actorDefinitions } from '../../../cluster/components.ts';
+import { containerWith } from '../../../actors/node/container/app/actor.ts';
+import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
+import { actorDefinitions } from '../../../deploy/cluster/components.ts';
 import {
   type ApiClientState,
   type ApiOutput,
@@ -14,7 +10,11 @@ import {
   GoApiClient,
   initialApiClient,
   isApiNote,
-} from '../api-client.ts';
+} from '../../../deploy/go/api/api-client.ts';
+import { World } from '../../../lab/world/world.ts';
+import { joinBytes } from '../../../protocol/byte-text.ts';
+import { accountFolder } from '../../../protocol/messages/tokens.ts';
+import type { HttpResponse } from '../../../protocol/rest/http.ts';
 
 /** What has come of a request so far. */
 export class Received {

@@ -67,6 +67,13 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
       refuses: /which produces a different run/,
     },
   ],
+  'trace record': [
+    {
+      reads: 'flight recorder',
+      args: (file) => ['--last', '5m', '--folder', file, '-o', scratch('taken.troupe')],
+      prints: /taken\.troupe: 262 messages of 1 host/,
+    },
+  ],
   'trace export': ['html', ...Object.keys(formats)].map((format) => ({
     reads: 'trace',
     args: (file) => [file, '--as', format, ...(format === 'mermaid' ? ['--type', 'sandbox.run'] : [])],
@@ -118,7 +125,7 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
 
 /** The commands that start clusters on data folders, and those that read nothing that an earlier version has stored. */
 const otherCommands =
-  /^(check|up|down|status|init|(cluster|fault) .*|trace record|lab worker|test envtest|generate (chart|systemd .*|image|files|site|wasm|completion))$/;
+  /^(check|up|down|status|init|(cluster|fault) .*|lab worker|test envtest|generate (chart|systemd .*|image|files|site|wasm|completion))$/;
 
 test('every command is listed here', async () => {
   const paths = (await completedCommands(rootCommand)).flatMap(({ path, hasParts }) => (hasParts ? [] : [path]));
@@ -205,8 +212,8 @@ test.each(Object.keys(fileUses))('troupe %s refuses the files of other commands 
   const all = fileUses[command] ?? [];
   for (const stored of storedFiles) {
     // Most commands have some use for YAML, and for a folder of it.
-    if (stored.kind === 'story' || stored.kind === 'exploration' || all.some(({ reads }) => reads === stored.kind))
-      continue;
+    const isYaml = ['story', 'exploration', 'checked folder'].includes(stored.kind);
+    if (isYaml || all.some(({ reads }) => reads === stored.kind)) continue;
     rmSync(scratch(''), { recursive: true });
     const file = stored.copyTo(scratch(''));
     const words = [...command.split(' '), ...(command === 'lab explore' ? [file] : (all[0] as FileUse).args(file))];

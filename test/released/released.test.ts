@@ -13,6 +13,7 @@ import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import { shapesOf } from './json-shapes.ts';
 
 const here = import.meta.dirname;
 const output = captureOutput();
@@ -54,22 +55,8 @@ test('a story with every word of the format passes, and its JSON output has ever
   const code = await runTroupe(['run', join(here, 'stories/every-step.yaml'), '--json']);
   const lines = parseLines(output.out);
   expect(code, JSON.stringify(lines.at(-1)?.verdicts)).toBe(0);
-  const released = shapesOf(parseLines(readFileSync(join(here, 'output/run.jsonl'), 'utf8')));
-  const today = shapesOf(lines);
+  const shapesIn = (all: typeof lines) => new Set(all.flatMap((line) => shapesOf(line.type, line)));
+  const released = shapesIn(parseLines(readFileSync(join(here, 'output/run.jsonl'), 'utf8')));
+  const today = shapesIn(lines);
   expect([...released].filter((shape) => !today.has(shape))).toEqual([]);
 });
-
-/** Returns every field of some JSON lines with its type, such as `end.verdicts[].atMs: number`. */
-function shapesOf(lines: readonly Record<string, unknown>[]): Set<string> {
-  const shapes = new Set<string>();
-  const visit = (path: string, value: unknown) => {
-    if (Array.isArray(value)) for (const item of value) visit(`${path}[]`, item);
-    else if (typeof value === 'object' && value !== null) {
-      // The keys of these are measured, not named: latencies and reasons of failures.
-      const isMeasured = /\.(latency|failures)$/.test(path);
-      for (const [key, item] of Object.entries(value)) visit(`${path}.${isMeasured ? '*' : key}`, item);
-    } else shapes.add(`${path}: ${typeof value}`);
-  };
-  for (const line of lines) visit(String(line.type), line);
-  return shapes;
-}

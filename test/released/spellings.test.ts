@@ -1,7 +1,7 @@
 /**
- * Goal: every command, option and letter that 0.2.0 offered still works, and does what its present spelling does.
+ * Goal: every command, option and letter that a release offered still works, and does what its present spelling does.
  *
- * Method: `spellings/0.2.0.txt` lists them, as the completion script of that release did; `=` marks an option with a value.
+ * Method: `spellings/` lists them, as the completion script of each release did; `=` marks an option with a value.
  * Each is parsed beside its present spelling, and some are run both ways.
  */
 
@@ -20,9 +20,12 @@ const stored = (name: string) => join(import.meta.dirname, name);
 const folder = mkdtempSync(join(tmpdir(), 'troupe-spellings-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const released = readFileSync(stored('spellings/0.2.0.txt'), 'utf8')
-  .trimEnd()
-  .split('\n')
+const released = ['0.2.0', '0.3.0']
+  .flatMap((version) =>
+    readFileSync(stored(`spellings/${version}.txt`), 'utf8')
+      .trimEnd()
+      .split('\n'),
+  )
   .map((line) => {
     const [path = '', options = ''] = line.split(':');
     return [path, options.split(' ').slice(1)] as const;

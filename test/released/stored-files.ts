@@ -5,7 +5,15 @@ import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** What a stored file or folder is. */
-export type StoredKind = 'trace' | 'lab results' | 'story' | 'exploration' | 'data folder' | 'folder of a host';
+export type StoredKind =
+  | 'trace'
+  | 'lab results'
+  | 'story'
+  | 'exploration'
+  | 'data folder'
+  | 'folder of a host'
+  | 'flight recorder'
+  | 'checked folder';
 
 /** A stored file or folder. */
 export interface StoredFile {
@@ -36,6 +44,9 @@ export const storedFiles: readonly StoredFile[] = [
   ...namesIn('written').flatMap((name) =>
     Object.entries(writtenFiles).map(([path, kind]) => archivedFile(name, path, kind)),
   ),
+  ...namesIn('flight-recorders').map((name) => archivedFile(name, 'flight-recorder', 'flight recorder')),
+  archivedFile('written/0.3.0.tar.gz', 'checked', 'checked folder'),
+  archivedFile('written/0.3.0.tar.gz', 'checked/.troupe/rollout-ui.yaml', 'story'),
 ];
 
 function plainFile(name: string, kind: StoredKind): StoredFile {

@@ -1,0 +1,28 @@
+/** Goal: a host of this version restores a cluster from each format of the document that 0.3.0 wrote. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readAddonModule } from '../../deploy/addons/load-addons.ts';
+import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
+import { VirtualHosts } from '../../deploy/hosts/testing/virtual-hosts.ts';
+
+const scheduler = 'examples/scheduler/bin-packer.ts';
+
+test.each([1, 2, 3])('a host keeps the settings, hosts and members in a document of format %i', async (format) => {
+  const path = join(import.meta.dirname, 'documents', `0.3.0-format-${format}.json`);
+  const stored: ClusterDocument = JSON.parse(readFileSync(path, 'utf8'));
+  const hosts = new VirtualHosts();
+  const copy = { path, readDocument: () => stored, storeDocument() {} };
+  const { seed, foundedAt, members, clock } = stored;
+  // The document names a module by its path on another machine.
+  const frame = { ...stored.frame, ...(stored.frame.addons && { addons: [readAddonModule(scheduler)] }) };
+  const request = { data: { 0: members[0]?.data ?? '' } };
+  const host = await hosts.join('a', { copy, request, initialCluster: { frame, seed, foundedAt } });
+
+  const { addons, ...settings } = frame;
+  expect(hosts.document).toMatchObject({ format, frame: settings, seed, members, ...(clock && { clock }) });
+  expect(hosts.document?.frame.addons?.map(({ names }) => names)).toEqual(addons?.map(({ names }) => names));
+  expect(hosts.document?.hosts.b?.nodes).toEqual(stored.hosts.b?.nodes);
+  expect(host.claims).toContain('etcd 0');
+});

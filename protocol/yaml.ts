@@ -1,6 +1,7 @@
 /** YAML as Kubernetes reads it. */
 
-import { parseAllDocuments, type ScalarTag, type Tags } from 'yaml';
+import { parseAllDocuments, type Scalar, type ScalarTag, type Tags } from 'yaml';
+import { decodeBase64Text } from './kubernetes/base64.ts';
 
 /**
  * The options with which Kubernetes reads YAML: version 1.1 (`yes` is true, `0644` is octal, `<<` merges), but without
@@ -12,14 +13,40 @@ export const yamlOptions = {
   uniqueKeys: true,
   prettyErrors: false,
   customTags: (tags: Tags) => [
-    ...tags.filter((tag) => typeof tag === 'string' || !foreignTags.includes(tag.tag)),
+    ...tags.filter((tag) => typeof tag === 'string' || !foreignTags.includes(tag.tag)).map(mergingAsGo),
     ...numberTags,
+    binaryTag,
   ],
 } as const;
 
 const foreignTags = ['int', 'float', 'timestamp', 'binary', 'omap', 'pairs', 'set'].map(
   (name) => `tag:yaml.org,2002:${name}`,
 );
+
+/** In Go, `<<` also replaces the keys that stand before it in its map. By the specification, these stay. */
+function mergingAsGo(tag: Tags[number]): Tags[number] {
+  if (typeof tag === 'string' || tag.tag !== 'tag:yaml.org,2002:merge') return tag;
+  const resolve: ScalarTag['resolve'] = (...parts) => {
+    const key = (tag as ScalarTag).resolve(...parts) as Scalar;
+    const merge = key.addToJSMap;
+    key.addToJSMap = (context, map, value) => {
+      const merged = new Map();
+      merge?.(context, merged, value);
+      for (const name of merged.keys())
+        if (map instanceof Map || map instanceof Set) map.delete(name);
+        else delete map[name];
+      merge?.(context, map, value);
+    };
+    return key;
+  };
+  return { ...(tag as ScalarTag), resolve };
+}
+
+/** `!!binary` is a text in base64. */
+const binaryTag: ScalarTag = {
+  tag: 'tag:yaml.org,2002:binary',
+  resolve: (text) => decodeBase64Text(text.replace(/\s/g, '')),
+};
 
 const decimal = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;
 /** One that begins with its point; underscores may only stand between its digits. */

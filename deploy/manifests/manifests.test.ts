@@ -188,7 +188,17 @@ describe('YAML', () => {
       'a.yaml:1:7: not valid YAML: a map begins in the middle of a line',
       'quote a string that contains ": ", or start a new line',
     ],
-    ['spec: {}\nspec: {}', 'a.yaml:2:1: not valid YAML: duplicate key', 'remove one of the two'],
+    [
+      'kind: Pod\nspec: *spec',
+      'a.yaml:2:7: not valid YAML: an alias names no anchor before it',
+      'put the name of an anchor after the "*", or quote the string',
+    ],
+    ['a: &a [1]\nb: { <<: *a }', 'a.yaml:2:10: not valid YAML: "<<" can only merge maps', 'fix the YAML here'],
+    [
+      'a:\n  b: "open\n  c: "closed"\n',
+      'a.yaml:2:11: not valid YAML: a character is missing',
+      'look for a ":" without a space after it, or an unclosed quote or bracket',
+    ],
   ])('%j is refused', (text, what, fix) => {
     expect(problemsOf(text)).toEqual([`${what}\n    fix: ${fix}`]);
   });

@@ -11,9 +11,11 @@ import {
   type ErrorCode,
   isAlias,
   isCollection,
+  isMap,
   isNode,
   isPair,
   isScalar,
+  isSeq,
   Lexer,
   LineCounter,
   type Node,
@@ -24,6 +26,7 @@ import {
   YAMLParseError,
   type YAMLSeq,
 } from 'yaml';
+import { GoLexer, withoutHarmlessErrors, withPlainSeparators } from './go-yaml.ts';
 
 type ReadingOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
@@ -40,9 +43,20 @@ export function isTooDeep({ stack }: Parser): boolean {
 }
 
 /** Reads all documents of a text, at least one. Errors are in the documents, without their lines. */
-export function* parseDocuments(text: string, options: ReadingOptions = {}): Generator<Document<Node>, undefined> {
+export function parseDocuments(text: string, options: ReadingOptions = {}): Document<Node>[] {
+  const errorCount = (documents: Document[]) => documents.reduce((sum, { errors }) => sum + errors.length, 0);
+  // The specification comes first: by its rules, a quote that is never closed is found in its own line.
+  const strict = [...compose(text, new Lexer(), options)];
+  if (errorCount(strict) === 0) return strict;
+  const asInGo = [...compose(text, new GoLexer(), { ...options, lineCounter: new LineCounter() })].map((one) =>
+    withoutHarmlessErrors(one, text),
+  );
+  return errorCount(asInGo) < errorCount(strict) ? asInGo : strict;
+}
+
+function* compose(text: string, lexer: Lexer | GoLexer, options: ReadingOptions): Generator<Document<Node>> {
   let deepAt: number | undefined;
-  const tokens = tokensOf(text, options, (offset) => {
+  const tokens = tokensOf(lexer.lex(withPlainSeparators(text)), options, (offset) => {
     deepAt = offset;
   });
   // The package compares each key with all others of its map.
@@ -57,9 +71,7 @@ export function* parseDocuments(text: string, options: ReadingOptions = {}): Gen
 
 /** Reads the only document of a text. Errors are in the document, without their lines. */
 export function parseOnlyDocument(text: string, options?: ReadingOptions): Document<Node> {
-  const documents = parseDocuments(text, options);
-  const document = documents.next().value as Document<Node>;
-  const next = documents.next().value;
+  const [document, next] = parseDocuments(text, options) as [Document<Node>, Document<Node>?];
   if (next === undefined) return document;
   const [start = 0, end = 0] = next.range ?? [];
   document.errors.push(new YAMLParseError([start, end], 'MULTIPLE_DOCS', 'there is a second document'));
@@ -68,7 +80,7 @@ export function parseOnlyDocument(text: string, options?: ReadingOptions): Docum
 
 /** Reads a small file, such as a configuration, as plain data. @throws YAMLParseError with the line of the error */
 export function parseSmallYaml(text: string): unknown {
-  return parseSmallDocument(text).toJS();
+  return parseSmallDocument(text).toJS({ maxAliasCount: -1 });
 }
 
 /** Reads a small file that is to be changed. @throws YAMLParseError with the line of the error */
@@ -84,19 +96,20 @@ export function parseSmallDocument(text: string): Document<Node> {
 
 /**
  * Returns the errors of a document that cannot become data: keys that are maps or lists, which JSON does not have, aliases
- * that stand for too much, and, unless `uniqueKeys` is false, duplicate keys.
+ * that stand for nothing or too much, merges of anything but maps, and, unless `uniqueKeys` is false, duplicate keys.
  */
 export function findDataErrors(
-  { contents }: Document<Node>,
+  document: Document<Node>,
   { uniqueKeys }: Pick<ReadingOptions, 'uniqueKeys'>,
 ): YAMLParseError[] {
+  const { contents } = document;
+  const references: Node[] = [];
+  const merged: unknown[] = [];
   const errors: YAMLParseError[] = [];
   const collections: (YAMLMap | YAMLSeq)[] = [];
-  let [anchors, aliases] = [0, 0];
   const visit = (node: unknown) => {
     if (isCollection(node)) collections.push(node);
-    if (isAlias(node)) aliases++;
-    else if (isNode(node) && node.anchor !== undefined) anchors++;
+    if (isAlias(node) || (isNode(node) && node.anchor !== undefined)) references.push(node);
   };
   visit(contents);
   for (let collection = collections.pop(); collection !== undefined; collection = collections.pop()) {
@@ -112,12 +125,32 @@ export function findDataErrors(
         if (keys.has(key.value)) errors.push(errorAt(key, 'DUPLICATE_KEY', 'map keys must be unique'));
         keys.add(key.value);
       }
+      // The key `<<` is the only symbol.
+      if (isScalar(key) && typeof key.value === 'symbol') merged.push(value ?? key);
       visit(key);
       visit(value);
     }
   }
-  const aliasProblem = aliases === 0 ? undefined : findAliasProblem(contents, anchors + aliases);
-  return aliasProblem === undefined ? errors : [errorAt(contents, 'RESOURCE_EXHAUSTION', aliasProblem)];
+  const aliasProblem = references.some(isAlias) ? findAliasProblem(contents, references.length) : undefined;
+  if (aliasProblem !== undefined) return [errorAt(contents, 'RESOURCE_EXHAUSTION', aliasProblem)];
+  return [...errors, ...findReferenceErrors(references, merged)];
+}
+
+/** Returns the errors of aliases without an anchor before them, and of the values of `<<`. */
+function findReferenceErrors(references: readonly Node[], merged: readonly unknown[]): YAMLParseError[] {
+  const anchors = new Map<string | undefined, Node>();
+  const targets = new Map<unknown, Node>();
+  for (const node of references.toSorted((a, b) => (a.range?.[0] ?? 0) - (b.range?.[0] ?? 0))) {
+    const target = isAlias(node) ? anchors.get(node.source) : node;
+    if (target === undefined) return [errorAt(node, 'BAD_ALIAS', 'an alias has no anchor before it')];
+    if (target === node) anchors.set(node.anchor, node);
+    targets.set(node, target);
+  }
+  return merged.flatMap((value) => {
+    const target = targets.get(value) ?? value;
+    const areMaps = (isSeq(target) ? target.items : [target]).every((item) => isMap(targets.get(item) ?? item));
+    return areMaps ? [] : errorAt(value, 'IMPOSSIBLE', '"<<" can only merge maps');
+  });
 }
 
 function findAliasProblem(contents: unknown, references: number): string | undefined {
@@ -147,13 +180,13 @@ function errorAt(node: unknown, code: ErrorCode, message: string): YAMLParseErro
 
 /** Returns the tokens of a text, up to the place where it is nested too deeply. */
 function* tokensOf(
-  text: string,
+  lexemes: Iterable<string>,
   { lineCounter }: ParseOptions,
   onTooDeep: (offset: number) => void,
 ): Generator<CST.Token> {
   const parser = new Parser(lineCounter?.addNewLine);
   lineCounter?.addNewLine(0);
-  for (const lexeme of new Lexer().lex(text)) {
+  for (const lexeme of lexemes) {
     yield* parser.next(lexeme);
     if (!isTooDeep(parser)) continue;
     onTooDeep(parser.offset);

@@ -38,10 +38,14 @@ export interface LocatedValue {
   readonly locate: (field: string) => FilePosition;
 }
 
-/** Reads all documents of a text. Empty documents, and those with errors, have no value. */
+/**
+ * Reads all documents of a text. Empty documents, and those with errors, have no value. As for kubectl, the last of two
+ * equal keys counts, unless `uniqueKeys` refuses them.
+ */
 export function readYaml(
   text: string,
   textPlace: TextPosition,
+  { uniqueKeys = false } = {},
 ): { values: LocatedValue[]; problems: ManifestProblem[] } {
   const lines = lineStartsOf(text);
   const placeAt = (offset: number): FilePosition => {
@@ -52,7 +56,7 @@ export function readYaml(
   const problems: ManifestProblem[] = [];
   for (const { start, part } of splitJsonObjects(text)) {
     const placeInPart = (offset: number) => placeAt(start + offset);
-    for (const document of parseDocuments(part, yamlOptions)) {
+    for (const document of parseDocuments(part, { ...yamlOptions, uniqueKeys })) {
       for (const error of document.errors) problems.push(problemOf(error, placeInPart));
       if (document.errors.length > 0) continue;
       if (document.contents !== null && !isEmpty(document.contents)) {
@@ -79,7 +83,8 @@ function isEmpty(node: Node): boolean {
 export function locateIn(document: Document, node: Node, placeAt: (offset: number) => FilePosition): LocatedValue {
   const start = (node: Node | Pair): FilePosition => placeAt(offsetOf(node));
   return {
-    value: node.toJS(document),
+    // The parser has limited what aliases stand for.
+    value: node.toJS(document, { maxAliasCount: -1 }),
     position: start(node),
     locate: (field) => start(findField(document, node, field)),
   };
@@ -116,7 +121,7 @@ function stepIntoMap(document: Document, map: YAMLMap, path: string): Step {
   for (const pair of map.items) {
     const key = isScalar(pair.key) ? String(pair.key.value) : '';
     const rest = restAfterKey(path, key);
-    if (rest === undefined || key.length <= longest) continue;
+    if (rest === undefined || key.length < longest) continue;
     longest = key.length;
     best = [pair, rest];
   }
@@ -156,7 +161,7 @@ export function explainParserError({ code, message }: YAMLParseError): { what: s
 /** Explanations of the parser's error codes, each with the usual fix. */
 const parserErrors: Readonly<Partial<Record<YAMLParseError['code'], readonly [what: string, fix: string]>>> = {
   ALIAS_PROPS: ['an alias has an anchor or a tag', 'remove the anchor or the tag'],
-  BAD_ALIAS: ['an alias has no name', 'put the name of an anchor after the "*", or quote the string'],
+  BAD_ALIAS: ['an alias names no anchor before it', 'put the name of an anchor after the "*", or quote the string'],
   BAD_INDENT: ['this line is indented differently from the lines around it', 'indent all fields of a map equally'],
   BAD_SCALAR_START: ['an unquoted string cannot start with this character', 'quote the string'],
   BLOCK_AS_IMPLICIT_KEY: [

@@ -69,7 +69,7 @@ function readFiles(path: string, place: StoryPlace, mistakes: Mistake[]): { file
   mistakes.push(...problems.map(mistakeOfProblem));
   return files.flatMap((file) => {
     try {
-      const read = readYaml(readManifestFile(file, place.files), { file });
+      const read = readYaml(readManifestFile(file, place.files), { file }, { uniqueKeys: true });
       mistakes.push(...read.problems.map(mistakeOfProblem));
       return [{ file, values: read.values.map(({ value }) => value) }];
     } catch (error) {

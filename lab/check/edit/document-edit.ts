@@ -43,10 +43,10 @@ export function editDocument(text: string, wanted: unknown): string | undefined 
   const document = parseOnlyDocument(text, yamlOptions);
   if (document.contents === null) return undefined;
   const editor = new DocumentEditor(text, styleOf(text, document.contents));
-  editor.change(document.contents, document.toJS(), wanted, {});
+  editor.change(document.contents, document.toJS({ maxAliasCount: -1 }), wanted, {});
   const edited = applySplices(text, editor.splices);
   const result = parseOnlyDocument(edited, yamlOptions);
-  return result.errors.length === 0 && deepEqual(result.toJS(), wanted) ? edited : undefined;
+  return result.errors.length === 0 && deepEqual(result.toJS({ maxAliasCount: -1 }), wanted) ? edited : undefined;
 }
 
 type Field = Pair<Node, Node | null>;

@@ -104,9 +104,9 @@ export function editManifestText(text: string, changes: readonly Change[]): Edit
 
 function documentsOf(text: string): TextDocument[] {
   return splitJsonObjects(text).flatMap(({ start, part }) =>
-    [...parseDocuments(part, yamlOptions)].flatMap((document) => {
+    parseDocuments(part, yamlOptions).flatMap((document) => {
       const { contents, errors } = document;
-      const value: unknown = errors.length === 0 ? document.toJS() : null;
+      const value: unknown = errors.length === 0 ? document.toJS({ maxAliasCount: -1 }) : null;
       if (contents === null || value === null) return [];
       const marker = /^(---|\.\.\.)(?=\s|$)/gm;
       marker.lastIndex = startOf(contents);

@@ -61,12 +61,16 @@ export interface LiveTrafficOptions {
   readonly nodes?: () => readonly TrafficNode[];
 }
 
+type ResultCounts = Pick<TrafficSecond, 'ok' | 'failed' | 'failures' | 'latency'>;
+
+const noResults: ResultCounts = { ok: 0, failed: 0, failures: {}, latency: {} };
+
 /** A running traffic generator. */
 interface Generator {
   readonly address: string;
   readonly leaseMs: number | undefined;
-  /** The second up to which results were read. */
-  readUntilMs: number;
+  /** All results at the last read. */
+  read: ResultCounts;
   cancelLease?: (() => void) | undefined;
 }
 
@@ -138,36 +142,31 @@ export class LiveTraffic {
       ...(timeoutMs !== undefined && { timeoutMs }),
     };
     engine.spawn(address, 'traffic', input, { machine: externalMachine });
-    const generator = { address, leaseMs, readUntilMs: 0 };
+    const generator = { address, leaseMs, read: noResults };
     this.#generators.set(name, generator);
     this.#lease(name, generator);
     return { name };
   }
 
-  /** Reads the whole seconds that are new, without any message. */
+  /** Returns the results of the requests that have ended since the last read, without any message. */
   #read(generator: Generator): TrafficResults {
-    const { engine } = this.#cluster;
-    const { measurements } = engine.selfOf(generator.address).state as TrafficState;
-    const fromMs = generator.readUntilMs;
-    const untilMs = engine.now() - 2_000;
-    const seconds = measurements.seconds.filter(({ at }) => at > fromMs && at <= untilMs);
-    generator.readUntilMs = seconds.at(-1)?.at ?? fromMs;
-    return sumOf(seconds);
+    const { measurements } = this.#cluster.engine.selfOf(generator.address).state as TrafficState;
+    const before = generator.read;
+    generator.read = sumOf(measurements.seconds, noResults);
+    const { ok, failed, failures, latency } = sumOf([generator.read], before);
+    const quantile = (share: number) => (ok === 0 ? 0 : quantileMs(latency, share));
+    return { answered: ok, failed, failures, p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
   }
 }
 
-function sumOf(seconds: readonly TrafficSecond[]): TrafficResults {
-  const latency: Record<number, number> = {};
-  const failures: Partial<Record<FailureKind, number>> = {};
-  let [answered, failed] = [0, 0];
-  for (const second of seconds) {
-    answered += second.ok;
-    failed += second.failed;
-    for (const [kind, count] of Object.entries(second.failures) as [FailureKind, number][])
-      failures[kind] = (failures[kind] ?? 0) + count;
-    for (const [bucket, count] of Object.entries(second.latency))
-      latency[Number(bucket)] = (latency[Number(bucket)] ?? 0) + count;
-  }
-  const quantile = (share: number) => (answered === 0 ? 0 : quantileMs(latency, share));
-  return { answered, failed, failures, p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
+/** Adds up results, without those that were `known`. */
+function sumOf(all: readonly ResultCounts[], known: ResultCounts): ResultCounts {
+  const total = (field: 'ok' | 'failed') => all.reduce((sum, one) => sum + one[field], 0) - known[field];
+  const totals = (field: 'failures' | 'latency') => {
+    const sums = new Map(Object.entries(known[field]).map(([key, count]) => [key, -count]));
+    for (const one of all)
+      for (const [key, count] of Object.entries(one[field])) sums.set(key, (sums.get(key) ?? 0) + count);
+    return Object.fromEntries([...sums].filter(([, count]) => count > 0));
+  };
+  return { ok: total('ok'), failed: total('failed'), failures: totals('failures'), latency: totals('latency') };
 }

@@ -1,5 +1,6 @@
 /** What the runner of a story and the hosts of a live cluster exchange. The runner sends all requests. */
 
+import type { LateResults } from '../../actors/outside/traffic/measurements.ts';
 import type { Cluster } from '../../deploy/cluster/cluster.ts';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import type { HostFaults } from '../../deploy/faults/host-faults.ts';
@@ -132,6 +133,9 @@ export type HostEvent =
       readonly address: string;
       readonly flow: string;
       readonly seconds: readonly (readonly [index: number, TrafficSecond, CauseCounts | undefined])[];
+      readonly late: readonly (readonly [index: number, LateResults])[];
+      /** When the requests in flight were sent. */
+      readonly sentTimes: readonly number[];
     }
   /** The host waits before a message, or after a step, that may be a trigger point. */
   | { readonly is: 'stopped'; readonly message: Message | undefined; readonly receiver: string };

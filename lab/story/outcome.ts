@@ -100,7 +100,12 @@ export interface OutcomeOptions {
   readonly hasEndpointGaps?: boolean | undefined;
   /** Whether it has `pods`. */
   readonly hasPods?: boolean | undefined;
+  /** Whether it has `lostRequests`. */
+  readonly hasLostRequests?: boolean | undefined;
 }
+
+/** How many of the requests of a second were lost, for each that lost any: `[second since the start, count]`. */
+export type LostRequests = readonly (readonly [second: number, count: number])[];
 
 /** The live cluster that a story was played on. */
 export interface LiveRun {
@@ -171,6 +176,8 @@ export interface RunOutcome {
   readonly endpointGaps?: readonly EndpointGap[];
   /** The pods at the end, only where they were requested. */
   readonly pods?: readonly PodSummary[];
+  /** By the name of the flow; only where they were requested. */
+  readonly lostRequests?: ReadonlyMap<string, LostRequests>;
   /** The command that repeats the run. */
   readonly replay: string;
 }

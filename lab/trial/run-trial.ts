@@ -1,17 +1,19 @@
 /** Runs a trial: one seed of a story, with its result as plain data. */
 
-import type { TrafficState } from '../../actors/outside/traffic/state.ts';
-import type { Engine } from '../../engine/engine.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
-import { clientAddress } from '../../protocol/subjects.ts';
 import type { AssumptionSummary } from '../assumptions/assumption.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { type Footprint, FootprintObserver } from '../coverage/footprint.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
-import type { Story } from '../story/format/story.ts';
-import type { CustomMeasure, InjectedFault, OutageImpact, RunOutcome, TrafficRow } from '../story/outcome.ts';
+import type {
+  CustomMeasure,
+  InjectedFault,
+  LostRequests,
+  OutageImpact,
+  RunOutcome,
+  TrafficRow,
+} from '../story/outcome.ts';
 import { type CauseCounts, sumCauses } from '../story/play/causes/cause-counts.ts';
-import type { RunObserver } from '../story/play/run-observer.ts';
 import { silentReporter } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { EndpointGap } from '../story/timeline/service-addresses.ts';
@@ -102,11 +104,10 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const { hasCoverage = options.soughtFailure === undefined } = options;
   const coverageObserver = hasCoverage ? new CoverageObserver() : undefined;
   const footprintObserver = options.hasFootprint === true ? new FootprintObserver() : undefined;
-  const lostRequests = new LostRequestsObserver(story.story);
-  const observers = [...(options.observers ?? []), lostRequests, coverageObserver, footprintObserver].filter(
+  const observers = [...(options.observers ?? []), coverageObserver, footprintObserver].filter(
     (one) => one !== undefined,
   );
-  const result = runOnce(story, silentReporter, { ...options, observers: observers });
+  const result = runOnce(story, silentReporter, { ...options, observers, hasLostRequests: true });
   const { outcome, error, fingerprint } = result;
   const reasons = reasonsOf(result);
   const sometimes = (outcome?.sometimes ?? []).map(({ expected, atMs }) => ({
@@ -123,7 +124,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     virtualMs: outcome?.virtualMs ?? 0,
     messages: outcome?.messages ?? 0,
     faults: outcome?.faults ?? [],
-    measures: outcome === undefined ? { traffic: [] } : measuresOf(outcome, lostRequests),
+    measures: outcome === undefined ? { traffic: [] } : measuresOf(outcome),
     claims: outcome === undefined ? [] : claimsOf(outcome),
     ...(coverageObserver !== undefined && { coverage: coverageObserver.coverage }),
     ...(footprintObserver !== undefined && { footprint: footprintObserver.footprint }),
@@ -146,12 +147,12 @@ function claimsOf({ verdicts, stop, invariants }: RunOutcome): ClaimResult[] {
   return [...expected, { what: invariantsClaim, weight: 1, holds: invariants.violations.length === 0 }];
 }
 
-function measuresOf({ recoveryMs, traffic, measures }: RunOutcome, { lost }: LostRequestsObserver): TrialMeasures {
+function measuresOf({ recoveryMs, traffic, measures, lostRequests }: RunOutcome): TrialMeasures {
   const names = [...new Set(traffic.map(({ name }) => name))];
   const flows = names.map((name) => {
     const phases = traffic.filter((row) => row.name === name);
-    const lostBySecond = lost.get(name);
-    return { ...flowOf(name, phases), ...(lostBySecond !== undefined && { lost: lostBySecond }) };
+    const lost = lostRequests?.get(name) ?? [];
+    return { ...flowOf(name, phases), ...(lost.length > 0 && { lost }) };
   });
   return {
     ...(recoveryMs !== undefined && { recoveryMs }),
@@ -175,36 +176,4 @@ function flowOf(name: string, phases: readonly TrafficRow[]): FlowResult {
   const latencies = ok === 0 ? {} : { p50Ms: quantileMs(latency, 0.5), p99Ms: quantileMs(latency, 0.99) };
   const causes = sumCauses(phases.map(({ measured }) => measured));
   return { name, requests, success: ok / requests, ...latencies, ...causes };
-}
-
-/** How many requests were lost in each second that lost any: `[second since the start, count]`. */
-type LostRequests = readonly (readonly [second: number, count: number])[];
-
-/** Reads the measurements of the traffic generators at the end of a run. */
-class LostRequestsObserver implements RunObserver {
-  /** By the name of the flow; without those that lost none. */
-  readonly lost = new Map<string, LostRequests>();
-  readonly #story: Story;
-
-  constructor(story: Story) {
-    this.#story = story;
-  }
-
-  begin(): object {
-    return {};
-  }
-
-  end(engine: Engine): void {
-    const { cluster, traffic = [] } = this.#story;
-    for (const { name } of traffic) {
-      const address = clientAddress(cluster?.name ?? 'c', name);
-      // A story that stopped early has not started all flows.
-      if (engine.actors(address).length === 0) continue;
-      const { measurements } = engine.selfOf(address).state as TrafficState;
-      const lost = measurements.seconds
-        .filter(({ failed }) => failed > 0)
-        .map(({ at, failed }) => [Math.round((at - engine.epochMs) / 1000), failed] as const);
-      if (lost.length > 0) this.lost.set(name, lost);
-    }
-  }
 }

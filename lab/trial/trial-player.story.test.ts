@@ -180,7 +180,6 @@ const hiddenFields = {
   CompiledChart: 'configurations raised lastStates',
   EventLog: 'tell',
   FailureCauses: 'engine',
-  LostRequestsObserver: 'story',
   MacroResultCache: 'known',
   MessageCounter: 'counters',
   ObjectFields: 'texts table required',

@@ -14,7 +14,7 @@ import { timeForRequests } from './daily-rate.ts';
 import { nextDueMs } from './deadlines.ts';
 import { machine } from './machine.ts';
 import { countWait } from './measurements.ts';
-import { initialState, type TrafficSelf } from './state.ts';
+import { initialState, openRequestTimes, type TrafficSelf } from './state.ts';
 import { parseTarget } from './target.ts';
 import * as exchanges from './traffic-requests.ts';
 
@@ -108,8 +108,7 @@ function handleAsk(self: TrafficSelf, request: TrafficAsk): void {
 }
 
 function replyReport(self: TrafficSelf, request: TrafficReport): void {
-  const { input, measurements, pending, pauses } = self.state;
-  const inFlight = [...pending.values(), ...pauses].filter(({ question }) => question === undefined).length;
+  const { input, measurements } = self.state;
   self.reply<TrafficReported>(request, 'traffic.reported', {
     name: input.name,
     seconds: measurements.seconds.map((second) => ({
@@ -118,7 +117,7 @@ function replyReport(self: TrafficSelf, request: TrafficReport): void {
       latency: { ...second.latency },
       ...(second.waits !== undefined && { waits: { ...second.waits } }),
     })),
-    inFlight,
+    inFlight: openRequestTimes(self.state).length,
     byServer: { ...measurements.byServer },
   });
 }

@@ -6,7 +6,7 @@ import type { NameResolve } from '../../../protocol/messages/network.ts';
 import type { TrafficAsk, TrafficInput, TrafficNode } from '../../../protocol/messages/traffic.ts';
 import { clientOf, type HttpClient } from '../../network/http/http-client.ts';
 import { type ConnectionPool, emptyPool, type PooledRequest } from '../../network/http/pool-state.ts';
-import type { Measurements } from './measurements.ts';
+import { type Measurements, wholeSecond } from './measurements.ts';
 import { type Destination, parseTarget } from './target.ts';
 
 /** A request that waits for its response. */
@@ -124,4 +124,14 @@ export interface KnownBalancer extends FoundTargets {
   readonly untilMs: number;
   /** How it keeps connections to its targets, if it is a proxy. */
   readonly proxyClient?: HttpClient;
+}
+
+/** Returns when each request of the regular traffic that has not ended yet was sent, in ms since the epoch. */
+export function openRequestTimes({ pending, pauses }: TrafficState): number[] {
+  return [...pending.values(), ...pauses].flatMap(({ question, sentAt }) => (question === undefined ? sentAt : []));
+}
+
+/** Returns the first second whose results can still change. */
+export function firstOpenSecond(state: TrafficState, now: number): number {
+  return wholeSecond(openRequestTimes(state).reduce((a, b) => Math.min(a, b), now));
 }

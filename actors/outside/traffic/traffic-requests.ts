@@ -366,7 +366,7 @@ function endTry(self: TrafficSelf, exchange: TrafficRequest, reason: FailureKind
     state.pauses.splice(at + 1, 0, exchange);
     self.raise({ type: 'clock.set' });
   } else if (question === undefined) {
-    const count = countFailure(state.measurements, exchange.sentAt, failure);
+    const count = countFailure(state.measurements, exchange.sentAt, self.now(), failure);
     if (failure === 'timeout' && count <= explainedPerSecond) askWhy(self, exchange, connection);
   } else {
     const latencyMs = self.monotonic() - exchange.sentMs;

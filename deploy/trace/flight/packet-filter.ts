@@ -1,19 +1,21 @@
 /** Decides which records of the pod network a segment leaves out, and logs what takes their place. */
 
-import type { TrafficState } from '../../../actors/outside/traffic/state.ts';
+import { firstOpenSecond, type TrafficState } from '../../../actors/outside/traffic/state.ts';
 import { type Envelope, SYSTEM } from '../../../engine/core/envelope.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { TrafficInput } from '../../../protocol/messages/traffic.ts';
 import { type LeftOutFields, leftOutLine, resultsLine } from '../left-out.ts';
 
-/** How many of a generator's last seconds can still change. A request counts in the second in which it was sent. */
-const openSecondsMax = 120;
+/** A segment repeats the results of this many ms before it. */
+const overlapMs = 120_000;
 
 interface Generator {
   readonly state: TrafficState;
   /** By second: how many requests the trace has for it. */
   readonly logged: Map<number, number>;
+  /** The first second whose results could still change when they were logged last. */
+  openAt: number;
 }
 
 /** The actors of one segment that have sent or received a packet. */
@@ -60,8 +62,10 @@ export class PacketFilter {
     this.#leftOut.add(address);
     const isGenerator = this.#engine.summarizeActor(address)?.kind === 'traffic';
     this.#log(address, leftOutLine, isGenerator ? { input: this.#engine.inputOf(address) as TrafficInput } : {});
-    if (isGenerator)
-      this.#generators.set(address, { state: this.#engine.selfOf(address).state as TrafficState, logged: new Map() });
+    if (!isGenerator) return;
+    const state = this.#engine.selfOf(address).state as TrafficState;
+    const openAt = firstOpenSecond(state, state.measurements.seconds.at(-1)?.at ?? 0) - overlapMs;
+    this.#generators.set(address, { state, logged: new Map(), openAt });
   }
 
   #logResults(address: string): void {
@@ -69,9 +73,8 @@ export class PacketFilter {
     if (generator === undefined) return;
     const { state, logged } = generator;
     const all = state.measurements.seconds;
-    // At a higher speed, more seconds than those can pass between two lines.
-    const firstNew = all.findLastIndex(({ at }) => logged.has(at)) + 1;
-    const open = all.slice(Math.max(0, (logged.size === 0 ? all.length : firstNew) - openSecondsMax));
+    const open = all.slice(all.findLastIndex(({ at }) => at < generator.openAt) + 1);
+    generator.openAt = firstOpenSecond(state, all.at(-1)?.at ?? 0);
     const changed = open.filter(({ at, ok, failed }) => logged.get(at) !== ok + failed);
     for (const { at, ok, failed } of changed) logged.set(at, ok + failed);
     const seconds = changed.map(({ at, ok, failed, failures }) => ({ at, ok, failed, failures: { ...failures } }));

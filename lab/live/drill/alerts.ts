@@ -34,13 +34,12 @@ export class Alerts {
     if (nowMs < this.#readAtMs + intervalMs) return;
     this.#readAtMs = nowMs;
     const { meter, story } = this.#context;
-    meter.pollReports();
     for (const name of meter.names) this.#updateFlow(name, nowMs);
     if (story.traffic === undefined) for (const one of measures()) this.#updateMeasure(one, nowMs);
   }
 
   #updateFlow(name: string, nowMs: number): void {
-    const seconds = this.#context.meter.secondsOfFlow(name);
+    const seconds = this.#context.meter.secondsOfFlow(name, this.#context, { fromMs: 0, countsOverdue: false });
     const sumOf = (field: 'ok' | 'failed') => seconds.reduce((sum, second) => sum + second[field], 0);
     const now = { ok: sumOf('ok'), failed: sumOf('failed'), atMs: nowMs };
     const flow = this.#flows.get(name) ?? { told: noCounts, lastFailure: noCounts, isFailing: false };

@@ -36,7 +36,7 @@ export function playBaseline(story: PreparedStory): Baseline {
   const { virtualMs, passed, measures } = new StoryRun(story, stage, silentReporter, { flush, witness }).play();
   const { meter, startMs, view } = stage;
   const secondsOf = (name: string) =>
-    meter.secondsOfFlow(name).map(({ at, ok, failed }) => ({ at: at - startMs, ok, failed }));
+    meter.secondsOfFlow(name, stage).map(({ at, ok, failed }) => ({ at: at - startMs, ok, failed }));
   return {
     objects: log.objects,
     backends: log.backends,
@@ -50,10 +50,11 @@ export function playBaseline(story: PreparedStory): Baseline {
 }
 
 /** Returns what a run has cost: its visitors' losses, or the story's own measure. */
-export function impactOf({ story, meter }: RunContext, measures: readonly CustomMeasure[]): OutageImpact | undefined {
+export function impactOf(context: RunContext, measures: readonly CustomMeasure[]): OutageImpact | undefined {
+  const { story } = context;
   // Only an outage says that its first measure is its impact.
   const isMeasured = story.outage !== undefined || story.traffic === undefined;
-  return outageImpact(story, meter, isMeasured ? measures.filter(({ name }) => name !== 'cost') : []);
+  return outageImpact(context, isMeasured ? measures.filter(({ name }) => name !== 'cost') : []);
 }
 
 /** Returns the impact until a time; undefined for a measure, of which only the last value is known. */

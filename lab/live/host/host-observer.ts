@@ -1,6 +1,6 @@
 /** Collects what the runner of a story has to know of a host: actors, commits, messages, logs and traffic. */
 
-import type { TrafficState } from '../../../actors/outside/traffic/state.ts';
+import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../../actors/outside/traffic/state.ts';
 import type { Recorder, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
@@ -19,8 +19,15 @@ const writeTypes = new Set(
 const replyTypes = new Set(['request.succeeded', 'request.refused', 'request.expired']);
 /** Other messages that invariants read. */
 const checkedTypes = new Set(['leadership.acquired', 'registry.fail', 'registry.recover', 'alarm.disarm']);
-/** For how many seconds the results of traffic can still change. */
-const openSeconds = 600;
+
+/** What was reported of a generator of traffic. */
+interface ReportedFlow {
+  /** A number for each of its seconds that changes with its results. */
+  readonly counts: number[];
+  /** When it was read, and the first second that had requests in flight then. */
+  readAt: number;
+  openAt: number;
+}
 
 /** Observes a host from the beginning of a story to its end. */
 export class HostObserver {
@@ -35,8 +42,8 @@ export class HostObserver {
   /** The last reported state value of each followed actor, and the actors that have had an event since. */
   readonly #states = new Map<string, unknown>();
   readonly #touched = new Set<string>();
-  /** The story's generators of traffic, with the last reported count of each second. */
-  readonly #flows = new Map<string, number[]>();
+  /** The story's generators of traffic. */
+  readonly #flows = new Map<string, ReportedFlow>();
   /** The open writes and watches of the clients on this host, by client and number. */
   readonly #writes = new Set<string>();
   readonly #watches = new Set<string>();
@@ -71,7 +78,7 @@ export class HostObserver {
 
   /** Reports the results of a generator of traffic from now on. */
   followFlow(address: string): void {
-    this.#flows.set(address, []);
+    this.#flows.set(address, { counts: [], readAt: 0, openAt: 0 });
   }
 
   /** Returns the events since the last call. */
@@ -79,7 +86,7 @@ export class HostObserver {
     for (const member of this.#members.keys()) this.#readMember(member);
     for (const address of this.#touched) this.#readState(address);
     this.#touched.clear();
-    for (const [address, counts] of this.#flows) this.#readFlow(address, counts);
+    for (const [address, flow] of this.#flows) this.#readFlow(address, flow);
     const events = this.#events;
     this.#events = [];
     return events;
@@ -163,16 +170,23 @@ export class HostObserver {
     this.add({ is: 'state', address, value } as HostEvent);
   }
 
-  #readFlow(address: string, counts: number[]): void {
+  #readFlow(address: string, reported: ReportedFlow): void {
     if (this.#engine.processOf(address) === '') return;
-    const { measurements, input } = this.#engine.selfOf(address).state as TrafficState;
-    const first = Math.max(0, Math.min(counts.length, measurements.seconds.length - openSeconds));
+    const state = this.#engine.selfOf(address).state as TrafficState;
+    const { measurements, input } = state;
+    const { counts, readAt, openAt } = reported;
+    reported.readAt = this.#engine.now();
+    reported.openAt = firstOpenSecond(state, reported.readAt);
+    const first = measurements.seconds.findLastIndex(({ at }) => at < openAt) + 1;
     const seconds = measurements.seconds.slice(first).flatMap((second, i) => {
       const count = second.at + second.ok + second.failed + (second.retries ?? 0);
       if (counts[first + i] === count) return [];
       counts[first + i] = count;
       return [[first + i, second, this.#causes?.countsOf(input.name, second.at)] as const];
     });
-    if (seconds.length > 0) this.add({ is: 'measured', address, flow: input.name, seconds });
+    const { late: allLate = [] } = measurements;
+    const firstLate = allLate.findLastIndex(({ endedAt }) => endedAt + 1000 < readAt) + 1;
+    const late = allLate.slice(firstLate).map((results, i) => [firstLate + i, results] as const);
+    this.add({ is: 'measured', address, flow: input.name, seconds, late, sentTimes: openRequestTimes(state) });
   }
 }

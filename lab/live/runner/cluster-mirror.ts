@@ -1,10 +1,10 @@
 /** The runner's copy of what a story reads all the time: the actors, the stores of etcd, and the results of traffic. */
 
 import { addVersion, emptyMvcc, type Mvcc } from '../../../actors/control-plane/etcd/store/mvcc.ts';
+import type { Measurements } from '../../../actors/outside/traffic/measurements.ts';
 import type { SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { StateValue } from '../../../engine/statechart/chart.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import type { TrafficSecond } from '../../../protocol/messages/traffic.ts';
 import type { CauseCounts } from '../../story/play/causes/cause-counts.ts';
 import type { HostDescription, HostEvent } from '../story-protocol.ts';
 
@@ -14,6 +14,13 @@ export interface MirroredActor extends SpawnedActor {
   stateValue?: StateValue;
 }
 
+/** What stories read of the state of a generator of traffic. All its requests in flight are `pending`. */
+interface MirroredFlow {
+  readonly measurements: Required<Measurements>;
+  pending: ReadonlyMap<number, { readonly sentAt: number }>;
+  readonly pauses: readonly [];
+}
+
 /** Follows the events of all hosts. */
 export class ClusterMirror {
   readonly actors = new Map<string, MirroredActor>();
@@ -21,7 +28,7 @@ export class ClusterMirror {
   readonly inputs = new Map<string, unknown>();
   readonly #base: NonNullable<HostDescription['etcd']>;
   readonly #stores = new Map<string, Mvcc>();
-  readonly #seconds = new Map<string, TrafficSecond[]>();
+  readonly #flows = new Map<string, MirroredFlow>();
   readonly #causes = new Map<string, CauseCounts | undefined>();
 
   /** `base` has the objects at the beginning of the story. */
@@ -46,8 +53,11 @@ export class ClusterMirror {
       store.revision = Math.max(event.revision, this.#base.revision);
       store.compactRevision = Math.max(event.compactRevision, this.#base.revision);
     } else if (event.is === 'measured') {
+      const flow = this.flowOf(event.address);
+      flow.pending = new Map(event.sentTimes.map((sentAt, i) => [i, { sentAt }]));
+      for (const [index, results] of event.late) flow.measurements.late[index] = results;
       for (const [index, second, causes] of event.seconds) {
-        this.secondsOf(event.address)[index] = second;
+        flow.measurements.seconds[index] = second;
         this.#causes.set(`${second.at} ${event.flow}`, causes);
       }
     }
@@ -63,9 +73,13 @@ export class ClusterMirror {
     });
   }
 
-  /** Returns the results of a generator of traffic. */
-  secondsOf(address: string): TrafficSecond[] {
-    return getOrCreate(this.#seconds, address, () => []);
+  /** Returns the state of a generator of traffic. */
+  flowOf(address: string): MirroredFlow {
+    return getOrCreate(this.#flows, address, () => ({
+      measurements: { seconds: [], late: [], byServer: {} },
+      pending: new Map(),
+      pauses: [],
+    }));
   }
 
   /** Returns the causes of the failed requests that a flow has sent in a second. */

@@ -165,8 +165,7 @@ export class RemoteEngine extends Engine {
     };
     const selfWith = (state: object) => ({ state }) as Self<unknown, unknown>;
     if (kind === 'etcd') return selfWith({ store: { mvcc: this.#mirror.storeOf(address) } });
-    if (kind === 'traffic')
-      return selfWith({ measurements: { seconds: this.#mirror.secondsOf(address), byServer: {} } });
+    if (kind === 'traffic') return selfWith(this.#mirror.flowOf(address));
     if (kind === 'kube-apiserver') return selfWith({ caches: { get: cacheOf } });
     throw new StoryError(`the state of ${address} cannot be read on a live cluster`);
   }

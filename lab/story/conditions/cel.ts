@@ -6,7 +6,7 @@ import { evaluateBoolean } from '../../invariants/custom/evaluate.ts';
 import { compile, type Expression, type ExpressionType } from '../../invariants/custom/expression.ts';
 import { isReference } from '../code/reference.ts';
 import type { ConditionContext } from '../play/run-context.ts';
-import { latencyOf } from '../play/traffic-meter.ts';
+import { latencyOf, type RequestWindow } from '../play/traffic-meter.ts';
 import { textSchema } from '../schema/schema-builders.ts';
 import type { ConditionDefinition, ConditionDependencies } from './definition.ts';
 
@@ -18,8 +18,8 @@ export const cel: ConditionDefinition<string> = {
   ),
   check: (validator, path, text) => validator.expectExpression(path, text, 'truth'),
   describe: (text) => text.trim().replace(/\s+/g, ' '),
-  evaluate: (context, text, { trafficMs }) =>
-    evaluateBoolean(expressionOf(context, text, 'truth'), expressionInputs(context, trafficMs)),
+  evaluate: (context, text, { requests }) =>
+    evaluateBoolean(expressionOf(context, text, 'truth'), expressionInputs(context, requests)),
   dependencies: (text, context) => dependenciesOf(expressionOf(context, text, 'truth')),
 };
 
@@ -36,14 +36,14 @@ export function expressionOf(
 }
 
 /** Returns the current values for the names in expressions. */
-export function expressionInputs(context: ConditionContext, fromMs: number): Activation {
+export function expressionInputs(context: ConditionContext, requests: RequestWindow): Activation {
   const { etcd, engine, meter, cluster } = context;
   return {
     objects: etcd.objects,
     now: () => engine.now(),
     cost: () => Number(cluster.read('cloud', 'cost') ?? 0),
     flow: (name) => {
-      const measured = meter.total(name, fromMs);
+      const measured = meter.total(name, context, requests);
       const { ok, failed } = measured;
       return { requests: ok + failed, failed, latencyMs: (share) => latencyOf(measured, share) };
     },

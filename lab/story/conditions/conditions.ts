@@ -79,11 +79,19 @@ export function fetchResults(context: ConditionContext, condition: Condition, re
   for (const { definition } of conditionParts(condition)) definition.fetch?.(context, reader);
 }
 
-/** Evaluates all parts of a condition. Answers of Services from before `sinceMs` do not count. */
-export function evaluateCondition(context: ConditionContext, condition: Condition, sinceMs: number): ConditionResult {
+/**
+ * Evaluates all parts of a condition. Answers of Services from before `sinceMs` do not count. A claim does not count
+ * overdue requests as failed: they may yet succeed, and its violation would be final.
+ */
+export function evaluateCondition(
+  context: ConditionContext,
+  condition: Condition,
+  sinceMs: number,
+  isClaim = false,
+): ConditionResult {
   const { over } = condition;
-  const trafficMs = over === undefined ? 0 : context.engine.now() - parseMs(over);
-  return evaluateParts(conditionParts(condition), context, { answersMs: sinceMs, trafficMs });
+  const requests = { fromMs: over === undefined ? 0 : context.engine.now() - parseMs(over), countsOverdue: !isClaim };
+  return evaluateParts(conditionParts(condition), context, { answersMs: sinceMs, requests });
 }
 
 /** Returns what can change the result of a condition. That of a function can grow with each call. */

@@ -3,6 +3,7 @@
 import { type ConditionResult, combineResults } from '../../invariants/condition-result.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { ConditionContext, RunContext } from '../play/run-context.ts';
+import type { RequestWindow } from '../play/traffic-meter.ts';
 import type { Schema } from '../schema/schema-builders.ts';
 import type { StoryValidator } from '../validation/story-validator.ts';
 
@@ -36,8 +37,8 @@ export type ConditionReader = 'step' | 'expectation' | 'claim';
 export interface EvaluationStart {
   /** Answers from before do not count. */
   readonly answersMs: number;
-  /** Requests of the story's traffic from before do not count. */
-  readonly trafficMs: number;
+  /** Which requests of the story's traffic count. */
+  readonly requests: RequestWindow;
 }
 
 /** What can change the result of a condition. */

@@ -65,8 +65,8 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
     return `${of}${during === undefined ? '' : phaseText[during]}: ${limits.join(', ')}`;
   },
 
-  evaluate(context, { of, during, success, failed, p50, p99 }, { trafficMs }) {
-    const measured = context.meter.measured(of, during, context, trafficMs);
+  evaluate(context, { of, during, success, failed, p50, p99 }, { requests }) {
+    const measured = context.meter.measured(of, during, context, requests);
     const sum = measured.ok + measured.failed;
     if (sum === 0) return { holds: false, seen: 'no request was sent in that time' };
     const parts: ConditionResult[] = [];
@@ -85,7 +85,6 @@ export const traffic: ConditionDefinition<TrafficCondition> = {
 
   fetch(context, reader) {
     if (reader === 'expectation') finishFaultPhases(context);
-    if (reader === 'claim') context.meter.pollReports();
-    else context.meter.read();
+    if (reader !== 'claim') context.meter.read();
   },
 };

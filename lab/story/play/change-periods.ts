@@ -96,13 +96,9 @@ export class ChangePeriods {
 
 /**
  * Returns a function that finds the position of each second; call it with ascending ones. Of changes that overlap, the
- * later one counts. As with faults, a change also has the seconds whose requests may still have been pending (for at
- * most `timeoutMs`) when it began.
+ * later one counts.
  */
-export function positionFinder(
-  periods: readonly ChangePeriod[],
-  timeoutMs: number,
-): (second: number) => ChangePosition {
+export function positionFinder(periods: readonly ChangePeriod[]): (second: number) => ChangePosition {
   const begun: ChangePeriod[] = [];
   let next = 0;
   let after: ChangePeriod | undefined;
@@ -118,6 +114,6 @@ export function positionFinder(
       begun.pop();
     }
     after = last ?? after;
-    return { during: begun.at(-1) ?? nextUntil(second + 1000 + timeoutMs), after };
+    return { during: begun.at(-1), after };
   };
 }

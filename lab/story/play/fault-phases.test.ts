@@ -3,24 +3,23 @@ import { parseStory } from '../prepared-story.ts';
 import { images, playSmall, workload } from '../testing/small-stories.ts';
 import { noteFaultBegin, noteRepaired, recoveryTime } from './fault-phases.ts';
 import { playStory } from './play-story.ts';
+import { phaseOf } from './request-places.ts';
 import type { ActionContext } from './run-context.ts';
 import { silentReporter } from './run-reporter.ts';
-import { phaseOf } from './traffic-meter.ts';
 
 const fault = { faultAt: 10_500, routedAt: 20_200 };
 
-test('a second is before the fault only if all its requests had ended by then', () => {
-  expect([8000, 9000, 10_000].map((second) => phaseOf(second, fault, 1000))).toEqual(['before', 'fault', 'fault']);
-  expect(phaseOf(7000, fault, 3000)).toBe('fault');
+test('the second in which the fault begins belongs to it', () => {
+  expect([9000, 10_000].map((second) => phaseOf(second, fault))).toEqual(['before', 'fault']);
 });
 
 test('the second in which everything is ready again still belongs to the fault', () => {
-  expect([19_000, 20_000, 21_000].map((second) => phaseOf(second, fault, 1000))).toEqual(['fault', 'fault', 'after']);
+  expect([19_000, 20_000, 21_000].map((second) => phaseOf(second, fault))).toEqual(['fault', 'fault', 'after']);
 });
 
 test('without a fault every second is before it; without healing none is after it', () => {
-  expect(phaseOf(99_000, {}, 1000)).toBe('before');
-  expect(phaseOf(99_000, { faultAt: 10_500 }, 1000)).toBe('fault');
+  expect(phaseOf(99_000, {})).toBe('before');
+  expect(phaseOf(99_000, { faultAt: 10_500 })).toBe('fault');
 });
 
 test('recovery is measured from the end of the last fault, and the later return of a machine does not count', () => {

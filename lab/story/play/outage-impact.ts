@@ -3,19 +3,16 @@
 import type { TrafficSecond } from '../../../protocol/messages/traffic.ts';
 import type { Story } from '../format/story.ts';
 import type { CustomMeasure, FlowImpact, OutageImpact } from '../outcome.ts';
-import type { TrafficMeter } from './traffic-meter.ts';
+import type { RunContext } from './run-context.ts';
 
 /** Failures that are at most so many ms apart belong to one period: with few requests, not every second has one. */
 const gapMsMax = 10_000;
 
 /** Returns the impact: the first measure of the story, or else the requests. Undefined where it has neither. */
-export function outageImpact(
-  story: Story,
-  meter: TrafficMeter,
-  [measure]: readonly CustomMeasure[],
-): OutageImpact | undefined {
+export function outageImpact(context: RunContext, [measure]: readonly CustomMeasure[]): OutageImpact | undefined {
   if (measure !== undefined) return { measure };
-  const flows = judgedFlows(story, meter.names).map((name) => flowImpact(name, meter.secondsOfFlow(name)));
+  const { story, meter } = context;
+  const flows = judgedFlows(story, meter.names).map((name) => flowImpact(name, meter.secondsOfFlow(name, context)));
   return flows.length === 0 ? undefined : { flows };
 }
 

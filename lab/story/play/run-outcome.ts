@@ -1,7 +1,14 @@
 /** Collects the outcome of a run at its end. */
 
 import type { Assumption } from '../../assumptions/assumption.ts';
-import type { CustomMeasure, EarlyStop, ExpectationResult, OutcomeOptions, RunOutcome } from '../outcome.ts';
+import type {
+  CustomMeasure,
+  EarlyStop,
+  ExpectationResult,
+  LostRequests,
+  OutcomeOptions,
+  RunOutcome,
+} from '../outcome.ts';
 import { type PreparedStory, replayCommand } from '../prepared-story.ts';
 import { injectedFaults } from './actions/fault-effect.ts';
 import type { ClaimChecker } from './claims/claim-checker.ts';
@@ -22,8 +29,8 @@ export function outcomeOf(
   const { context, claims } = run;
   const { engine } = context;
   const measures = claims.measures();
-  const impact = script.story.outage && outageImpact(script.story, context.meter, measures);
-  const { hasAssumptions = true, hasEndpointGaps, hasPods } = options;
+  const impact = script.story.outage && outageImpact(context, measures);
+  const { hasAssumptions = true, hasEndpointGaps, hasPods, hasLostRequests } = options;
   const assumptions = hasAssumptions || script.story.strict ? run.findAssumptions() : [];
   const verdicts = script.story.strict ? [...expected, strictResult(assumptions, elapsed(context))] : expected;
   return {
@@ -43,8 +50,19 @@ export function outcomeOf(
     assumptions,
     ...(hasEndpointGaps && { endpointGaps: context.addresses.gaps?.map((gap) => ({ ...gap })) ?? [] }),
     ...(hasPods && { pods: summarizePods(context) }),
+    ...(hasLostRequests && { lostRequests: lostRequestsOf(context) }),
     replay: replayCommand(script),
   };
+}
+
+function lostRequestsOf(context: RunContext): Map<string, LostRequests> {
+  const { meter, engine } = context;
+  const lostIn = (name: string) =>
+    meter
+      .secondsOfFlow(name, context)
+      .filter(({ failed }) => failed > 0)
+      .map(({ at, failed }) => [Math.round((at - engine.epochMs) / 1000), failed] as const);
+  return new Map(meter.names.map((name) => [name, lostIn(name)]));
 }
 
 /** What the machines of node groups have cost, if they have prices. */

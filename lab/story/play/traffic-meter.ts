@@ -1,6 +1,6 @@
 /** Sends traffic, and measures its results before, during and after faults. */
 
-import type { TrafficState } from '../../../actors/outside/traffic/state.ts';
+import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../../actors/outside/traffic/state.ts';
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
@@ -12,32 +12,36 @@ import type {
   TrafficNode,
   TrafficNodesChanged,
   TrafficReport,
-  TrafficReported,
   TrafficSecond,
 } from '../../../protocol/messages/traffic.ts';
 import { controlPlaneGroup } from '../../../protocol/subjects.ts';
-import type { FaultPhase, Phase } from '../format/condition.ts';
+import type { Phase } from '../format/condition.ts';
 import type { TrafficPlan } from '../format/story.ts';
 import type { TrafficResult } from '../outcome.ts';
 import { inputRateOf } from '../traffic-rate.ts';
 import { parseMs } from '../value-formats.ts';
-import { addCauses, type CauseCounts } from './causes/cause-counts.ts';
+import { addCauses } from './causes/cause-counts.ts';
 import { FailureCauses } from './causes/failure-causes.ts';
-import { type ChangePosition, positionFinder } from './change-periods.ts';
-import type { FaultPhases } from './fault-phases.ts';
-import type { RunContext } from './run-context.ts';
+import {
+  endedSince,
+  type FlowResults,
+  mergeSeconds,
+  overdueRequests,
+  type PlacedSecond,
+  placeSeconds,
+  type RunPhases,
+} from './request-places.ts';
 
-/** A second of a flow, with its place among the faults and the changes. */
-export interface PlacedSecond extends ChangePosition {
-  readonly second: TrafficSecond;
-  readonly causes: CauseCounts | undefined;
-  readonly phase: FaultPhase;
+/** Which requests of a flow count. */
+export interface RequestWindow {
+  /** Those that have ended since this time, in ms since the epoch; 0 for all. */
+  readonly fromMs: number;
+  /** Whether requests that are overdue count as failed. Otherwise a request counts only once it has ended. */
+  readonly countsOverdue: boolean;
 }
 
-type RunPhases = Pick<RunContext, 'faultPhases' | 'changePeriods'>;
-
-/** The default of `TrafficInput.timeoutMs`. */
-const defaultTimeoutMs = 1000;
+/** All requests, for the results at the end. */
+export const wholeRun: RequestWindow = { fromMs: 0, countsOverdue: true };
 
 /** Runs the traffic generators of a story. */
 export class TrafficMeter {
@@ -47,7 +51,6 @@ export class TrafficMeter {
   private readonly started = new Map<string, TrafficPlan>();
   /** The sums of the first seconds of each flow, in which no request is pending any more. */
   private readonly settled = new Map<readonly TrafficSecond[], { count: number; sum: TrafficResult }>();
-  private reports = new Map<string, TrafficReported['body']>();
 
   /** Without `causes`, it finds the causes of failed requests itself. */
   constructor(cluster: Cluster, causes?: Pick<FailureCauses, 'countsOf'>) {
@@ -95,71 +98,74 @@ export class TrafficMeter {
     }
   }
 
-  /** Requests the current results from all generators. */
+  /** Has all generators report their results, so that the trace has them, and a live run has caught up with them. */
   read(): void {
     const { engine } = this.#cluster;
     for (const name of this.started.keys()) {
-      const request = this.externalActor.request<TrafficReport>(this.#address(name), 'traffic.report', undefined);
+      this.externalActor.request<TrafficReport>(this.#address(name), 'traffic.report', undefined);
       engine.runUntil(() => this.externalActor.received.length > 0, { withinMs: 10_000 });
-      const answer = this.externalActor.takeReceived().find((message) => message.request === request);
-      if (answer?.type === 'traffic.reported') this.reports.set(name, (answer as TrafficReported).body);
-    }
-  }
-
-  /** Reads the current results directly from the generators' state. No message is sent, so the run does not change. */
-  pollReports(): void {
-    for (const name of this.started.keys()) {
-      const { measurements } = this.#cluster.engine.selfOf(this.#address(name)).state as TrafficState;
-      this.reports.set(name, { ...measurements, name, inFlight: 0 });
+      this.externalActor.takeReceived();
     }
   }
 
   /**
-   * Returns the current results of a flow since a time, without their causes. Expressions ask for them every second, so
-   * this must not take longer in a long run.
+   * Returns the results of a flow, without their causes. Expressions ask for them every second, so this must not take
+   * longer in a long run.
    */
-  total(name: string, fromMs: number): TrafficResult {
-    const { engine } = this.#cluster;
+  total(name: string, phases: RunPhases, window: RequestWindow): TrafficResult {
     if (!this.started.has(name)) return sumOf([]);
-    const { measurements, pending, pauses } = engine.selfOf(this.#address(name)).state as TrafficState;
-    const { seconds } = measurements;
-    if (fromMs > 0) return secondsFrom(seconds, fromMs).reduce(add, sumOf([]));
-    const openMs = [...pending.values(), ...pauses].reduce((ms, { sentAt }) => Math.min(ms, sentAt), engine.now());
+    if (window.fromMs > 0) return this.#resultsOf(name, phases, window).seconds.reduce(add, sumOf([]));
+    const state = this.#stateOf(name);
+    const { seconds } = state.measurements;
+    const openAt = firstOpenSecond(state, this.#cluster.engine.now() - 1000);
     const settled = getOrCreate(this.settled, seconds, () => ({ count: 0, sum: sumOf([]) }));
-    while ((seconds[settled.count]?.at ?? openMs) + 1000 < openMs)
-      add(settled.sum, seconds[settled.count++] as TrafficSecond);
+    while ((seconds[settled.count]?.at ?? openAt) < openAt) add(settled.sum, seconds[settled.count++] as TrafficSecond);
     const { sum, count } = settled;
-    return seconds.slice(count).reduce(add, { ...sum, failures: { ...sum.failures }, latency: { ...sum.latency } });
+    const open = [...seconds.slice(count), ...this.#overdueOf(name, phases, window)];
+    return open.reduce(add, { ...sum, failures: { ...sum.failures }, latency: { ...sum.latency } });
   }
 
-  /** Returns results as last read: of all flows or one, of one phase, and since a time. */
-  measured(of: string | undefined, phase: Phase | undefined, phases: RunPhases, fromMs = 0): TrafficResult {
+  /** Returns the results of all flows or one, and of all phases or one. */
+  measured(of: string | undefined, phase: Phase | undefined, phases: RunPhases, window = wholeRun): TrafficResult {
     const isMeant = (one: PlacedSecond) =>
       phase === undefined || (phase === 'change' ? one.during !== undefined : one.phase === phase);
-    const names = of === undefined ? this.names : [of];
-    return sumOf(names.flatMap((name) => this.placedSeconds(name, phases, fromMs).filter(isMeant)));
+    const names = of === undefined ? this.names : this.names.filter((name) => name === of);
+    return sumOf(names.flatMap((name) => this.placedSeconds(name, phases, window).filter(isMeant)));
   }
 
-  /** Returns the seconds of a flow as last read, from a time on. */
-  placedSeconds(name: string, { faultPhases, changePeriods }: RunPhases, fromMs = 0): PlacedSecond[] {
-    const timeoutMs = this.#timeoutOf(name);
-    const positionOf = positionFinder(changePeriods.all, timeoutMs);
-    return secondsFrom(this.secondsOfFlow(name), fromMs).map((second) => ({
-      second,
-      causes: this.causes.countsOf(name, second.at),
-      phase: phaseOf(second.at, faultPhases, timeoutMs),
-      ...positionOf(second.at),
-    }));
+  /** Returns the results of a flow by the seconds in which they count. */
+  placedSeconds(name: string, phases: RunPhases, window = wholeRun): PlacedSecond[] {
+    return placeSeconds(this.#resultsOf(name, phases, window), phases, (second) => this.causes.countsOf(name, second));
   }
 
-  /** Returns the results of a flow as last read, second by second. */
-  secondsOfFlow(name: string): readonly TrafficSecond[] {
-    return this.reports.get(name)?.seconds ?? [];
+  /** Returns the results of a flow by the seconds in which its requests were sent. */
+  secondsOfFlow(name: string, phases: RunPhases, window = wholeRun): readonly TrafficSecond[] {
+    return this.#resultsOf(name, phases, window).seconds;
   }
 
-  #timeoutOf(name: string): number {
-    const timeout = this.started.get(name)?.timeout;
-    return timeout === undefined ? defaultTimeoutMs : parseMs(timeout);
+  /** Returns whether any flow has a request that is overdue. */
+  hasOverdue(phases: RunPhases): boolean {
+    return this.names.some((name) => this.#overdueOf(name, phases, wholeRun).length > 0);
+  }
+
+  #resultsOf(name: string, phases: RunPhases, window: RequestWindow): FlowResults {
+    const { seconds, late = [] } = this.#stateOf(name).measurements;
+    const ended = window.fromMs > 0 ? endedSince({ seconds, late }, window.fromMs) : { seconds, late };
+    const overdue = this.#overdueOf(name, phases, window);
+    if (overdue.length === 0) return ended;
+    return { seconds: mergeSeconds([...ended.seconds, ...overdue]), late: [...ended.late, ...overdue] };
+  }
+
+  #overdueOf(name: string, phases: RunPhases, { fromMs, countsOverdue }: RequestWindow) {
+    if (!countsOverdue) return [];
+    const state = this.#stateOf(name);
+    const sentTimes = openRequestTimes(state).filter((sentAt) => sentAt >= fromMs);
+    return overdueRequests(state.measurements.seconds, sentTimes, phases, this.#cluster.engine.now());
+  }
+
+  /** Reads the state of a generator. No message is sent, so the run does not change. */
+  #stateOf(name: string): TrafficState {
+    return this.#cluster.engine.selfOf(this.#address(name)).state as TrafficState;
   }
 
   get #nodes(): TrafficNode[] {
@@ -169,15 +175,6 @@ export class TrafficMeter {
   #address(name: string): string {
     return this.#cluster.clientAddress(name);
   }
-}
-
-/**
- * Returns the phase of a second. The second in which the fault begins and the one in which it heals belong to the
- * fault, and so does one whose requests may still have been pending (for at most `timeoutMs`) when it began.
- */
-export function phaseOf(second: number, { faultAt, routedAt }: FaultPhases, timeoutMs: number): FaultPhase {
-  if (faultAt === undefined || second + 1000 + timeoutMs <= faultAt) return 'before';
-  return routedAt !== undefined && second >= routedAt ? 'after' : 'fault';
 }
 
 /** Returns the number of seconds with requests, from the first to the last. */
@@ -203,11 +200,6 @@ export function sumOf(seconds: readonly Pick<PlacedSecond, 'second' | 'causes'>[
     addCauses(sum, causes);
   }
   return sum;
-}
-
-/** Returns the seconds from a time on. It searches from the end. */
-function secondsFrom(seconds: readonly TrafficSecond[], fromMs: number): readonly TrafficSecond[] {
-  return seconds.slice(seconds.findLastIndex(({ at }) => at < fromMs) + 1);
 }
 
 function add(sum: TrafficResult, second: TrafficSecond): TrafficResult {

@@ -6,11 +6,12 @@ import type { FailureKind } from '../../../protocol/messages/traffic.ts';
 import { faultPhaseNames } from '../format/condition.ts';
 import type { TrafficPart, TrafficResult, TrafficRow } from '../outcome.ts';
 import { describeCauses, sumCauses } from './causes/cause-counts.ts';
+import type { PlacedSecond } from './request-places.ts';
 import type { RunContext } from './run-context.ts';
 import type { PrintedTable } from './run-reporter.ts';
-import { latencyOf, type PlacedSecond, secondsOf, successOf, sumOf } from './traffic-meter.ts';
+import { latencyOf, secondsOf, successOf, sumOf } from './traffic-meter.ts';
 
-/** Returns the rows, with results as last read. */
+/** Returns the rows, with the results until now. */
 export function trafficRows(context: RunContext): TrafficRow[] {
   const { meter, faultPhases } = context;
   return meter.names.flatMap((name) => {

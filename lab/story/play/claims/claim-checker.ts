@@ -115,6 +115,11 @@ export class ClaimChecker {
     });
   }
 
+  /** Measures once more at the end, if requests are overdue: they count as failed now. */
+  measureOverdue(): void {
+    if (this.context.meter.hasOverdue(this.context)) for (const one of this.measured) one.evaluate(true);
+  }
+
   /** Returns the values of the measures. */
   measures(): CustomMeasure[] {
     // The readings of an add-on may have changed since the last full second.

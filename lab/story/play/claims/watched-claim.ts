@@ -64,7 +64,7 @@ export class WatchedClaim {
     const condition = this.condition;
     const atMs = outlook.engine.now();
     fetchResults(outlook, condition, 'claim');
-    this.latest = evaluateCondition(outlook, condition, 0);
+    this.latest = evaluateCondition(outlook, condition, 0, true);
     const { holds } = this.latest;
     if (holds) this.trueSinceMs ??= atMs;
     else this.trueSinceMs = undefined;

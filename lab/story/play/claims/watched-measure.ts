@@ -56,13 +56,13 @@ export class WatchedMeasure {
   }
 
   /** Evaluates the expression now. */
-  evaluate(): void {
+  evaluate(countsOverdue = false): void {
     const outlook = this.context;
     const expression = this.expression;
     const aggregation = this.aggregation;
     const measure = this.measure;
     const fromMs = measure.over === undefined ? 0 : outlook.engine.now() - parseMs(measure.over);
-    const activation = expressionInputs(outlook, fromMs);
+    const activation = expressionInputs(outlook, { fromMs, countsOverdue });
     if (aggregation === 'time') this.isTrue = evaluateBoolean(expression, activation).holds;
     else if (this.watcher.counts) this.#aggregate(evaluateNumber(expression, activation));
   }

@@ -9,6 +9,7 @@ import {
   type TrafficStarted,
 } from '../../deploy/live/live-traffic.ts';
 import { parseRate } from '../../lab/story/value-formats.ts';
+import { trafficMethods } from '../../protocol/messages/traffic.ts';
 import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { askRun, clusterArgs, isOverNats } from '../nats/reach-cluster.ts';
@@ -41,6 +42,8 @@ export const command = defineCommand({
     url: positional('A Service by its name, or a node with a node port'),
     rate: option('RATE', 'The request rate (default: 10/s)'),
     timeout: option('TIME', 'The timeout of each request (default: 1s)'),
+    method: option('METHOD', 'The HTTP method (default: GET)'),
+    latency: option('TIME', 'The round-trip time between the clients and the cluster (default: none)'),
     for: option('TIME', 'How long to send, in real time (default: until Ctrl-C)'),
     host: option('NAME', 'The host that sends, in a cluster on NATS (default: one with an API server)'),
     json: jsonLines,
@@ -55,6 +58,10 @@ export const command = defineCommand({
       throw new InputError([{ file: `--rate ${rate}`, what, fix: `write at most ${ratePerSecondMax}/s` }]);
     }
     const timeoutMs = parsePositiveDuration('timeout', args.timeout);
+    const latencyMs = parsePositiveDuration('latency', args.latency);
+    const method = trafficMethods.find((one) => one === args.method?.toUpperCase());
+    if (args.method !== undefined && method === undefined)
+      throw badValue('method', 'an HTTP method', args.method, `use one of ${trafficMethods.join(', ')}`);
     const forMs = parsePositiveDuration('for', args.for) ?? Number.POSITIVE_INFINITY;
     const start = {
       do: 'traffic',
@@ -62,6 +69,8 @@ export const command = defineCommand({
       ratePerSecond: parseRate(rate),
       leaseMs,
       ...(timeoutMs !== undefined && { timeoutMs }),
+      ...(method !== undefined && { method }),
+      ...(latencyMs !== undefined && { latencyMs }),
     } as const;
     const command = `troupe cluster traffic ${url}`;
     const send = (ask: AskTraffic, signal: AbortSignal) =>

@@ -22,6 +22,8 @@ export type TrafficCommand =
       readonly to: string;
       readonly ratePerSecond: number;
       readonly timeoutMs?: number;
+      readonly method?: string;
+      readonly latencyMs?: number;
       /** The traffic stops if nobody asks for its results for this many ms of real time. */
       readonly leaseMs?: number;
     }
@@ -122,7 +124,14 @@ export class LiveTraffic {
     );
   }
 
-  #start({ to, ratePerSecond, timeoutMs, leaseMs }: TrafficCommand & { do: 'traffic' }): TrafficStarted {
+  #start({
+    to,
+    ratePerSecond,
+    timeoutMs,
+    method,
+    latencyMs,
+    leaseMs,
+  }: TrafficCommand & { do: 'traffic' }): TrafficStarted {
     if (!(ratePerSecond > 0 && ratePerSecond <= ratePerSecondMax)) {
       throw new Error(`cannot send ${ratePerSecond} requests per second: the maximum is ${ratePerSecondMax}`);
     }
@@ -140,6 +149,8 @@ export class LiveTraffic {
       dns: controlPlaneGroup(spec.name, 'dns'),
       startAt: engine.now(),
       ...(timeoutMs !== undefined && { timeoutMs }),
+      ...(method !== undefined && { method }),
+      ...(latencyMs !== undefined && { latencyMs }),
     };
     engine.spawn(address, 'traffic', input, { machine: externalMachine });
     const generator = { address, leaseMs, read: noResults };

@@ -15,6 +15,8 @@ export interface TrafficInput {
   host?: string;
   /** `GET` by default. */
   method?: string;
+  /** The round-trip time between the clients and the cluster, in ms. Absent: they are beside it. */
+  latencyMs?: number;
   /**
    * Requests per second, at exponentially distributed intervals unless `steady` is set;
    * 0 to send only on `traffic.ask`.
@@ -40,6 +42,9 @@ export interface TrafficInput {
   startAt: number;
   endAt?: number;
 }
+
+/** The methods that traffic can have. */
+export const trafficMethods = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
 /** The requests per second at a time of day, in ms after midnight UTC. */
 export type RatePoint = readonly [atMs: number, ratePerSecond: number];

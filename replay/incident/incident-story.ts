@@ -167,7 +167,7 @@ export function commentOf(caveats: readonly Caveat[]): string[] {
 function trafficOf({ flows }: Incident, at: (atMs: number) => string): TrafficPlan[] {
   const names = flowNames(flows);
   return flows.map(({ input, fromMs, toMs }, i) => {
-    const { target, timeoutMs, steady, client, clients, host, node } = input;
+    const { target, timeoutMs, steady, client, clients, host, method, latencyMs, node } = input;
     const optional = {
       until: toMs && at(toMs),
       timeout: timeoutMs && formatMs(timeoutMs),
@@ -175,6 +175,8 @@ function trafficOf({ flows }: Incident, at: (atMs: number) => string): TrafficPl
       client,
       clients,
       host,
+      method,
+      latency: latencyMs && formatMs(latencyMs),
       node,
     };
     return {

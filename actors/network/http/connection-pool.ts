@@ -270,7 +270,7 @@ const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRA
 export function handleEnded<Request extends PooledRequest>(
   self: Self,
   pool: ConnectionPool,
-  { body: { process, isIdleOnly, flow } }: ConnectionsEnded,
+  { body: { process, isIdleOnly, flow } }: Pick<ConnectionsEnded, 'body'>,
   requests: Iterable<Request>,
 ): readonly Request[] {
   const isMeant = (one: ClientConnection) => (flow === undefined ? processOf(one) === process : one.flow === flow);

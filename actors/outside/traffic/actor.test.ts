@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { type ReceivedMessage, testActor } from '../../../engine/actor-test-kit.ts';
+import { latencyBucket } from '../../../protocol/latency-buckets.ts';
 import type { FoundTargets, TargetClosed, TargetsFound } from '../../../protocol/messages/balancers.ts';
 import type { NameResolved, Packet, PacketForward } from '../../../protocol/messages/network.ts';
 import type { TrafficAsk, TrafficInput, TrafficReport, TrafficReported } from '../../../protocol/messages/traffic.ts';
@@ -124,6 +125,12 @@ describe('a traffic generator', () => {
       expect([...opened].sort()).toEqual(['c.node.n1.network', 'c.node.n2.network']);
       expect(new Set(entries).size).toBe(2);
       expect(entries.length).toBeGreaterThan(35);
+    });
+
+    test('is one round trip away from a proxy, whose own connections are short', () => {
+      const { s, accept, ok, report } = behind({ proxy }, { latencyMs: 100 });
+      ok(accept(s.takeOne('packet.forward')));
+      expect(report().seconds[0]?.latency).toEqual({ [latencyBucket(100)]: 1 });
     });
 
     test('gets 502 for a target that refuses, and nothing if the proxy repeats the request', () => {

@@ -12,9 +12,10 @@ import type {
 import { clusterOf, machinesSubject } from '../../../protocol/subjects.ts';
 import { timeForRequests } from './daily-rate.ts';
 import { nextDueMs } from './deadlines.ts';
+import { holdArrival, takeArrivals } from './distance.ts';
 import { machine } from './machine.ts';
 import { countWait } from './measurements.ts';
-import { initialState, openRequestTimes, type TrafficSelf } from './state.ts';
+import { type Arrival, initialState, openRequestTimes, type TrafficSelf } from './state.ts';
 import { parseTarget } from './target.ts';
 import * as exchanges from './traffic-requests.ts';
 
@@ -25,13 +26,13 @@ export const traffic = defineActor({
   initialState: initialState,
   implementations: {
     actions: {
-      handleReply: exchanges.handleReply,
-      handleEndedConnections: exchanges.handleEndedConnections,
-      handleLostPacket: exchanges.handleLostPacket,
+      handleReply: receive,
+      handleEndedConnections: receive,
+      handleLostPacket: receive,
       handleDnsReply: exchanges.handleDnsReply,
       handleDnsFailure: (self, event) => exchanges.handleDnsFailure(self, event, event.note),
       handleTargets: (self, event) => exchanges.handleTargets(self, event, event.note),
-      handleClosedTarget: exchanges.handleClosedTarget,
+      handleClosedTarget: receive,
       handleExpiry: (self, event) => {
         if ('balancer' in event.note) exchanges.handleTargets(self, event, event.note);
         else if ('query' in event.note) exchanges.handleDnsFailure(self, event, event.note);
@@ -62,7 +63,10 @@ export const traffic = defineActor({
       },
       sendDue,
       retryDue: exchanges.retryDue,
-      runConnections: exchanges.runConnections,
+      runConnections: (self) => {
+        if (self.state.arrivals !== undefined) for (const event of takeArrivals(self)) handleArrival(self, event);
+        exchanges.runConnections(self);
+      },
       setClock: (self) => self.raise({ type: 'clock.set' }),
       failTimedOut: exchanges.failTimedOut,
     },
@@ -76,6 +80,17 @@ export const traffic = defineActor({
     },
   },
 });
+
+function receive(self: TrafficSelf, event: Arrival['event']): void {
+  if (!holdArrival(self, event)) handleArrival(self, event);
+}
+
+function handleArrival(self: TrafficSelf, event: Arrival['event']): void {
+  if (event.type === 'packet.forward') exchanges.handleReply(self, event);
+  else if (event.type === 'connections.ended') exchanges.handleEndedConnections(self, event);
+  else if (event.type === 'send.failed') exchanges.handleLostPacket(self, event);
+  else exchanges.handleClosedTarget(self, event);
+}
 
 function sendDue(self: TrafficSelf): void {
   const { state } = self;

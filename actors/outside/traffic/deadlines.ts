@@ -3,10 +3,11 @@
 import type { TrafficRequest, TrafficSelf, TrafficState } from './state.ts';
 
 /** Returns when something is due next, in ms on the monotonic clock, or Infinity if nothing is. */
-export function nextDueMs({ nextSendMs, pending, pauses, connections }: TrafficState): number {
+export function nextDueMs({ nextSendMs, pending, pauses, connections, arrivals }: TrafficState): number {
   const [first] = pending.values();
   const never = Number.POSITIVE_INFINITY;
-  return Math.min(nextSendMs, first?.deadlineMs ?? never, pauses[0]?.deadlineMs ?? never, connections.dueMs ?? never);
+  const triesMs = Math.min(first?.deadlineMs ?? never, pauses[0]?.deadlineMs ?? never);
+  return Math.min(nextSendMs, triesMs, connections.dueMs ?? never, arrivals?.[0]?.dueMs ?? never);
 }
 
 /** Ends a try with the deadline of its request, if that comes first. gRPC tells the server how much time is left. */

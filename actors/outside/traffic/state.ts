@@ -1,8 +1,10 @@
 /** The state of a traffic generator. */
 
 import type { Self } from '../../../protocol/actor.ts';
-import type { FoundTargets } from '../../../protocol/messages/balancers.ts';
-import type { NameResolve } from '../../../protocol/messages/network.ts';
+import type { Message } from '../../../protocol/message.ts';
+import type { FoundTargets, TargetClosed } from '../../../protocol/messages/balancers.ts';
+import type { ConnectionsEnded, NameResolve, PacketForward } from '../../../protocol/messages/network.ts';
+import type { SendFailed } from '../../../protocol/messages/system.ts';
 import type { TrafficAsk, TrafficInput, TrafficNode } from '../../../protocol/messages/traffic.ts';
 import { clientOf, type HttpClient } from '../../network/http/http-client.ts';
 import { type ConnectionPool, emptyPool, type PooledRequest } from '../../network/http/pool-state.ts';
@@ -65,8 +67,18 @@ export interface TrafficState {
   asksPods?: boolean;
   /** What load balancers have said, by address. */
   targets?: Map<string, KnownBalancer>;
+  /** What is on its way to clients that are far away, the next one first. */
+  arrivals?: Arrival[];
   measurements: Measurements;
 }
+
+/** A message about a connection, and when it reaches the clients, in ms on the monotonic clock. */
+export interface Arrival {
+  readonly dueMs: number;
+  readonly event: Content<PacketForward> | Content<ConnectionsEnded> | Content<SendFailed> | Content<TargetClosed>;
+}
+
+type Content<Event extends Message> = Pick<Event, 'type' | 'body'>;
 
 /** The note of a question to a load balancer, with the number of the request that waits for it. */
 export interface TargetsNote {

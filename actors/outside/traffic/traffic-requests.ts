@@ -32,6 +32,7 @@ import { isBackingOff } from '../../network/http/reconnect.ts';
 import { pickAddress, sendInTurn, setAddresses } from '../../network/http/round-robin.ts';
 import { isOutside } from '../../network/resolver/outside-names.ts';
 import { applyDeadline } from './deadlines.ts';
+import { chargeRoundTrip } from './distance.ts';
 import { answerOfProxy, chooseTarget, isRepeatedByProxy, noteBalancer } from './load-balancers.ts';
 import { entryNodeOf, lookUp, repeatLookup } from './lookups.ts';
 import { countAnswer, countFailure, countRetry } from './measurements.ts';
@@ -181,6 +182,7 @@ function openBehind(self: TrafficSelf, exchange: TrafficRequest, address: string
   }
   const route = chooseTarget(self, { ip: address, port: exchange.destination.port }, known);
   if (known.proxyClient !== undefined) {
+    chargeRoundTrip(self, exchange);
     exchange.client = known.proxyClient;
     exchange.upstream = `${address} ${route?.balanced.target ?? ''}`;
     exchange.deadlineMs = Math.min(exchange.deadlineMs, self.monotonic() + known.proxyClient.idleTimeoutMs);
@@ -189,7 +191,7 @@ function openBehind(self: TrafficSelf, exchange: TrafficRequest, address: string
 }
 
 /** Handles that a load balancer has ended the connections to a target. */
-export function handleClosedTarget(self: TrafficSelf, { body: { address, target } }: TargetClosed): void {
+export function handleClosedTarget(self: TrafficSelf, { body: { address, target } }: Pick<TargetClosed, 'body'>): void {
   const { connections, pending } = self.state;
   const isMeant = ({ balanced }: ClientConnection) => balanced?.address === address && balanced.target === target;
   for (const exchange of endConnections(self, connections, isMeant, pending.values())) breakOff(self, exchange, false);
@@ -282,13 +284,13 @@ function isByEntry({ state }: TrafficSelf, { connection }: TrafficRequest): bool
 }
 
 /** Handles the end of a server's connections. */
-export function handleEndedConnections(self: TrafficSelf, event: ConnectionsEnded): void {
+export function handleEndedConnections(self: TrafficSelf, event: Pick<ConnectionsEnded, 'body'>): void {
   const { connections, pending } = self.state;
   for (const exchange of handleEnded(self, connections, event, pending.values())) breakOff(self, exchange, false);
 }
 
 /** Handles a packet that the kernel could not deliver. */
-export function handleLostPacket(self: TrafficSelf, { body }: SendFailed): void {
+export function handleLostPacket(self: TrafficSelf, { body }: Pick<SendFailed, 'body'>): void {
   if (body.type !== 'packet.forward') return;
   const payload: Packet['payload'] = { kind: 'reset', reason: 'refused' };
   const packet = body.body as Packet;

@@ -184,7 +184,7 @@ export class HostObserver {
       counts[first + i] = count;
       return [[first + i, second, this.#causes?.countsOf(input.name, second.at)] as const];
     });
-    const { late: allLate = [] } = measurements;
+    const allLate = measurements.late ?? [];
     const firstLate = allLate.findLastIndex(({ endedAt }) => endedAt + 1000 < readAt) + 1;
     const late = allLate.slice(firstLate).map((results, i) => [firstLate + i, results] as const);
     this.add({ is: 'measured', address, flow: input.name, seconds, late, sentTimes: openRequestTimes(state) });

@@ -137,5 +137,9 @@ export interface TrafficPlan {
   clients?: number;
   /** The Host header. */
   host?: string;
+  /** `GET` by default. */
+  method?: string;
+  /** The round-trip time between the clients and the cluster. */
+  latency?: DurationText;
   client?: ClientChoice;
 }

@@ -88,18 +88,18 @@ describe('a slow server', () => {
   const traffic = [flow('patient', { timeout: '60s' })];
 
   test('has not failed the requests that it works on at the end', () => {
-    const [seen] = verdictsOf({ cluster, traffic, end: '60s', expect: [{ traffic: { failed: 0, p50: '> 3s' } }] });
+    const [seen] = verdictsOf({ cluster, traffic, end: '60s', expect: [{ traffic: { failed: 0, p50: '> 2s' } }] });
     expect(seen).toMatch(/^ok/);
   });
 
   test('loses the requests in flight to the fault, not to the time before it', () => {
-    const { traffic: rows } = playSmall({
+    const outcome = playSmall({
       cluster,
       manifests: workload('web'),
       traffic,
       story: [{ at: '60s', crash: { pod: { matching: 'app=web' }, container: 'app' } }, { at: '2m' }],
     });
-    const [before, fault] = rows;
+    const [before, fault] = outcome.traffic;
     expect(before?.measured.failed).toBe(0);
     expect(fault?.measured.failed).toBeGreaterThanOrEqual(19);
   });

@@ -82,6 +82,8 @@ export class TrafficMeter {
       ...(plan.client !== undefined && { client: plan.client }),
       ...(plan.clients !== undefined && { clients: plan.clients }),
       ...(plan.host !== undefined && { host: plan.host }),
+      ...(plan.method !== undefined && { method: plan.method }),
+      ...(plan.latency !== undefined && { latencyMs: parseMs(plan.latency) }),
       ...(plan.node !== undefined && { node: plan.node }),
       ...(plan.until !== undefined && { endAt: startMs + parseMs(plan.until) }),
     };

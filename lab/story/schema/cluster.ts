@@ -3,11 +3,13 @@
 import { certificates } from '../../../deploy/cluster/certificates/certificates.ts';
 import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
+import { trafficMethods } from '../../../protocol/messages/traffic.ts';
 import { clientSchema, programSchema } from '../../../protocol/program-schema.ts';
 import { referenceForm } from '../code/reference.ts';
 import type { StoryCluster, StoryNodeGroup, TrafficPlan } from '../format/story.ts';
 import {
   duration,
+  enumSchema,
   type FieldSchemas,
   integerSchema,
   manifests,
@@ -208,6 +210,8 @@ export const trafficPlan = objectSchema(
       'The Host header, if the target is an ingress controller; by default the name in `to`.',
       'shop.example.com',
     ),
+    method: enumSchema('The HTTP method; GET by default.', ...trafficMethods),
+    latency: duration('The round-trip time between the clients and the cluster; none by default.'),
     rate: {
       ...rate(
         'The request rate, with exponentially distributed intervals unless `steady` is set. Or rates by the time of day in UTC, such as `{ 03:00: 6/m, 18:00: 2/s }`: linear in between, and the same every day.',

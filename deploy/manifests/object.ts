@@ -66,7 +66,12 @@ export function readObject(
   if (kind === undefined || complaints.length > 0) {
     const object = shortName(value);
     const isOfAddOn = complaints.length === 1 && complaints[0]?.fix === addDefinition;
-    const mark = isOfAddOn ? { ofUnknownGroup: titleOf(value as unknown as KubernetesObject) } : {};
+    const mark = isOfAddOn
+      ? {
+          ofUnknownGroup: titleOf(value as unknown as KubernetesObject),
+          written: withoutOrigin(value as unknown as KubernetesObject),
+        }
+      : {};
     return {
       manifests: [],
       problems: complaints.map(({ field, at = field, ...words }) => ({

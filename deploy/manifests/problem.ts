@@ -19,6 +19,8 @@ export interface ManifestProblem extends FilePosition {
   readonly fix: string;
   /** The object as `Kind/name`, if it only lacks the CustomResourceDefinition of an add-on. A story leaves it out. */
   readonly ofUnknownGroup?: string;
+  /** That object, for a cluster that gets the definition in another way. */
+  readonly written?: object;
 }
 
 /** Thrown for manifests that cannot be used, with all their problems. */

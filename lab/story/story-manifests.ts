@@ -12,7 +12,7 @@ import {
   readManifests,
 } from '../../deploy/manifests/manifests.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import type { Pod } from '../../protocol/objects.ts';
+import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { YamlPath } from './field-path.ts';
 import type { ManifestSources } from './format/basic-values.ts';
 import type { StoryAction } from './format/step.ts';
@@ -38,12 +38,15 @@ export interface StoryManifests {
   readonly leftOut: readonly LeftOutObject[];
 }
 
-/** An object of an API group that the cluster does not have. It is not applied. */
+/** An object of an API group that the story does not define. It is applied only if the cluster has its kind by then. */
 export interface LeftOutObject {
   /** `Kind/name`. */
   readonly title: string;
   /** The refusal of kubectl. */
   readonly mistake: Mistake;
+  readonly object: KubernetesObject;
+  /** The action that applies it; absent for the first manifests. */
+  action?: StoryAction;
 }
 
 /**
@@ -65,7 +68,9 @@ export function readStoryManifests(
   const placed = new Map<StoryAction, Pod>();
   for (const [path, act] of allActions(story)) {
     const { apply, place } = act;
+    const leftOutBefore = collector.leftOut.length;
     if (apply !== undefined) applied.set(act, collector.collect([...path, 'apply'], apply));
+    for (const one of collector.leftOut.slice(leftOutBefore)) one.action = act;
     if (place !== undefined) {
       const pod = collector.collectPod([...path, 'place', 'manifest'], place.manifest);
       if (pod !== undefined) placed.set(act, pod);
@@ -155,7 +160,7 @@ class ManifestCollector {
     for (const problem of problems) {
       const [title, mistake] = [problem.ofUnknownGroup, mistakeOfProblem(problem)];
       if (title === undefined) this.#mistakes.push(mistake);
-      else this.leftOut.push({ title, mistake });
+      else this.leftOut.push({ title, mistake, object: problem.written as KubernetesObject });
     }
     return manifests.map((manifest) => this.#overrides.apply(manifest));
   }
@@ -189,6 +194,7 @@ function dryRunAll(
       return !deleted.some(
         (one) =>
           (one?.kind.resource === kind.resource && one.name === name && one.namespace === namespace) ||
+          (one?.kind.kind === 'CustomResourceDefinition' && one.name === resource) ||
           (one?.kind.kind === 'Namespace' && one.name === namespace && resource !== 'namespaces'),
       );
     });

@@ -13,6 +13,8 @@ export interface Files {
   list(folder: string): readonly string[];
   /** Runs a program that reads these files, to its end; absent where there are no programs. */
   run?(program: string, options: readonly string[]): ProgramResult;
+  /** What Kustomize and Helm have made of folders, by their paths. With it, each is rendered only once. */
+  readonly rendered?: Map<string, string>;
 }
 
 /** What a program has printed, or why it could not be started. */

@@ -1,6 +1,7 @@
 /** Folders whose manifests are made by a tool: those of Kustomize and Helm. They are rendered as their users would do it. */
 
 import { basename, dirname, join } from 'node:path';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 import type { Files } from '../files/files.ts';
@@ -33,7 +34,9 @@ export function mainFileIn(folder: string, files: Files): string | undefined {
  * `values`. @throws FileError
  */
 export function readManifestFile(path: string, files = disk, values: readonly string[] = []): string {
-  return files.kindOf(path) === 'folder' ? renderProject(path, files, values) : readTextFile(path, files);
+  if (files.kindOf(path) !== 'folder') return readTextFile(path, files);
+  const render = () => renderProject(path, files, values);
+  return files.rendered === undefined || values.length > 0 ? render() : getOrCreate(files.rendered, path, render);
 }
 
 function renderProject(folder: string, files: Files, values: readonly string[]): string {

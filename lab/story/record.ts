@@ -1,7 +1,10 @@
 /** Records the run of a story in a trace, with everything needed to repeat it. */
 
-import { coreDnsSource } from '../../deploy/manifests/core-dns.ts';
+import { join } from 'node:path';
+import { disk } from '../../deploy/files/disk.ts';
+import { type Files, filesInMemory } from '../../deploy/files/files.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
+import { mainFileIn } from '../../deploy/manifests/project.ts';
 import type { RecordedStory } from '../../deploy/trace/header.ts';
 import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
@@ -69,21 +72,38 @@ export class StoryRecorder implements RunObserver {
   }
 }
 
+/** The end of the name under which a trace has what Kustomize or Helm has made of a folder. */
+const renderedEnding = ' (as rendered)';
+
 function recordedStoryOf(story: PreparedStory): RecordedStory {
-  const { file, text, folder, manifests, changes, set, applicationFile = file } = story;
+  const { file, text, folder, manifests, changes, set, rendered = new Map(), applicationFile = file } = story;
+  const texts = new Map<string, string>();
+  for (const [path, output] of rendered) {
+    // Its main file tells what kind of folder it is.
+    const main = join(path, mainFileIn(path, disk) ?? '');
+    if (disk.kindOf(main) === 'file') texts.set(main, readTextFile(main));
+    texts.set(`${path}${renderedEnding}`, output);
+  }
+  for (const { path, content } of changes.values())
+    texts.set(path, content?.map((part) => new TextDecoder().decode(part)).join('') ?? readTextFile(path));
   const all = [manifests.first, ...manifests.applied.values()].flat();
+  const paths = [...all.map(({ position }) => position.file), ...manifests.leftOut.map(({ mistake }) => mistake.file)];
   // Objects that are written inline are part of the story's text already, and Troupe has those of CoreDNS.
-  const readPaths = [...all.map(({ position }) => position.file), ...[...changes.values()].map(({ path }) => path)];
-  const files = new Set([...readPaths, applicationFile].filter((path) => path !== file && path !== coreDnsSource));
-  const textOf = (path: string) => {
-    const content = [...changes.values()].find((one) => one.path === path)?.content;
-    return content?.map((part) => new TextDecoder().decode(part)).join('') ?? readTextFile(path);
-  };
+  for (const path of [...paths, applicationFile])
+    if (path !== file && !texts.has(path) && disk.kindOf(path) === 'file') texts.set(path, readTextFile(path));
+  return { file, text, folder, set, files: new Map([...texts].sort(([a], [b]) => (a < b ? -1 : 1))) };
+}
+
+/** Returns whether a file of a recorded story is the output of Kustomize or Helm. */
+export function isRendered(path: string): boolean {
+  return path.endsWith(renderedEnding);
+}
+
+/** Returns the files of a recorded story. Its folders need neither Kustomize nor Helm any more. */
+export function filesOfRecorded({ files }: RecordedStory): Files {
+  const outputs = [...files].filter(([path]) => isRendered(path));
   return {
-    file,
-    text,
-    folder,
-    set,
-    files: new Map([...files].sort().map((path) => [path, textOf(path)])),
+    ...filesInMemory(Object.fromEntries([...files].filter(([path]) => !isRendered(path)))),
+    rendered: new Map(outputs.map(([path, output]) => [path.slice(0, -renderedEnding.length), output])),
   };
 }

@@ -2,12 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import { isOwnFile } from '../../deploy/addons/recorded-modules.ts';
+import { disk } from '../../deploy/files/disk.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
+import { filesOfRecorded, isRendered } from '../../lab/story/record.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
@@ -32,10 +34,12 @@ export function storyOfTrace({ story, seed, changes = [], cluster }: TraceHeader
   if (story === undefined || changes.length > 0) return undefined;
   const { file, text, folder, files, set } = story;
   try {
-    for (const [path, content] of files) if (readFileSync(path, 'utf8') !== content) return undefined;
+    const { rendered = new Map() } = filesOfRecorded(story);
+    for (const [path, content] of files)
+      if (!isRendered(path) && readFileSync(path, 'utf8') !== content) return undefined;
     return parseStory(
       text,
-      { file, folder },
+      { file, folder, files: { ...disk, rendered } },
       { seed, set, isStored: true, addons: cluster?.addons ?? [], mayLoad: isOwnFile },
     );
   } catch {

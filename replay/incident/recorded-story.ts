@@ -2,13 +2,14 @@
 
 import { isOwnFile } from '../../deploy/addons/recorded-modules.ts';
 import { disk } from '../../deploy/files/disk.ts';
-import { type Files, filesInMemory } from '../../deploy/files/files.ts';
+import type { Files } from '../../deploy/files/files.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { formatElapsed } from '../../deploy/text/text-output.ts';
 import type { RunHeader } from '../../deploy/trace/header.ts';
 import { inlineObjects } from '../../lab/shrink/shrink.ts';
 import { storyText } from '../../lab/shrink/story-text.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
+import { filesOfRecorded } from '../../lab/story/record.ts';
 import type { RunCourse } from './course.ts';
 import { expectationsOf } from './expectations.ts';
 import type { Incident } from './incident.ts';
@@ -19,9 +20,7 @@ import { addonsOf } from './recorded-cluster.ts';
 export function recordedStoryOf(incident: Incident, course: RunCourse, target: StoryTarget): IncidentStory | undefined {
   const { header } = incident;
   if (header.story === undefined || header.isSupervised) return undefined;
-  const story =
-    inlinedStory(header, filesInMemory(Object.fromEntries(header.story.files)), target) ??
-    inlinedStory(header, disk, target);
+  const story = inlinedStory(header, filesOfRecorded(header.story), target) ?? inlinedStory(header, disk, target);
   if (story === undefined) return undefined;
   const caveats = (header.changes ?? [])
     .filter(({ what }) => what.startsWith('--'))

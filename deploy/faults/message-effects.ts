@@ -27,7 +27,7 @@ export function affectMessages(
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to }),
     ...(message !== undefined && { type: message }),
-    ...(kind !== undefined && { body: { resource: groupResource(kind) } }),
+    ...(resource !== undefined && { body: { resource: kind === undefined ? resource : groupResource(kind) } }),
     ...(share !== undefined && { probability: Number.parseFloat(share) / 100 }),
     ...(skip !== undefined && { skip }),
     ...(count !== undefined && { count }),

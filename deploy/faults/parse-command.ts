@@ -10,9 +10,12 @@ import { suggestFault } from './suggest-fault.ts';
 
 type Fields = Readonly<Record<string, FieldFormat>>;
 
+/** The plural of a custom kind with its group, which always has a dot. */
+const customResource = /^[a-z0-9-]+\.[a-z0-9-]+\.[a-z0-9.-]+$/;
+
 const resource: FieldFormat = {
-  isValid: (value) => typeof value === 'string' && findByAnyName(value) !== undefined,
-  description: 'a resource such as pods',
+  isValid: (value) => typeof value === 'string' && (findByAnyName(value) !== undefined || customResource.test(value)),
+  description: 'a resource such as pods or widgets.example.com',
 };
 
 const targetFields: Readonly<Record<AimForm, Fields>> = {

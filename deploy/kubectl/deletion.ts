@@ -1,11 +1,11 @@
 /** The options of `kubectl delete`, and waiting until deleted objects are gone. */
 
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
+import { findKind } from '../../protocol/kubernetes/resources.ts';
 import type { DeleteOptions } from '../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { KubectlError } from './kubectl-error.ts';
 import type { Waits } from './pass-time.ts';
-import { kindOf } from './reference.ts';
 import type { KubectlVerbs } from './verbs.ts';
 
 /** The options of `kubectl delete`. */
@@ -62,7 +62,7 @@ export function* untilGone(
     const [first] = remaining;
     if (first === undefined) return;
     if (user.engine.now() >= end) {
-      const { resource } = kindOf(first);
+      const resource = findKind(first.apiVersion, first.kind)?.resource ?? first.kind.toLowerCase();
       throw new KubectlError(`error: timed out waiting for the condition on ${resource}/${objectKey(first)}`);
     }
     yield pollMs;

@@ -5,6 +5,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { planInstall } from '../../protocol/kubernetes/kubectl/apply.ts';
+import { patchTypeFor } from '../../protocol/kubernetes/kubectl/patch-type.ts';
 import { changeTaints, parseTaints } from '../../protocol/kubernetes/kubectl/taints.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
@@ -51,13 +52,13 @@ export class Kubectl implements KubectlVerbs {
   readonly address: string;
   readonly passTime: PassTime;
   private readonly apiClient: ApiClient;
-  /** The kinds that this user has defined. */
-  private readonly kinds = new KindLookup();
+  private readonly kinds: KindLookup;
 
   constructor(cluster: Cluster, options: KubectlOptions = {}) {
     const { name = 'admin', requestTimeoutMs = 60_000, passTime = passTimeOf(cluster.engine) } = options;
     this.engine = cluster.engine;
     this.passTime = passTime;
+    this.kinds = options.kinds ?? new KindLookup();
     this.address = cluster.clientAddress(name);
     const externalActor = this.engine.addExternalActor(this.address, undefined, { machine: externalMachine });
     this.apiClient = new ApiClient(externalActor, cluster.apiserver, requestTimeoutMs, passTime);
@@ -93,7 +94,7 @@ export class Kubectl implements KubectlVerbs {
 
   /** Returns the objects of a resource, as `kubectl get TYPE`, sorted by namespace and name. @throws KubectlError */
   list<T extends KubernetesObject>(resource: string, selection: ListSelection = {}): T[] {
-    const kind = resourceNamed(resource);
+    const kind = resourceNamed(resource, this.kinds);
     const { allNamespaces = false, namespace = 'default', ...selectors } = selection;
     const where = kind.namespaced && !allNamespaces ? { namespace } : {};
     const answer = this.request('object.list', { resource: groupResource(kind), ...where, ...selectors });
@@ -140,8 +141,7 @@ export class Kubectl implements KubectlVerbs {
       if (plan.do === 'create') return { did: 'created', object: this.create(plan.object, options) };
       if (plan.do === 'nothing') return { did: 'unchanged', object: live as T };
       try {
-        // Only built-in kinds know how to merge lists.
-        const type = this.#isCustom(object) ? 'merge' : 'strategic';
+        const type = patchTypeFor(target.resource);
         return { did: 'configured', object: this.patch<T>(target, plan.patch, { ...options, type }) };
       } catch (error) {
         if (!isConflict(error) || attempt > patchRetriesMax) throw error;

@@ -1,5 +1,6 @@
 /** The options and results of kubectl's commands. */
 
+import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { PassTime } from './pass-time.ts';
 
@@ -11,6 +12,8 @@ export interface KubectlOptions {
   readonly requestTimeoutMs?: number;
   /** Lets time pass while the user waits; by default it runs the engine. */
   readonly passTime?: PassTime;
+  /** The custom kinds that the user knows of. Those that the user defines are added. */
+  readonly kinds?: KindLookup;
 }
 
 /** The namespace of an object; `default` by default, as in kubectl. */

@@ -2,7 +2,7 @@
 
 import type { NamedTarget } from '../../actors/client-go/api-calls.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import { findByAnyName, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { KubectlError } from './kubectl-error.ts';
 
@@ -12,8 +12,8 @@ export type KubectlReference = string | NamedTarget | KubernetesObject;
 const builtInKinds = new KindLookup();
 
 /** Finds a resource by any name that kubectl accepts: `po`, `pods`, `deployments.apps`. @throws KubectlError */
-export function resourceNamed(name: string): ResourceKind {
-  const kind = findByAnyName(name);
+export function resourceNamed(name: string, kinds = builtInKinds): ResourceKind {
+  const kind = kinds.findByName(name);
   if (kind === undefined) throw new KubectlError(`error: the server doesn't have a resource type "${name}"`);
   return kind;
 }
@@ -24,7 +24,7 @@ export function resourceNamed(name: string): ResourceKind {
  * @throws KubectlError
  */
 export function targetOf(reference: KubectlReference, namespace = 'default', kinds = builtInKinds): NamedTarget {
-  if (typeof reference === 'string') return namedTarget(reference, namespace);
+  if (typeof reference === 'string') return namedTarget(reference, namespace, kinds);
   if ('resource' in reference) return reference;
   const { metadata } = reference;
   return makeTarget(kindOf(reference, kinds), metadata.name, metadata.namespace ?? namespace);
@@ -41,7 +41,7 @@ export function kindOf(
   return resourceKind;
 }
 
-function namedTarget(reference: string, namespace: string): NamedTarget {
+function namedTarget(reference: string, namespace: string, kinds: KindLookup): NamedTarget {
   const [resource = '', name = '', ...extraParts] = reference.split('/');
   if (!reference.includes('/')) throw new KubectlError('error: resource(s) were provided, but no name was specified');
   if (extraParts.length > 0)
@@ -49,7 +49,7 @@ function namedTarget(reference: string, namespace: string): NamedTarget {
   if (resource === '' || name === '') {
     throw new KubectlError('error: arguments in resource/name form must have a single resource and name');
   }
-  return makeTarget(resourceNamed(resource), name, namespace);
+  return makeTarget(resourceNamed(resource, kinds), name, namespace);
 }
 
 function makeTarget(kind: ResourceKind, name: string, namespace: string): NamedTarget {

@@ -1,24 +1,19 @@
 /** The kinds that a workload can write: found by the names that users write, with a fix for those that are unknown. */
 
-import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import {
-  apiVersionOf,
-  findByAnyName,
-  groupResource,
-  type ResourceKind,
-  resourceKinds,
-} from '../../protocol/kubernetes/resources.ts';
+import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { apiVersionOf, findByAnyName, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import type { ObjectName } from '../story/value-formats.ts';
+import { closestKindName, kindsOf } from '../story/story-kinds.ts';
+import { findObjectName, type ObjectName } from '../story/value-formats.ts';
 
 /** The built-in kinds, and those that some objects define. */
 export class KindTable {
-  readonly #kinds = new KindLookup();
+  readonly #kinds: KindLookup;
 
   /** `objects` may hold definitions of custom kinds. */
   constructor(objects: readonly KubernetesObject[]) {
-    for (const object of objects) this.#kinds.learn(object);
+    this.#kinds = kindsOf(objects);
   }
 
   /** Returns the kind of an object; undefined where the cluster would not serve it. */
@@ -28,11 +23,10 @@ export class KindTable {
 
   /** Parses `rc/web`, `shop/rc/web` or `rabbitmqclusters/rabbit`; undefined for an unknown kind. */
   parseReference(text: string): ObjectName | undefined {
-    const parts = text.split('/');
-    const [word = '', name = ''] = parts.slice(-2);
-    const kind = this.#findCustom(word) ?? findByAnyName(word);
-    if (kind === undefined || name === '') return undefined;
-    return { kind, name, namespace: kind.namespaced ? (parts.length === 3 ? String(parts[0]) : 'default') : '' };
+    // A controller's own kinds come first.
+    const findByName = (word: string) => this.#kinds.findCustom(word) ?? findByAnyName(word);
+    const reference = findObjectName({ findByName }, text);
+    return reference?.name === '' ? undefined : reference;
   }
 
   /** Returns what to do about an object whose kind is not served. */
@@ -57,25 +51,12 @@ export class KindTable {
   fixForReference(text: string): string {
     const parts = text.split('/');
     if (parts.length < 2 || parts.at(-1) === '') return 'write a kind and a name, such as pods/web';
-    const word = String(parts.at(-2)).toLowerCase();
-    const names = this.#all.flatMap((one) => [one.resource, one.singular, groupResource(one)]);
-    // Few people mistype the first letter: who writes boxes does not mean nodes.
-    const close = closestWord(
-      word,
-      names.filter((name) => name[0] === word[0]),
-    );
+    const close = closestKindName(String(parts.at(-2)), this.#kinds);
     return fixFor(close === undefined ? undefined : parts.with(-2, close).join('/'));
   }
 
   get #all(): readonly ResourceKind[] {
     return [...this.#kinds.custom, ...resourceKinds];
-  }
-
-  #findCustom(word: string): ResourceKind | undefined {
-    const name = word.toLowerCase();
-    return this.#kinds.custom.find(({ resource, singular, shortNames, group }) =>
-      [resource, singular, `${resource}.${group}`, ...shortNames].includes(name),
-    );
   }
 }
 

@@ -1,5 +1,6 @@
 /** The writes of a workload's users: their messages to the API server, and what a run waits for after them. */
 
+import { patchTypeFor } from '../../protocol/kubernetes/kubectl/patch-type.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { Status } from '../../protocol/objects.ts';
@@ -19,8 +20,14 @@ export function userMessage(write: UserWrite): { readonly type: string; readonly
         type: 'object.patch',
         body: { ...target, patchType: 'apply', patch: write.object, fieldManager, force: true },
       };
-    case 'patch':
-      return { type: 'object.patch', body: { ...target, patchType: 'merge', patch: write.patch, fieldManager } };
+    case 'patch': {
+      const { patch, subresource } = write;
+      const patchType = patchTypeFor(target.resource);
+      return {
+        type: 'object.patch',
+        body: { ...target, ...(subresource && { subresource }), patchType, patch, fieldManager },
+      };
+    }
     case 'delete':
       return { type: 'object.delete', body: target };
   }

@@ -11,6 +11,7 @@ import { contextOver } from '../story/conditions/object-source.ts';
 import type { Claim, Condition } from '../story/format/condition.ts';
 import { type AppliedObjects, forgetApplied, noteApplied } from '../story/play/applied-objects.ts';
 import type { RunContext } from '../story/play/run-context.ts';
+import { kindsOf } from '../story/story-kinds.ts';
 import type { BrokenClaim } from './recorded-run.ts';
 import type { UserWrite, Workload } from './workload.ts';
 
@@ -34,6 +35,7 @@ export class WorkloadConditions {
       etcd,
       applied: this.applied,
       names: new Map(),
+      kinds: kindsOf(objects),
       vocabulary: () => environment,
     };
   }

@@ -9,10 +9,11 @@ import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
-import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import { findResource, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import { compile } from '../invariants/custom/expression.ts';
+import { subresourceIfAny } from '../story/actions/patch.ts';
 import { objectConditions } from '../story/conditions/clients-see.ts';
 import { refuseFastForward } from '../story/fast-forward.ts';
 import type { YamlPath } from '../story/field-path.ts';
@@ -33,7 +34,7 @@ import { KindTable } from './kind-table.ts';
 export type UserWrite = ObjectName &
   (
     | { readonly verb: 'apply'; readonly object: KubernetesObject }
-    | { readonly verb: 'patch'; readonly patch: object }
+    | { readonly verb: 'patch'; readonly patch: object; readonly subresource?: string }
     | { readonly verb: 'delete' }
   );
 
@@ -84,7 +85,7 @@ export function writtenObjects({ steps }: Workload): WrittenObject[] {
 
 /** The conditions that need nothing but objects. */
 const conditions: readonly string[] = [...Object.keys(objectConditions), 'cel'];
-const fields: readonly string[] = ['apply', 'patch', 'scale', 'delete', 'when', 'within', 'after', 'say'];
+const fields: readonly string[] = ['apply', 'patch', 'status', 'scale', 'delete', 'when', 'within', 'after', 'say'];
 
 /**
  * Loads a workload. `paths` has the manifests that are applied before the controller starts, `expected` more conditions
@@ -137,6 +138,18 @@ function readObjects(path: string, from: string, mistakes: Mistake[]): Kubernete
 /** Returns the objects of a `List`, or the object itself. */
 function itemsOf(object: KubernetesObject & { readonly items?: readonly KubernetesObject[] }): KubernetesObject[] {
   return object.kind === 'List' ? (object.items ?? []).flatMap(itemsOf) : [object];
+}
+
+/**
+ * Returns a patch in which an empty list removes its field. In a strategic merge patch it would change nothing, and
+ * workloads write `finalizers: []`.
+ */
+function withListsCleared(patch: object): object {
+  const cleared = (value: unknown) => {
+    if (Array.isArray(value)) return value.length === 0 ? null : value;
+    return typeof value === 'object' && value !== null ? withListsCleared(value) : value;
+  };
+  return Object.fromEntries(Object.entries(patch).map(([field, value]) => [field, cleared(value)]));
 }
 
 function throwAll(mistakes: readonly Mistake[]): void {
@@ -194,10 +207,25 @@ class WorkloadReader {
       const objects = typeof one === 'string' ? this.#readFile(one) : itemsOf(one as KubernetesObject);
       return objects.flatMap((object) => this.#applied(object, [...path, 'apply']));
     });
-    const scaled = Object.entries(step.scale ?? {}).map(([text, replicas]) => [text, { spec: { replicas } }] as const);
-    const patched = [...Object.entries(step.patch ?? {}), ...scaled].flatMap(([text, patch]): UserWrite[] =>
-      this.#referenced(text, path).map((reference) => ({ verb: 'patch', patch, ...reference })),
-    );
+    const patchesOf = (field: string, patches: readonly (readonly [string, object])[]) =>
+      patches.flatMap(([text, patch]) =>
+        this.#referenced(text, path).map((reference): UserWrite => {
+          const part = subresourceIfAny(reference.kind, field);
+          const isCustom = findResource(groupResource(reference.kind)) === undefined;
+          return { verb: 'patch', patch: isCustom ? patch : withListsCleared(patch), ...part, ...reference };
+        }),
+      );
+    const patched = [
+      ...patchesOf('patch', Object.entries(step.patch ?? {})),
+      ...patchesOf(
+        'scale',
+        Object.entries(step.scale ?? {}).map(([text, replicas]) => [text, { spec: { replicas } }]),
+      ),
+      ...patchesOf(
+        'status',
+        Object.entries(step.status ?? {}).map(([text, status]) => [text, { status }]),
+      ),
+    ];
     const deleted = namesDeletedBy(step).flatMap((text) => this.#referenced(text, path));
     return [...applied, ...patched, ...deleted.map((reference) => ({ verb: 'delete', ...reference }) as const)];
   }

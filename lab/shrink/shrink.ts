@@ -198,7 +198,9 @@ export function inlineObjects(
   to: string,
 ): PreparedStory {
   const pathOf = (file: string) => relative(to, resolve(folder, file));
-  const first = manifests.first.map(({ object }) => object);
+  const first = [...manifests.first, ...manifests.leftOut.filter(({ action }) => action === undefined)].map(
+    ({ object }) => object,
+  );
   // The objects have what the application file says.
   const { application, ...fields } = story;
   const inlined: Story = {

@@ -1,5 +1,6 @@
 /** The names that expressions of a story can use, with the custom resources that the story defines. */
 
+import { componentsOf } from '../../deploy/cluster/components.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import type { Story } from './format/story.ts';
 import type { StoryManifests } from './story-manifests.ts';
@@ -19,7 +20,14 @@ export function storyEnvironment(
     traffic.map(({ name }) => name),
     objects,
     cluster?.nodeGroups !== undefined,
+    resourcesOfAddons(cluster),
   );
   environments.set(manifests, { count: manifests.applied.size, words: environment });
   return environment;
+}
+
+/** Returns the resources that the story's add-ons act on. An add-on may create the definitions of its own. */
+function resourcesOfAddons(cluster: Story['cluster']): string[] {
+  if (cluster?.addons === undefined) return [];
+  return componentsOf(cluster.addons).addons.flatMap(({ actsOn = {} }) => Object.keys(actsOn));
 }

@@ -6,13 +6,15 @@ import type { StoryManifests } from './story-manifests.ts';
 /** Returns a step with its objects inline. `pathOf` returns the new path of a file of changes. */
 export function withInlineManifests<Action extends Step>(
   step: Action,
-  manifests: Pick<StoryManifests, 'applied' | 'placed'>,
+  manifests: Pick<StoryManifests, 'applied' | 'placed' | 'leftOut'>,
   pathOf: (file: string) => string,
 ): Action {
   const [objects, pod] = [manifests.applied.get(step), manifests.placed.get(step)];
   return {
     ...step,
-    ...(objects !== undefined && { apply: objects.map(({ object }) => object) }),
+    ...(objects !== undefined && {
+      apply: [...objects, ...manifests.leftOut.filter(({ action }) => action === step)].map(({ object }) => object),
+    }),
     ...(step.place !== undefined && pod !== undefined && { place: { ...step.place, manifest: pod } }),
     ...(step.play !== undefined && { play: pathOf(step.play) }),
     ...(step.steps !== undefined && { steps: step.steps.map((one) => withInlineManifests(one, manifests, pathOf)) }),

@@ -68,7 +68,12 @@ export function overrideField(
 
 /** Returns whether null is a value of its own in a field: "none" at a point of the run, and "remove" in a patch. */
 function hasNull(path: YamlPath): boolean {
-  return path[0] === 'story' && (path.includes('patch') || fieldOf(path).endsWith('.at.value'));
+  return (
+    path[0] === 'story' &&
+    (path.includes('patch') ||
+      (path.includes('status') && typeof path[path.indexOf('status') - 1] === 'number') ||
+      fieldOf(path).endsWith('.at.value'))
+  );
 }
 
 /** Returns a path from the top of the story. A component stands for its settings. @throws InputError */

@@ -7,6 +7,8 @@ import { disk } from '../../deploy/files/disk.ts';
 import type { Files } from '../../deploy/files/files.ts';
 import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
 import { type ChangesFile, checkChangesFile } from './changes/changes-file.ts';
 import { storyEnvironment } from './expression-environment.ts';
 import type { StoryAction } from './format/step.ts';
@@ -16,6 +18,7 @@ import { allActions } from './story-actions.ts';
 import { loadAddons } from './story-addons.ts';
 import { withStoryApplication } from './story-application.ts';
 import { withImages } from './story-images.ts';
+import { checkKinds, definitionsOf, kindsOf } from './story-kinds.ts';
 import { readStoryManifests, type StoryManifests } from './story-manifests.ts';
 import type { StoryPlace } from './story-place.ts';
 import { ImagePrograms } from './story-programs.ts';
@@ -39,6 +42,8 @@ export interface PreparedStory {
   readonly folder: string;
   readonly story: Story;
   readonly manifests: StoryManifests;
+  /** What Kustomize and Helm have made of its folders, by their paths. */
+  readonly rendered?: ReadonlyMap<string, string>;
   /** The path of its application file. The manifests have all that it says. */
   readonly applicationFile?: string;
   /** The files of changes that steps play. */
@@ -67,6 +72,8 @@ export interface StoryOptions {
   readonly addons?: readonly AddonModule[] | undefined;
   /** Returns whether a file with functions may be loaded; by default all may. */
   readonly mayLoad?: (file: string) => boolean;
+  /** CustomResourceDefinitions that its cluster has already. */
+  readonly definitions?: readonly KubernetesObject[];
 }
 
 /**
@@ -78,7 +85,7 @@ export interface StoryOptions {
 export function parseStory(
   text: string,
   { file, folder, files = disk }: { file: string; folder: string; files?: Files },
-  { seed, set = [], isStored = false, addons, mayLoad }: StoryOptions = {},
+  { seed, set = [], isStored = false, addons, mayLoad, definitions = [] }: StoryOptions = {},
 ): PreparedStory {
   if (!isStored) throwMistakes(findTooManySteps(file, text));
   const source = new YamlSource(file, text);
@@ -89,22 +96,25 @@ export function parseStory(
   const story = source.value as Story;
   if (story.cluster?.addons !== undefined) story.cluster.addons = addonsIn(source);
   throwMistakes(findExcesses(source, story).filter((one) => !isStored || one.file !== file));
-  const { mistakes, expressions } = validateStory(source, story);
+  const { mistakes, expressions, kindUses } = validateStory(source, story);
   for (const one of findRefusedNodes(source, story)) if (!isStored || one.file !== file) mistakes.push(one);
   if (!isStored) mistakes.push(...findUnknownAssumptions(source, story));
-  const place = { folder, files };
+  const rendered = new Map(files.rendered);
+  const place = { folder, files: { ...files, rendered } };
   const written = readStoryManifests(source, story, place, mistakes, overrides);
   const { manifests, warnings, ...application } = withStoryApplication(source, written, story, place, mistakes);
   const vocabulary = storyEnvironment(story, manifests);
   const code = checkExpressions(source, expressions, { folder, vocabulary, mayLoad }, mistakes);
-  const changes = readChanges(source, story, place, mistakes);
+  const kinds = kindsOf([...definitions, ...definitionsOf(manifests)]);
+  const changes = readChanges(source, story, { folder, files }, kinds, mistakes);
   const complete = withImages(story, { ...place, programs: new ImagePrograms(addons, mayLoad) }, mistakes);
+  mistakes.push(...checkKinds(source, kindUses, kinds, complete.cluster?.addons !== undefined));
   // Modules that do not fit together are refused here.
   componentsOf(complete.cluster?.addons);
   for (const { file, sources } of complete.cluster?.addons ?? [])
     code.push(...sources.map((one) => join(file, '..', one)));
   throwMistakes(mistakes);
-  if (variantIn(set) === undefined && !isStored) checkVariants(text, { file, folder, files }, set, story);
+  if (variantIn(set) === undefined && !isStored) checkVariants(text, { file, ...place }, set, story);
   const played = { manifests, changes, code, seed: normalizeSeed(seed ?? story.seed ?? 1) };
   const command = runCommand([file]);
   return {
@@ -113,6 +123,7 @@ export function parseStory(
     folder,
     story: complete,
     ...played,
+    ...(rendered.size > 0 && { rendered }),
     ...application,
     set,
     command,
@@ -134,13 +145,14 @@ function readChanges(
   source: YamlSource,
   story: Story,
   { folder, files }: StoryPlace,
+  kinds: KindLookup,
   mistakes: Mistake[],
 ): Map<StoryAction, ChangesFile> {
   const found = new Map<StoryAction, ChangesFile>();
   for (const [at, act] of allActions(story)) {
     if (act.play === undefined) continue;
     const file = isAbsolute(act.play) ? act.play : join(folder, act.play);
-    if (files.kindOf(file) !== undefined) found.set(act, checkChangesFile(file, mistakes, files));
+    if (files.kindOf(file) !== undefined) found.set(act, checkChangesFile(file, mistakes, files, kinds));
     else {
       const what = `there is no file ${file}`;
       mistakes.push(source.mistake([...at, 'play'], what, 'pass a file written by troupe import'));

@@ -1,7 +1,8 @@
 /** Parses and formats the small languages inside a story: durations, rates, shares, comparisons, object names. */
 
 import { formatDuration, parseDuration } from '../../protocol/flags.ts';
-import { findByAnyName, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import type { ResourceKind } from '../../protocol/kubernetes/resources.ts';
 
 /** The regular expressions of these languages, for the schema and the parsers below. */
 export const valuePatterns = {
@@ -15,7 +16,7 @@ export const valuePatterns = {
   pick: '^(?:first|oldest|newest|random|all|(?:at most )?(?:100|\\d{1,2}(?:\\.\\d+)?)%)$',
   drift: '^-?\\d+(?:\\.\\d+)?ppm$',
   latency: '^(?:>=|<=|>|<|==) *(?:(?:\\d+(?:\\.\\d*)?|\\.\\d+)(?:ms|s|m|h))+$',
-  reference: '^(?:[^/\\s]+/)?[a-zA-Z][a-zA-Z0-9.]*/[^/\\s]+$',
+  reference: '^(?:[^/\\s]+/)?[a-zA-Z][a-zA-Z0-9.-]*/[^/\\s]+$',
 } as const;
 
 /** Parses a duration that matches its pattern. Returns ms. */
@@ -81,14 +82,21 @@ export interface ObjectName {
   name: string;
 }
 
+const builtInKinds = new KindLookup();
+
+/** Parses the name of an object as `findObjectName` does, for built-in kinds only. */
+export function parseObjectName(text: string): ObjectName | undefined {
+  return findObjectName(builtInKinds, text);
+}
+
 /**
  * Parses `rc/frontend` or `shop/rc/frontend` (the namespace is `default` if absent). Returns undefined for an unknown
  * kind.
  */
-export function parseObjectName(text: string): ObjectName | undefined {
+export function findObjectName(kinds: Pick<KindLookup, 'findByName'>, text: string): ObjectName | undefined {
   const parts = text.split('/');
   const [kindName = '', name = ''] = parts.slice(-2);
-  const kind = findByAnyName(kindName);
+  const kind = kinds.findByName(kindName);
   if (kind === undefined) return undefined;
   return { kind, namespace: kind.namespaced ? (parts.length === 3 ? String(parts[0]) : 'default') : '', name };
 }
@@ -96,6 +104,11 @@ export function parseObjectName(text: string): ObjectName | undefined {
 /** Returns the kind in an object name, even if it is unknown. */
 export function kindWordOf(text: string): string {
   return text.split('/').at(-2) ?? text;
+}
+
+/** Says that a cluster has no such kind, as kubectl does. */
+export function describeUnknownKind(word: string): string {
+  return `the server doesn't have a resource type "${word}"`;
 }
 
 /** More than a year, so that the certificates of a cluster can expire. */

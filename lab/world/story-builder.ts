@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { yamlOptions } from '../../deploy/manifests/manifests.ts';
-import type { Pod } from '../../protocol/objects.ts';
+import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { ChangesFile } from '../story/changes/changes-file.ts';
 import type { Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
@@ -12,7 +12,8 @@ import { withInlineManifests } from '../story/inline-manifests.ts';
 import { type PreparedStory, parseStory, throwMistakes } from '../story/prepared-story.ts';
 import { nestedActions } from '../story/story-actions.ts';
 import { writtenStory } from '../story/story-addons.ts';
-import type { ValidManifest } from '../story/story-manifests.ts';
+import { definitionsOf, kindsOf, unservedIn } from '../story/story-kinds.ts';
+import type { LeftOutObject, ValidManifest } from '../story/story-manifests.ts';
 import { formatMs } from '../story/value-formats.ts';
 
 /** A story that grows. Each part is checked before it is added, as if it came from a file. */
@@ -22,6 +23,7 @@ export class StoryBuilder {
   readonly #steps: Step[] = [];
   readonly #applied = new Map<StoryAction, readonly ValidManifest[]>();
   readonly #placed = new Map<StoryAction, Pod>();
+  readonly #leftOut: LeftOutObject[] = [];
   readonly #changes = new Map<StoryAction, ChangesFile>();
 
   /** Starts a story without steps; `call` is the function that the user called. @throws InputError */
@@ -31,22 +33,29 @@ export class StoryBuilder {
     const applied = this.#applied;
     const placed = this.#placed;
     const changes = this.#changes;
-    const manifests = { first: [], applied, placed, leftOut: [] };
+    const manifests = { first: [], applied, placed, leftOut: this.#leftOut };
     this.script = { ...preparedStory, story: { ...preparedStory.story, story: steps }, manifests, changes };
   }
 
-  /** Adds a step at the end. Returns its index. @throws InputError */
-  add(step: Step, call: string): number {
+  /** Adds a step at the end. Returns its index. `definitions` are those that the cluster has. @throws InputError */
+  add(step: Step, call: string, definitions: readonly KubernetesObject[] = []): number {
+    // Earlier steps may name kinds whose definitions are gone.
+    const known = [...definitionsOf(this.script.manifests, this.#changes.values()), ...definitions];
     // Earlier objects matter only to a step that applies others, which may need a Namespace, and to expressions over
     // custom resources.
     const needsObjects =
       nestedActions([step], []).some(([, { apply }]) => apply !== undefined) || step.when?.cel !== undefined;
     const before = this.#steps.map((one) => (needsObjects ? this.#selfContained(one) : withoutObjects(one)));
-    const { story, manifests, changes } = parseTestStory({ ...this.script.story, story: [...before, step] }, call);
+    const { story, manifests, changes } = parseTestStory(
+      { ...this.script.story, story: [...before, step] },
+      call,
+      known,
+    );
     const added = story.story?.at(-1) ?? {};
     for (const [, act] of nestedActions([added], [])) {
       const [objects, pod, file] = [manifests.applied.get(act), manifests.placed.get(act), changes.get(act)];
       if (objects !== undefined) this.#applied.set(act, objects);
+      this.#leftOut.push(...manifests.leftOut.filter(({ action }) => action === act));
       if (pod !== undefined) this.#placed.set(act, pod);
       if (file !== undefined) this.#changes.set(act, file);
     }
@@ -77,15 +86,19 @@ function withoutObjects({ apply, place, random, steps, ...rest }: Step): Step {
 }
 
 /** Parses a story as if from a file. Mistakes name the fields of the user's argument. */
-export function parseTestStory(story: Story, call: string): PreparedStory {
+export function parseTestStory(
+  story: Story,
+  call: string,
+  definitions: readonly KubernetesObject[] = [],
+): PreparedStory {
   try {
     const prepared = parseStory(
       JSON.stringify(writtenStory(story)),
       { file: call, folder: '' },
-      { addons: story.cluster?.addons },
+      { addons: story.cluster?.addons, definitions },
     );
     // A test prints no assumptions, so nothing may be left out of it.
-    throwMistakes(prepared.manifests.leftOut.map(({ mistake }) => mistake));
+    throwMistakes(unservedIn(kindsOf(definitions), prepared.manifests.leftOut).map(({ mistake }) => mistake));
     return prepared;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -12,6 +12,8 @@ import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts
 import { parseFault, parseFaultKind } from '../../deploy/faults/parse-command.ts';
 import { fieldsOfText } from '../../deploy/faults/parse-target.ts';
 import { InputError } from '../../deploy/input-error.ts';
+import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
+import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import type { WrittenActions } from '../story/format/step.ts';
@@ -22,6 +24,7 @@ import { resolveTargets } from '../story/play/actions/resolve-targets.ts';
 import type { TargetContext } from '../story/play/run-context.ts';
 import { StoryError } from '../story/play/story-error.ts';
 import { storyRandom } from '../story/play/story-random.ts';
+import { kindsOf } from '../story/story-kinds.ts';
 import { parseTestStory } from './story-builder.ts';
 
 /** One fault, written as in a story or with the fields of `troupe fault`: `{ crash: 'node-1' }`. */
@@ -82,9 +85,10 @@ export class TestFaults {
       nodes: [...objects.of<Node>('nodes').values()],
       pods: [...objects.of<Pod>('pods').values()],
       find: <T extends KubernetesObject>(resource: string, namespace: string, name: string) =>
-        objects.of<T>(resource).get(`${namespace}/${name}`),
+        objects.of<T>(resource).get(keyOf(namespace, name)),
     };
-    return { engine, cluster, view, random: this.#random, names: new Map(), chosen: new Map() };
+    const kinds = kindsOf([...objects.of(crdResource).values()]);
+    return { engine, cluster, view, kinds, random: this.#random, names: new Map(), chosen: new Map() };
   }
 }
 

@@ -7,7 +7,8 @@ import { version } from '../../deploy/version.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { parseDuration } from '../../protocol/flags.ts';
-import { findByAnyName, groupResource } from '../../protocol/kubernetes/resources.ts';
+import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
+import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
@@ -21,7 +22,7 @@ import type { Condition } from '../story/format/condition.ts';
 import type { Step, WrittenStep } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import { ClusterInvariants } from '../story/play/cluster-invariants.ts';
-import { watchableResources } from '../story/play/cluster-view.ts';
+import { isFollowed } from '../story/play/cluster-view.ts';
 import { StoryRun } from '../story/play/play-story.ts';
 import { elapsed, type RunContext } from '../story/play/run-context.ts';
 import { combineObservers, type RunObserver } from '../story/play/run-observer.ts';
@@ -32,7 +33,7 @@ import { printTables } from '../story/play/tables.ts';
 import { StoryRecorder } from '../story/record.ts';
 import { formatTable } from '../story/tables/table.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
-import { formatMs, maxStoryMs, parseMs, parseObjectName } from '../story/value-formats.ts';
+import { findObjectName, formatMs, maxStoryMs, parseMs } from '../story/value-formats.ts';
 import { StoryBuilder } from './story-builder.ts';
 import { Unmet } from './unmet.ts';
 
@@ -229,7 +230,7 @@ export class World {
    * there is none.
    */
   find<T extends KubernetesObject>(reference: string): T | undefined {
-    const { kind, namespace, name } = parseObjectName(reference) ?? {};
+    const { kind, namespace, name } = findObjectName(this.#context.kinds, reference) ?? {};
     if (kind === undefined) return undefined;
     const isMatch = ({ metadata }: KubernetesObject) =>
       metadata.name === name && (metadata.namespace ?? '') === namespace;
@@ -243,9 +244,8 @@ export class World {
   }
 
   #list(resource: string): readonly KubernetesObject[] {
-    const kind = findByAnyName(resource);
-    const name = kind === undefined ? resource : groupResource(kind);
-    if (watchableResources.has(name)) return this.#context.view.all(name);
+    const kind = this.#context.kinds.findByName(resource);
+    if (kind !== undefined && isFollowed(groupResource(kind))) return this.#context.view.all(groupResource(kind));
     return this.#context.kubectl.list(resource, { allNamespaces: true });
   }
 
@@ -254,7 +254,7 @@ export class World {
     const stage = this.#context;
     const draft = this.#storyBuilder;
     const run = this.#run;
-    const number = draft.add(step, call);
+    const number = draft.add(step, call, stage.view.all(crdResource));
     const sinceMs = stage.engine.now();
     try {
       run.runStep(number);

@@ -4,7 +4,7 @@ import { InputError } from '../../deploy/input-error.ts';
 import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { type RunChange, settingChange, stepChange } from '../../replay/whatif/change.ts';
-import { nodeNames } from '../../replay/whatif/names.ts';
+import { definedObjects, nodeNames } from '../../replay/whatif/names.ts';
 import { readSetting, readStep } from '../../replay/whatif/requested-change.ts';
 import { runWithChange } from '../../replay/whatif/what-if.ts';
 import { withoutFault } from '../../replay/whatif/without-fault.ts';
@@ -48,5 +48,11 @@ function changeOf(run: RunInputs, { atMs, fault, set, without }: ChangeRequest):
     if (found !== undefined) return found;
     throw new InputError([{ file: 'the run', what: 'has no fault that starts then', fix: 'choose one of its faults' }]);
   }
-  return { atMs, change: stepChange(`--fault ${fault}`, readStep(fault ?? '', cluster, nodeNames(run, atMs))) };
+  return {
+    atMs,
+    change: stepChange(
+      `--fault ${fault}`,
+      readStep(fault ?? '', cluster, nodeNames(run, atMs), definedObjects(run, atMs)),
+    ),
+  };
 }

@@ -8,6 +8,8 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { performAction, reportText } from '../../lab/story/play/actions/perform-action.ts';
 import type { ActionContext } from '../../lab/story/play/run-context.ts';
+import { throwMistakes } from '../../lab/story/prepared-story.ts';
+import { unservedIn } from '../../lab/story/story-kinds.ts';
 import type { RequestedSetting, RequestedStep } from './requested-change.ts';
 
 /** A change of a run. */
@@ -25,6 +27,7 @@ export function stepChange(words: string, { step, manifests }: RequestedStep): R
   return {
     option: words,
     make: (context) => {
+      throwMistakes(unservedIn(context.kinds, manifests.leftOut).map(({ mistake }) => mistake));
       reportText(context, step);
       performAction(context, { manifests }, step);
       return () => true;

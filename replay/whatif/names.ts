@@ -1,5 +1,6 @@
-/** Finds the nodes of a recorded run. */
+/** Finds what a change can name in a recorded run: its nodes, namespaces and custom kinds. */
 
+import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 
 /**
@@ -14,4 +15,14 @@ export function nodeNames({ header, entries }: Pick<RecordedRun, 'header' | 'ent
     if (kind === 'kubelet') names.push((input as { readonly node: { readonly name: string } }).node.name);
   }
   return names;
+}
+
+/** Returns the Namespaces and CustomResourceDefinitions that users have written before a time. */
+export function definedObjects({ entries }: Pick<RecordedRun, 'entries'>, beforeMs: number): KubernetesObject[] {
+  return entries.flatMap((entry) => {
+    if (entry.atUs > beforeMs * 1000 || !('deed' in entry) || 'do' in entry.deed) return [];
+    const { object, patch } = (entry.deed.args[2] ?? {}) as Partial<Record<'object' | 'patch', KubernetesObject>>;
+    const written = object ?? patch;
+    return written?.kind === 'Namespace' || written?.kind === 'CustomResourceDefinition' ? [written] : [];
+  });
 }

@@ -11,12 +11,14 @@ import type { Story } from '../../lab/story/format/story.ts';
 import { fieldValueOf } from '../../lab/story/override.ts';
 import { step as stepSchema } from '../../lab/story/schema/step.ts';
 import { checkSchema } from '../../lab/story/schema-check.ts';
+import { checkKinds, kindsOf } from '../../lab/story/story-kinds.ts';
 import { readStoryManifests, type StoryManifests } from '../../lab/story/story-manifests.ts';
 import { checkCluster } from '../../lab/story/validation/cluster.ts';
 import { expandTargets } from '../../lab/story/validation/expand-targets.ts';
 import { actionNameOf, checkSteps } from '../../lab/story/validation/steps.ts';
 import { StoryValidator } from '../../lab/story/validation/story-validator.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
 
 /** Fields of a step that cannot be used here, with the reason. */
 const unusableFields: Readonly<Partial<Record<keyof Step, string>>> = {
@@ -48,8 +50,18 @@ export interface RequestedStep {
   readonly manifests: StoryManifests;
 }
 
-/** Parses a step such as `crash: { node: node-2 }`; `nodes` are the names of the existing nodes. @throws InputError */
-export function readStep(text: string, cluster: ClusterSpec, nodes: readonly string[]): RequestedStep {
+/**
+ * Parses a step such as `crash: { node: node-2 }`. `nodes` are the names of the existing nodes, `defined` the Namespaces
+ * and CustomResourceDefinitions.
+ *
+ * @throws InputError
+ */
+export function readStep(
+  text: string,
+  cluster: ClusterSpec,
+  nodes: readonly string[],
+  defined: readonly KubernetesObject[] = [],
+): RequestedStep {
   const option = `--fault ${text}`;
   const source = clusterSource(cluster, option);
   const path = ['story', 0];
@@ -60,6 +72,10 @@ export function readStep(text: string, cluster: ClusterSpec, nodes: readonly str
   }
   for (const word of Object.keys(value)) refuseWord(option, word);
   source.setField(path, value, { file: option });
+  // The dry run of the step's objects needs their namespaces.
+  const namespaces = new Set(defined.flatMap(({ kind, metadata }) => (kind === 'Namespace' && metadata?.name) || []));
+  const existing = [...namespaces].map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
+  if (existing.length > 0) source.setField(['manifests'], existing, { file: option });
   const validator = validatorOf(source, path, cluster);
   for (const name of nodes) validator.nodes.add(name);
   validator.addNodes(cluster.nodes);
@@ -68,7 +84,8 @@ export function readStep(text: string, cluster: ClusterSpec, nodes: readonly str
   if (actionNameOf(step) === undefined)
     validator.refuse(path, 'does nothing', 'give an action, such as crash: { node: node-1 }');
   const manifests = readStoryManifests(source, validator.story, { folder: '', files: disk }, validator.mistakes);
-  throwMistakes(validator.mistakes, path);
+  const hasCode = (cluster.addons ?? []).length > 0;
+  throwMistakes([...validator.mistakes, ...checkKinds(source, validator.kindUses, kindsOf(defined), hasCode)], path);
   return { step, manifests };
 }
 

@@ -9,6 +9,7 @@ import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import type { ActionContext } from '../../lab/story/play/run-context.ts';
 import { storyRandom } from '../../lab/story/play/story-random.ts';
+import { kindsOf } from '../../lab/story/story-kinds.ts';
 import type { TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
 import { ObjectHistory } from '../diff/object-history.ts';
@@ -121,15 +122,17 @@ function actionContextOf(
     objects.lifetimes.flatMap((object) =>
       object.kind === kind && object.last !== undefined ? [object.last as T] : [],
     );
+  const kinds = kindsOf(existing('CustomResourceDefinition'));
   let admin: Kubectl | undefined;
   return {
     story: {},
     engine,
     cluster,
     get kubectl() {
-      admin ??= new Kubectl(cluster, { name: 'what-if' });
+      admin ??= new Kubectl(cluster, { name: 'what-if', kinds });
       return admin;
     },
+    kinds,
     view: {
       get nodes() {
         return existing<Node>('Node');
@@ -137,7 +140,10 @@ function actionContextOf(
       get pods() {
         return existing<Pod>('Pod');
       },
-      find: () => undefined,
+      find: <T extends KubernetesObject>(resource: string, namespace: string, name: string) =>
+        existing<T>(kinds.findByName(resource)?.kind ?? '').find(
+          ({ metadata }) => metadata.name === name && (metadata.namespace ?? '') === namespace,
+        ),
     },
     meter: { tellNodes: () => {} },
     tell,

@@ -1,5 +1,6 @@
 /** The planned changes: each is made when it is due, in order for each object, and is retried if that may help. */
 
+import { patchTypeFor } from '../../../protocol/kubernetes/kubectl/patch-type.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type {
   ObjectCreate,
@@ -118,7 +119,7 @@ function sendChange(self: ScriptedUserSelf, task: PlannedTask): void {
     sendApiRequest<ObjectCreate, PlannedTask>(self, apiserver, 'object.create', body, options);
   } else if (change.do === 'patch') {
     const body: ObjectPatch['body'] = {
-      patchType: 'strategic',
+      patchType: patchTypeFor(change.target.resource),
       patch: change.patch,
       fieldValidation: 'Ignore',
       ...change.target,

@@ -7,7 +7,7 @@ import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import type { RecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { lossChange, type RunChange, settingChange, stepChange } from '../../../replay/whatif/change.ts';
-import { nodeNames } from '../../../replay/whatif/names.ts';
+import { definedObjects, nodeNames } from '../../../replay/whatif/names.ts';
 import { readSetting, readStep } from '../../../replay/whatif/requested-change.ts';
 import { withoutFault } from '../../../replay/whatif/without-fault.ts';
 import { UsageError } from '../../shared/arguments.ts';
@@ -65,7 +65,10 @@ export function parseChangeTime(options: WhatIfOptions): number {
 export function parseChangeAt({ fault, set }: WhatIfOptions, run: RecordedRun, atMs: number): RunChange {
   const { cluster } = run.header;
   if (set !== undefined) return settingChange(`--set ${set}`, readSetting(set, cluster), cluster);
-  return stepChange(`--fault ${fault}`, readStep(fault ?? '', cluster, nodeNames(run, atMs)));
+  return stepChange(
+    `--fault ${fault}`,
+    readStep(fault ?? '', cluster, nodeNames(run, atMs), definedObjects(run, atMs)),
+  );
 }
 
 /** Returns the loss of a message, at the time at which it was sent. @throws UsageError, InputError */

@@ -11,7 +11,7 @@ import {
   storageVersion,
 } from '../../../protocol/kubernetes/custom-resources/definition.ts';
 import { customSchemaNode } from '../../../protocol/kubernetes/custom-resources/schema-node.ts';
-import { apiVersionOf, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
+import { apiVersionOf, findByAnyName, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
 import { type SchemaNode, schemaOf } from '../../../protocol/kubernetes/schema/schema.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { apiType } from './api-value.ts';
@@ -39,15 +39,19 @@ const builtIn = storedKinds.map((kind): [string, NamedKind] => {
 
 /**
  * Returns the environment for a cluster with these traffic flows and the custom resources that are defined in
- * `objects`.
+ * `objects`. Further `resources`, such as `widgets.example.com`, can have any field.
  */
 export function celEnvironmentOf(
   flows: readonly string[],
   objects: readonly KubernetesObject[],
   hasCost = false,
+  resources: readonly string[] = [],
 ): CelEnvironment {
   const custom = objects.filter(({ kind }) => kind === 'CustomResourceDefinition').map((crd) => customKind(crd));
-  const kinds = new Map([...custom, ...builtIn]);
+  const undefinedKinds = resources
+    .filter((resource) => resource.includes('.') && findByAnyName(resource) === undefined)
+    .map((resource): [string, NamedKind] => [resource.slice(0, resource.indexOf('.')), { resource, schema: anything }]);
+  const kinds = new Map([...undefinedKinds, ...custom, ...builtIn]);
   const types = new Map<string, CelType>([['now', simpleType('timestamp')]]);
   for (const [name, { schema }] of kinds) types.set(name, { kind: 'list', item: apiType(schema) });
   if (hasCost) types.set('cost', simpleType('double'));

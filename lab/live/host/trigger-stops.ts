@@ -1,16 +1,24 @@
 /** Stops a host where a step may be triggered, until the runner has decided and acted. */
 
 import type { Engine } from '../../../engine/engine.ts';
+import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { TriggerPoint } from '../../story/format/step.ts';
 import { substateAt } from '../../story/play/actions/resolve-targets.ts';
 import type { ActionContext } from '../../story/play/run-context.ts';
-import { messageTest } from '../../story/play/triggers/message.ts';
-import { writeTest } from '../../story/play/triggers/write.ts';
+import { type MessageTest, messageTest } from '../../story/play/triggers/message.ts';
+import { isCustomWrite, writeTest } from '../../story/play/triggers/write.ts';
+import { parseObjectName } from '../../story/value-formats.ts';
 import { type HostEvent, plainMessage } from '../story-protocol.ts';
 
-/** A host knows neither the story's targets nor its objects, so the runner tests these parts of a trigger point. */
-const noContext = { view: { find: () => undefined } } as unknown as ActionContext;
+/** A host knows none of the story's targets, objects and kinds, so the runner tests these parts of a trigger point. */
+const noContext = { view: { find: () => undefined }, kinds: new KindLookup() } as unknown as ActionContext;
+
+function hostTestOf({ about, ...point }: TriggerPoint): MessageTest {
+  const isBuiltIn = parseObjectName(about ?? point.writing ?? point.written ?? '') !== undefined;
+  if (point.message === undefined) return isBuiltIn ? writeTest(noContext, point) : isCustomWrite;
+  return messageTest(noContext, isBuiltIn && about !== undefined ? { ...point, about } : point);
+}
 
 /** The trigger points that a host watches for. */
 export class TriggerStops {
@@ -51,7 +59,7 @@ export class TriggerStops {
   }
 
   #watchMessages({ from, to, field, value, ...point }: TriggerPoint): () => void {
-    const isMeant = (point.message === undefined ? writeTest : messageTest)(noContext, point);
+    const isMeant = hostTestOf(point);
     return this.#engine.beforeEachEvent((message, receiver) => {
       // A message to another host is seen there.
       if (message === undefined || this.#seen.has(message) || this.#engine.processOf(receiver) === '') return false;

@@ -10,7 +10,7 @@ import { failPod } from './fail-pod.ts';
 import { heal } from './heal.ts';
 import { join } from './join.ts';
 import { label } from './label.ts';
-import { patch } from './patch.ts';
+import { patch, status } from './patch.ts';
 import { place, remove } from './place.ts';
 import { play } from './play.ts';
 import { resize } from './resize.ts';
@@ -26,6 +26,7 @@ export const actionDefinitions = {
   scale,
   label,
   patch,
+  status,
   resize,
   cordon,
   uncordon,

@@ -1,11 +1,13 @@
 /** The action `apply`: a user runs kubectl apply. */
 
 import { describeApplied } from '../../../deploy/kubectl/kubectl.ts';
+import { withMeta } from '../../../protocol/kubernetes/meta.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { ManifestSources } from '../format/basic-values.ts';
 import { noteApplied } from '../play/applied-objects.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
 import { manifests } from '../schema/schema-builders.ts';
-import type { ValidManifest } from '../story-manifests.ts';
+import type { LeftOutObject, ValidManifest } from '../story-manifests.ts';
 import type { ActionDefinition } from './definition.ts';
 import { runInOrder } from './kubectl.ts';
 
@@ -14,8 +16,25 @@ export const apply: ActionDefinition<ManifestSources> = {
   // A dry run checks the objects.
   check: () => {},
   noun: 'apply',
-  perform: (context, _, files) => applyManifests(context, files.manifests),
+  perform(context, _, { manifests, leftOut }) {
+    if (manifests.length > 0) applyManifests(context, manifests);
+    applyIfServed(context, leftOut);
+  },
 };
+
+/** Applies the objects whose kinds the cluster has without the story: from an add-on, an operator or its owner. */
+export function applyIfServed(context: ActionContext, objects: readonly LeftOutObject[]): void {
+  const served = objects.flatMap(({ object, mistake: { file, line = 0, column = 0 } }): ValidManifest[] => {
+    const kind = context.kinds.find(object.apiVersion, object.kind);
+    if (kind === undefined) return [];
+    const placed = withMeta(object, {
+      namespace: kind.namespaced ? object.metadata.namespace || 'default' : undefined,
+    });
+    context.appliedLate?.add(object);
+    return [{ object: placed, kind, resource: groupResource(kind), position: { file, line, column } }];
+  });
+  if (served.length > 0) applyManifests(context, served);
+}
 
 /** Applies objects. The timeline shows it first, since its effects begin while it runs. */
 export function applyManifests(context: ActionContext, manifests: readonly ValidManifest[]): void {

@@ -6,7 +6,7 @@ import type { ChangesFile } from '../changes/changes-file.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
 import type { Schema } from '../schema/schema-builders.ts';
-import type { ValidManifest } from '../story-manifests.ts';
+import type { LeftOutObject, ValidManifest } from '../story-manifests.ts';
 import type { StoryValidator } from '../validation/story-validator.ts';
 
 /** Everything that Troupe knows of one action. `Value` is what a step writes in its field. */
@@ -37,6 +37,8 @@ export function runCommand(context: ActionContext, command: Waits<void>): void {
 export interface ActionFiles {
   /** The objects that it applies. */
   readonly manifests: readonly ValidManifest[];
+  /** Those whose kinds the story does not define. */
+  readonly leftOut: readonly LeftOutObject[];
   /** The static pod that it places. */
   readonly pod: Pod | undefined;
   /** The changes that it plays. */

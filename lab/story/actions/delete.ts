@@ -43,7 +43,7 @@ export const deleteObjects: ActionDefinition<string | readonly string[] | PodDel
 function deleteOne(context: ActionContext, text: string): string {
   const given = /^nodes?\/(.+)$/s.exec(text)?.[1] ?? '';
   const object = context.names.has(given) ? `node/${context.names.get(given)}` : text;
-  const reference = requireObjectName(object);
+  const reference = requireObjectName(context, object);
   runInOrder(context, () => context.kubectl.delete(kubectlTargetOf(reference)));
   if (context.expectedRefusal === undefined) forgetApplied(context.applied, reference);
   return object;

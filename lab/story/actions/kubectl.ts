@@ -2,27 +2,35 @@
 
 import { KubectlError } from '../../../deploy/kubectl/kubectl.ts';
 import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
-import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { findResource, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
 import { StoryError } from '../play/story-error.ts';
 import type { StoryValidator } from '../validation/story-validator.ts';
-import { type ObjectName, parseObjectName } from '../value-formats.ts';
+import { describeUnknownKind, findObjectName, kindWordOf, type ObjectName } from '../value-formats.ts';
 
-/** Checks that the keys of a map name objects of known kinds. */
-export function checkObjectNames(validator: StoryValidator, path: YamlPath, byName: object): void {
-  for (const text of Object.keys(byName)) validator.expectReference([...path, text], text, 'key');
+/** Checks that the keys of a map name objects of known kinds, which have `subresource` if that is given. */
+export function checkObjectNames(
+  validator: StoryValidator,
+  path: YamlPath,
+  byName: object,
+  subresource?: string,
+): void {
+  for (const text of Object.keys(byName)) validator.expectReference([...path, text], text, 'key', subresource);
 }
 
-/** Parses an object name. Its kind was checked when the story was read. */
-export function requireObjectName(text: string): ObjectName {
-  const reference = parseObjectName(text);
-  if (reference === undefined) throw new StoryError(`unknown kind in "${text}"`);
+/** Parses an object name. @throws StoryError where nothing has defined its kind until now */
+export function requireObjectName({ kinds }: Pick<ActionContext, 'kinds'>, text: string): ObjectName {
+  const reference = findObjectName(kinds, text);
+  if (reference === undefined) throw new StoryError(describeUnknownKind(kindWordOf(text)));
   return reference;
 }
 
+/** Returns the target of requests for an object. */
 export function kubectlTargetOf({ kind, namespace, name }: ObjectName) {
-  return { resource: groupResource(kind), name, ...(namespace !== '' && { namespace }) };
+  const resource = groupResource(kind);
+  const isPreferred = findResource(resource) === kind;
+  return { resource, ...(!isPreferred && { version: kind.version }), name, ...(namespace !== '' && { namespace }) };
 }
 
 /** How long a request is retried when the API server does not answer, and the delay between attempts, in ms. */

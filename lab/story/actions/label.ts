@@ -20,7 +20,7 @@ export const label: ActionDefinition<Readonly<Record<string, Readonly<Record<str
   noun: 'relabelling',
   perform(context, changes) {
     const labelled = Object.entries(changes).map(([text, labels]) => {
-      const reference = requireObjectName(text);
+      const reference = requireObjectName(context, text);
       runInOrder(context, () => context.kubectl.label(kubectlTargetOf(reference), labels, { overwrite: true }));
       const words = Object.entries(labels).map(([key, value]) => (value === null ? `${key}-` : `${key}=${value}`));
       return `${text} ${words.join(' ')}`;

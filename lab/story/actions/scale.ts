@@ -9,11 +9,11 @@ export const scale: ActionDefinition<Readonly<Record<string, number>>> = {
     minProperties: 1,
     examples: [{ 'rc/web': 5 }],
   }),
-  check: checkObjectNames,
+  check: (validator, path, replicas) => checkObjectNames(validator, path, replicas, 'scale'),
   noun: 'scaling',
   perform(context, replicas) {
     const scaled = Object.entries(replicas).map(([text, count]) => {
-      const reference = requireObjectName(text);
+      const reference = requireObjectName(context, text);
       runInOrder(context, () => context.kubectl.scale(kubectlTargetOf(reference), count));
       return `${text} to ${count}`;
     });

@@ -3,12 +3,13 @@
 import { parseJson } from '../../../deploy/text/parse-json.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { findSchemaError } from '../../../protocol/find-schema-error.ts';
-import { findByAnyName, findKind, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
+import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { findByAnyName, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { ObjectChange } from '../../../protocol/messages/user.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseProgram } from '../../../protocol/parse-program.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
-import { formatMs, kindWordOf, maxStoryMs, parseMs, parseObjectName, valuePatterns } from '../value-formats.ts';
+import { findObjectName, formatMs, kindWordOf, maxStoryMs, parseMs, valuePatterns } from '../value-formats.ts';
 
 /** A line as it is written. Besides `at` it has one field, or none where only time passes. */
 export interface ChangeLine {
@@ -16,7 +17,7 @@ export interface ChangeLine {
   at: string;
   /** kubectl create. */
   create?: KubernetesObject;
-  /** kubectl patch (strategic merge), by object: `shop/deployment/web`. */
+  /** kubectl patch, by object: `shop/deployment/web`. */
   patch?: Readonly<Record<string, object>>;
   /** kubectl delete. */
   delete?: string;
@@ -49,6 +50,7 @@ export class LineError extends Error {
   }
 }
 
+const builtInKinds = new KindLookup();
 const fields = ['at', 'create', 'patch', 'delete', 'running', 'programs', 'nodes'];
 const example = 'write a line such as {"at":"90s","delete":"shop/deployment/web"}';
 const duration = new RegExp(valuePatterns.duration);
@@ -73,7 +75,7 @@ const lineForm = {
 };
 
 /** Parses a line. @throws LineError */
-export function readChangeLine(text: string): ChangeEntry {
+export function readChangeLine(text: string, kinds = builtInKinds): ChangeEntry {
   const line = parseJsonObject(text);
   const unknown = Object.keys(line).find((field) => !fields.includes(field));
   if (unknown !== undefined) {
@@ -92,10 +94,10 @@ export function readChangeLine(text: string): ChangeEntry {
   if (running !== undefined) checkCount(running);
   if (programs !== undefined) checkPrograms(programs);
   const changes: ObjectChange[] = [];
-  if (create !== undefined) changes.push(createChangeOf(create));
+  if (create !== undefined) changes.push(createChangeOf(create, kinds));
   for (const [name, change] of Object.entries(patch ?? {}))
-    changes.push({ do: 'patch', target: parseTarget(name), patch: change });
-  if (deletedObject !== undefined) changes.push({ do: 'delete', target: parseTarget(deletedObject) });
+    changes.push({ do: 'patch', target: parseTarget(name, kinds), patch: change });
+  if (deletedObject !== undefined) changes.push({ do: 'delete', target: parseTarget(deletedObject, kinds) });
   return {
     atMs: parseMs(at),
     changes,
@@ -122,11 +124,11 @@ function parseJsonObject(text: string): ChangeLine {
   throw new LineError('is not a JSON object', example);
 }
 
-function createChangeOf(object: KubernetesObject): ObjectChange {
-  const kind = findKind(object.apiVersion, object.kind);
+function createChangeOf(object: KubernetesObject, kinds: KindLookup): ObjectChange {
+  const kind = kinds.find(object.apiVersion, object.kind);
   if (kind === undefined) {
     const message = `create: there is no kind "${object.kind}" in "${object.apiVersion}"`;
-    throw new LineError(message, 'remove the line');
+    throw new LineError(message, 'define it in the manifests or in an earlier line, or remove the line');
   }
   const { name, namespace = 'default' } = object.metadata ?? {};
   if (!name) throw new LineError(`create: the ${object.kind} has no name`, 'give it a metadata.name');
@@ -135,8 +137,8 @@ function createChangeOf(object: KubernetesObject): ObjectChange {
   return { do: 'create', target, object };
 }
 
-function parseTarget(text: string) {
-  const reference = typeof text === 'string' ? parseObjectName(text) : undefined;
+function parseTarget(text: string, kinds: KindLookup) {
+  const reference = typeof text === 'string' ? findObjectName(kinds, text) : undefined;
   if (reference === undefined || reference.name === '') {
     const shown = typeof text === 'string' ? text : JSON.stringify(text);
     const reason = shown.includes('/') ? `: there is no kind "${kindWordOf(shown)}"` : '';

@@ -5,6 +5,8 @@ import { disk } from '../../../deploy/files/disk.ts';
 import type { Files } from '../../../deploy/files/files.ts';
 import type { Mistake } from '../../../deploy/input-error.ts';
 import { LineSplitter, type TextLine } from '../../../deploy/manifests/text-file.ts';
+import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { type ChangeEntry, LineError, readChangeLine } from './change-line.ts';
 
 /** A file that was checked. */
@@ -12,6 +14,8 @@ export interface ChangesFile {
   readonly path: string;
   /** Number of object changes in it. */
   readonly count: number;
+  /** The CustomResourceDefinitions that it creates. */
+  readonly definitions?: readonly KubernetesObject[];
   /** What is in a file that is not on the disk. */
   readonly content?: readonly Uint8Array[];
 }
@@ -19,10 +23,15 @@ export interface ChangesFile {
 /** Mistakes reported for one file at most. */
 const mistakesMax = 10;
 
-/** Checks a file and adds its mistakes to `mistakes`. */
-export function checkChangesFile(path: string, mistakes: Mistake[], files = disk): ChangesFile {
+/** Checks a file and adds its mistakes to `mistakes`, and the kinds that it defines to `kinds`. */
+export function checkChangesFile(
+  path: string,
+  mistakes: Mistake[],
+  files = disk,
+  kinds = new KindLookup(),
+): ChangesFile {
   try {
-    return checkLines(path, mistakes, files);
+    return checkLines(path, mistakes, files, kinds);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     mistakes.push({ file: path, what: error.what, fix: error.fix });
@@ -30,7 +39,8 @@ export function checkChangesFile(path: string, mistakes: Mistake[], files = disk
   }
 }
 
-function checkLines(path: string, mistakes: Mistake[], files: Files): ChangesFile {
+function checkLines(path: string, mistakes: Mistake[], files: Files, kinds: KindLookup): ChangesFile {
+  const definitions: KubernetesObject[] = [];
   let count = 0;
   let lastMs = 0;
   const found: Mistake[] = [];
@@ -38,22 +48,32 @@ function checkLines(path: string, mistakes: Mistake[], files: Files): ChangesFil
   for (const { line, text } of linesOf(path, files.read(path))) {
     if (found.length >= mistakesMax) break;
     try {
-      const { atMs, changes } = readChangeLine(text);
+      const { atMs, changes } = readChangeLine(text, kinds);
       if (atMs < lastMs) refuse(line, `comes after a line at ${lastMs / 1000}s`, 'sort the lines by time');
       lastMs = Math.max(lastMs, atMs);
       count += changes.length;
+      for (const change of changes) {
+        if (change.do !== 'create' || change.object.kind !== 'CustomResourceDefinition') continue;
+        kinds.learn(change.object);
+        definitions.push(change.object);
+      }
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
       refuse(line, error.message, error.fix);
     }
   }
   mistakes.push(...found);
-  return { path, count, ...(files !== disk && { content: [...files.read(path)] }) };
+  return {
+    path,
+    count,
+    ...(definitions.length > 0 && { definitions }),
+    ...(files !== disk && { content: [...files.read(path)] }),
+  };
 }
 
 /** Returns the entries of a checked file, in order. */
-export function* entriesOf({ path, content }: ChangesFile): Generator<ChangeEntry, undefined> {
-  for (const { text } of linesOf(path, content ?? disk.read(path))) yield readChangeLine(text);
+export function* entriesOf({ path, content }: ChangesFile, kinds?: KindLookup): Generator<ChangeEntry, undefined> {
+  for (const { text } of linesOf(path, content ?? disk.read(path))) yield readChangeLine(text, kinds);
 }
 
 /** Returns the lines that are not empty, with their numbers from 1. */

@@ -3,7 +3,7 @@
 import { plural } from '../../../deploy/text/counts.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
-import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
+import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
 
@@ -38,8 +38,11 @@ export const event: ConditionDefinition<EventCondition> = {
       message && `saying "${message}"`,
     ),
 
-  evaluate({ events }, condition) {
-    const found = events.countOf(condition);
+  evaluate({ events, kinds }, condition) {
+    const { about } = condition;
+    // Events name their objects by kind.
+    const named = about?.split('/').length === 2 ? findObjectName(kinds, about) : undefined;
+    const found = events.countOf(named ? { ...condition, about: `${named.kind.kind}/${named.name}` } : condition);
     const latest = found === 0 && condition.message !== undefined ? events.latest(condition.reason) : undefined;
     const instead = latest === undefined ? '' : `; the latest ${condition.reason} says "${latest}"`;
     return {

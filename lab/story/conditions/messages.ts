@@ -11,7 +11,14 @@ import { type MessageTest, messageTest } from '../play/triggers/message.ts';
 import { count, type FieldSchemas, objectSchema, reference, textSchema } from '../schema/schema-builders.ts';
 import { target } from '../schema/target.ts';
 import { checkTriggerPoint } from '../validation/trigger-points.ts';
-import { describeComparison, parseComparison, satisfies } from '../value-formats.ts';
+import {
+  describeComparison,
+  describeUnknownKind,
+  findObjectName,
+  kindWordOf,
+  parseComparison,
+  satisfies,
+} from '../value-formats.ts';
 import { isSingular, joinWords } from './counts.ts';
 import { type ConditionDefinition, timePassing } from './definition.ts';
 
@@ -63,7 +70,10 @@ export const messages: ConditionDefinition<MessagesCondition> = {
       about && `about ${about}`,
     ),
 
-  evaluate({ messageCounter }, condition) {
+  evaluate({ messageCounter, kinds }, condition) {
+    const { about } = condition;
+    if (about !== undefined && findObjectName(kinds, about) === undefined)
+      return { holds: false, seen: describeUnknownKind(kindWordOf(about)) };
     const found = messageCounter.countOf(condition);
     return {
       holds: satisfies(parseComparison(condition.count ?? '>= 1'), found),

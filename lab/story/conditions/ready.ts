@@ -1,19 +1,20 @@
 /** The condition `ready`: objects are there, and do what they are for. */
 
 import { builtInKinds, findBuiltInKind } from '../../../protocol/kubernetes/kinds/registry.ts';
-import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { keyOf } from '../../../protocol/kubernetes/meta.ts';
+import { findResource, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { type ConditionResult, combineResults } from '../../invariants/condition-result.ts';
 import { slicesResource } from '../play/cluster-view.ts';
 import type { ConditionContext } from '../play/run-context.ts';
 import { textListSchema } from '../schema/schema-builders.ts';
 import { shortKind } from '../timeline/events.ts';
-import { type ObjectName, parseObjectName } from '../value-formats.ts';
+import { describeUnknownKind, findObjectName, kindWordOf, type ObjectName } from '../value-formats.ts';
 import { describeNames } from './counts.ts';
 import { type ConditionDefinition, writesTo } from './definition.ts';
 
 export const ready: ConditionDefinition<string | readonly string[]> = {
   schema: textListSchema(
-    '`all` that was applied, or a list of objects: a workload has all replicas ready, a Job has completed, a Service has an address, a node or pod is Ready.',
+    '`all` that was applied, or a list of objects: a workload has all replicas ready, a Job has completed, a Service has an address, a node, pod or custom resource is Ready.',
     'all',
     'rc/frontend',
     'node/node-1',
@@ -23,7 +24,13 @@ export const ready: ConditionDefinition<string | readonly string[]> = {
   },
   describe: (names) => describeNames([names].flat(), 'everything applied is ready', 'is ready', 'are ready'),
   evaluate: (context, names) => evaluateReadiness(context, names),
-  dependencies: () => writesTo(...checkedResources, slicesResource),
+  dependencies(names, { kinds }) {
+    const { concerns, everyMs } = writesTo(...checkedResources, slicesResource);
+    const named = [names].flat().filter((text) => text !== 'all');
+    const isNamed = (resource: string) =>
+      named.some((text) => findObjectName(kinds, text)?.kind.resource === resource.split('.', 1)[0]);
+    return { concerns: (resource) => concerns(resource) || isNamed(resource), everyMs };
+  },
 };
 
 /** The resources whose objects are not ready as soon as they exist. */
@@ -31,21 +38,21 @@ const checkedResources = builtInKinds
   .filter(({ checkReadiness }) => checkReadiness !== undefined)
   .map(({ names }) => groupResource(names));
 
-type ReadinessContext = Pick<ConditionContext, 'view' | 'applied' | 'addresses' | 'isServed'>;
+type ReadinessContext = Pick<ConditionContext, 'view' | 'applied' | 'addresses' | 'isServed' | 'kinds' | 'etcd'>;
 
 /** The result of a condition about objects while no API server serves. */
 export const unservedResult: ConditionResult = { holds: false, seen: 'the API server is not responding' };
 
 /** Evaluates the readiness of the named objects; `all` means everything that was applied. */
 export function evaluateReadiness(context: ReadinessContext, names: string | readonly string[]): ConditionResult {
-  const references = [names].flat().flatMap((text) => {
-    if (text === 'all') return [...context.applied.values()];
-    const reference = parseObjectName(text);
-    return reference === undefined ? [] : [reference];
-  });
+  const references = [names]
+    .flat()
+    .flatMap<ObjectName | string>((text) => (text === 'all' ? [...context.applied.values()] : text));
   if (references.length === 0) return { holds: false, seen: 'nothing has been applied yet' };
   if (!context.isServed()) return unservedResult;
-  const parts = references.map((reference) => evaluateObject(context, reference));
+  const parts = references.map((one) =>
+    typeof one === 'string' ? evaluateNamed(context, one) : evaluateObject(context, one),
+  );
   return combineResults(
     parts.some(({ holds }) => !holds)
       ? parts
@@ -58,7 +65,29 @@ export function evaluateReadiness(context: ReadinessContext, names: string | rea
   );
 }
 
-/** Evaluates the readiness of one object. */
+/** Evaluates an object that a condition names. A custom resource needs the condition `Ready`, as for `kubectl wait`. */
+function evaluateNamed(context: ReadinessContext, text: string): ConditionResult {
+  const reference = findObjectName(context.kinds, text);
+  if (reference === undefined) return { holds: false, seen: describeUnknownKind(kindWordOf(text)) };
+  const { kind, namespace, name } = reference;
+  const resource = groupResource(kind);
+  if (checkedResources.includes(resource)) return evaluateObject(context, reference);
+  const title = `${shortKind(kind.kind)}/${name}`;
+  const isBuiltIn = findResource(resource) !== undefined;
+  const object = isBuiltIn
+    ? context.etcd.objects.of(resource).get(keyOf(namespace, name))
+    : context.view.find(resource, namespace, name);
+  if (object === undefined) return { holds: false, seen: `${title} does not exist` };
+  if (isBuiltIn) return { holds: true, seen: `${title} exists` };
+  const { conditions } = (object as { status?: { conditions?: unknown } }).status ?? {};
+  const ready = Array.isArray(conditions) ? conditions.find((one) => one?.type === 'Ready') : undefined;
+  if (ready === undefined) return { holds: false, seen: `${title} has no condition Ready` };
+  const isStale = (ready.observedGeneration ?? Number.POSITIVE_INFINITY) < (object.metadata.generation ?? 0);
+  const seen = `${title} has Ready=${ready.status}${isStale ? ' for an earlier generation' : ''}`;
+  return { holds: ready.status === 'True' && !isStale, seen };
+}
+
+/** Evaluates the readiness of one object that was applied. */
 export function evaluateObject(
   { view, addresses }: ReadinessContext,
   { kind, namespace, name }: ObjectName,

@@ -3,6 +3,7 @@
 import type { Cluster } from '../../../deploy/cluster/cluster.ts';
 import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
+import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { findResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type {
   ChangesPlan,
@@ -47,10 +48,12 @@ export class ChangePlayback {
   private readonly cluster: Cluster;
   private readonly applied: AppliedObjects;
   private readonly tell: TimelineSink;
+  private readonly kinds: KindLookup;
   private planner: ExternalActor | undefined;
 
   /** Created and deleted objects are recorded in `applied`. */
-  constructor(cluster: Cluster, applied: AppliedObjects, tell: TimelineSink) {
+  constructor(cluster: Cluster, applied: AppliedObjects, tell: TimelineSink, kinds: KindLookup) {
+    this.kinds = kinds;
     this.cluster = cluster;
     this.applied = applied;
     this.tell = tell;
@@ -72,7 +75,7 @@ export class ChangePlayback {
     this.planner.keepsReceived = false;
     this.startMs ??= startMs;
     this.left += file.count;
-    const entries = entriesOf(file);
+    const entries = entriesOf(file, this.kinds);
     this.files.push({ user, startMs, entries, next: entries.next().value });
     this.sendDue();
   }
@@ -112,7 +115,7 @@ export class ChangePlayback {
   #handleResult({ body }: ChangeTried): void {
     const { target, refusal } = body;
     const verb = body.do;
-    const kind = findResource(target.resource) as ResourceKind;
+    const kind = (findResource(target.resource) ?? this.kinds.findCustom(target.resource)) as ResourceKind;
     const reference = { kind, namespace: target.namespace ?? '', name: target.name };
     const subject = `${shortKind(kind.kind)}/${target.name}`;
     const { engine } = this.cluster;

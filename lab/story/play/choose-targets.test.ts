@@ -1,6 +1,7 @@
 /** Tests the selection of pods: by the workload that owns them, and by a share of them. */
 
 import { expect, test } from 'vitest';
+import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import type { TargetChoice } from '../format/target.ts';
 import { choosePods } from './choose-targets.ts';
@@ -27,7 +28,7 @@ function choose(choice: TargetChoice): string[] {
     nodes,
     find: (_: string, __: string, name: string) => (name === 'web-1' ? replicaSet : undefined),
   };
-  const context = { view, names: new Map(), chosen: new Map(), random: () => 0 };
+  const context = { view, kinds: new KindLookup(), names: new Map(), chosen: new Map(), random: () => 0 };
   return choosePods(context as unknown as ActionContext, choice).map(({ metadata }) => metadata.name);
 }
 

@@ -2,7 +2,7 @@
 
 import { parsePods } from '../../../deploy/faults/parse-target.ts';
 import { byName } from '../../../deploy/text/lists.ts';
-import { findByAnyName, groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
+import { groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, OwnerReference, Pod } from '../../../protocol/objects.ts';
 import { matchesSelector } from '../conditions/counts.ts';
 import {
@@ -12,8 +12,7 @@ import {
   type SelectionMode,
   type TargetChoice,
 } from '../format/target.ts';
-import { parseShare } from '../value-formats.ts';
-import type { ClusterView } from './cluster-view.ts';
+import { describeUnknownKind, parseShare } from '../value-formats.ts';
 import type { TargetContext } from './run-context.ts';
 import { StoryError } from './story-error.ts';
 
@@ -58,7 +57,7 @@ export function choosePods(
     (pod) =>
       matchesSelector(choice.matching, pod.metadata.labels) &&
       (choice.namespace === undefined || pod.metadata.namespace === choice.namespace) &&
-      (choice.workload === undefined || isPodOf(context.view, pod, choice.workload)) &&
+      (choice.workload === undefined || isPodOf(context, pod, choice.workload)) &&
       (nodes === undefined || nodes.has(pod.spec.nodeName)) &&
       pod.metadata.deletionTimestamp === undefined &&
       isCandidate(pod),
@@ -154,18 +153,20 @@ function describeChoice({ matching, most, node, namespace, workload }: TargetCho
 const ownersMax = 10;
 
 /** Returns whether a pod belongs to a workload (`deployment/web`), or to one of a kind (`deployment`). */
-function isPodOf(view: Pick<ClusterView, 'find'>, pod: Pod, workload: string): boolean {
+function isPodOf({ view, kinds }: TargetContext, pod: Pod, workload: string): boolean {
   const [kindWord = '', name] = workload.split('/');
-  const wanted = findByAnyName(kindWord);
+  const wanted = kinds.findByName(kindWord);
+  if (wanted === undefined) throw new StoryError(describeUnknownKind(kindWord));
   let object: KubernetesObject | undefined = pod;
   for (let i = 0; i < ownersMax && object !== undefined; i++) {
     const owner: OwnerReference | undefined = object.metadata.ownerReferences?.find(
       ({ controller }) => controller === true,
     );
-    const kind: ResourceKind | undefined = owner && findByAnyName(owner.kind);
+    const kind: ResourceKind | undefined =
+      owner && (kinds.find(owner.apiVersion, owner.kind) ?? kinds.findByName(owner.kind));
     if (owner === undefined || kind === undefined) return false;
-    if (kind === wanted && (name === undefined || name === owner.name)) return true;
-    object = view.find(groupResource(kind), pod.metadata.namespace ?? 'default', owner.name);
+    if (groupResource(kind) === groupResource(wanted) && (name === undefined || name === owner.name)) return true;
+    object = view.find(groupResource(kind), kind.namespaced ? (pod.metadata.namespace ?? 'default') : '', owner.name);
   }
   return false;
 }

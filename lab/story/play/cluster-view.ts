@@ -1,7 +1,7 @@
 /** The objects of the cluster as etcd has committed them, whether any API server knows them or not. */
 
 import { isFinished } from '../../../protocol/kubernetes/kinds/batch/job/job-status-validation.ts';
-import { groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
+import { findResource, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
 import { atVersion } from '../../../protocol/kubernetes/storage/stored-object.ts';
 import type { Job, KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
@@ -19,10 +19,12 @@ export const slicesResource = 'endpointslices.discovery.k8s.io';
 /** Kinds that change for reasons no story is about, or that are requested when needed. */
 const unwatchedResources = ['events', 'leases.coordination.k8s.io', 'secrets', 'serviceaccounts', 'configmaps'];
 
-/** The resources that a run follows. */
-export const watchableResources: ReadonlySet<string> = new Set(
-  storedKinds.map(groupResource).filter((resource) => !unwatchedResources.includes(resource)),
-);
+const followedResources = new Set(storedKinds.map(groupResource).filter((one) => !unwatchedResources.includes(one)));
+
+/** Returns whether a run follows a resource. It follows all custom ones. */
+export function isFollowed(resource: string): boolean {
+  return followedResources.has(resource) || findResource(resource) === undefined;
+}
 
 const none: ReadonlyMap<string, KubernetesObject> = new Map();
 
@@ -43,7 +45,7 @@ export class ClusterView {
 
   /** Handles the next write that etcd has committed. */
   handleWrite({ resource, key, revision, now }: ObjectWrite): void {
-    if (!watchableResources.has(resource)) return;
+    if (!isFollowed(resource)) return;
     const objects = this.byResource.get(resource) ?? new Map<string, KubernetesObject>();
     this.byResource.set(resource, objects);
     const before = objects.get(key);

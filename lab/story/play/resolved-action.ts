@@ -30,7 +30,7 @@ export function resolveAction(context: ActionContext, act: StoryAction, { at, le
 /** Fields whose text may be a name that an earlier step has given to a node or pod. */
 const nameFields = /^(node|pod|from|to|between|cordon|uncordon|drain)$/;
 /** Fields that are copied as they are. */
-const literalFields = /^(apply|manifest|patch|label|with)$/;
+const literalFields = /^(apply|manifest|patch|status|label|with)$/;
 
 /** Replaces each selection by the targets it chose, one at a time. */
 function withResolvedTargets<T>({ chosen, names }: ActionContext, action: T): T[] {

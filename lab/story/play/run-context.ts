@@ -7,6 +7,7 @@ import type { EngineFaults } from '../../../deploy/faults/fault-context.ts';
 import type { Kubectl } from '../../../deploy/kubectl/kubectl.ts';
 import type { PassTime, Waits } from '../../../deploy/kubectl/pass-time.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { EtcdView } from '../../invariants/cluster/etcd-view.ts';
 import type { CheckCode } from '../../invariants/custom/check-code.ts';
@@ -52,6 +53,8 @@ export interface ActionContext {
   readonly engine: Engine;
   readonly cluster: Cluster;
   readonly kubectl: Kubectl;
+  /** The custom kinds that the story defines, and those that the cluster has had until now. */
+  readonly kinds: KindLookup;
   /** The objects that etcd has committed. */
   readonly view: Pick<ClusterView, 'nodes' | 'pods' | 'find'> & Partial<Pick<ClusterView, 'findExpired'>>;
   readonly meter: Pick<TrafficMeter, 'tellNodes'>;
@@ -61,6 +64,8 @@ export interface ActionContext {
   /** When the story began, in ms since the epoch. */
   readonly startMs: number;
   readonly applied: AppliedObjects;
+  /** The objects without a definition in the story that were applied all the same. */
+  readonly appliedLate?: Set<object>;
   /** Names given to nodes and pods by `as`. */
   readonly names: Map<string, string>;
   /** What is broken now in machines, processes and actors. */
@@ -91,7 +96,10 @@ export interface ActionContext {
 }
 
 /** What is needed to choose targets. */
-export type TargetContext = Pick<ActionContext, 'engine' | 'cluster' | 'view' | 'names' | 'chosen' | 'random'>;
+export type TargetContext = Pick<
+  ActionContext,
+  'engine' | 'cluster' | 'view' | 'kinds' | 'names' | 'chosen' | 'random'
+>;
 
 /** Everything that a step or a condition can use. */
 export interface RunContext extends ActionContext {

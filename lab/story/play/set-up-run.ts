@@ -7,6 +7,7 @@ import { Kubectl } from '../../../deploy/kubectl/kubectl.ts';
 import { passTimeOf } from '../../../deploy/kubectl/pass-time.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
+import { crdResource } from '../../../protocol/kubernetes/custom-resources/definition.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
@@ -21,6 +22,7 @@ import { fastForwardEventOf } from '../fast-forward.ts';
 import type { PreparedStory } from '../prepared-story.ts';
 import { clusterSpecOf, nodeGroupsOf } from '../story-cluster.ts';
 import { allConditions } from '../story-conditions.ts';
+import { definitionsOf, kindsOf } from '../story-kinds.ts';
 import { CertificateEvents } from '../timeline/certificates.ts';
 import { exitsIn } from '../timeline/container-exits.ts';
 import { timelineEventOf } from '../timeline/events.ts';
@@ -92,7 +94,9 @@ export function setUpRun(
   const applied: AppliedObjects = new Map();
   const running = new RunningPods();
   const addresses = new ServiceAddresses();
+  const kinds = kindsOf(definitionsOf(preparedStory.manifests, preparedStory.changes.values()));
   const view = new ClusterView((resource, now, before) => {
+    if (resource === crdResource) kinds.learn(now);
     running.handleChange(resource, now, before, engine.now());
     const atMs = engine.now() - startMs;
     const changed = resource === slicesResource ? addresses.handleChange(now, before, atMs) : undefined;
@@ -119,7 +123,8 @@ export function setUpRun(
     site,
     engine,
     cluster,
-    kubectl: new Kubectl(cluster, { passTime: (ms, isOver) => context.passTime(ms, isOver) }),
+    kubectl: new Kubectl(cluster, { kinds, passTime: (ms, isOver) => context.passTime(ms, isOver) }),
+    kinds,
     view,
     addresses,
     events,
@@ -128,6 +133,7 @@ export function setUpRun(
     actionDone: (action) => reporter.actionDone?.(action),
     startMs,
     applied,
+    appliedLate: new Set(),
     running,
     etcd,
     assumptions,
@@ -136,7 +142,7 @@ export function setUpRun(
     passTime: passTimeOf(engine),
     probes: new HttpProbes(cluster),
     random: storyRandom(seed, engine),
-    changes: new ChangePlayback(cluster, applied, tell),
+    changes: new ChangePlayback(cluster, applied, tell, kinds),
     messageCounter: new MessageCounter(),
     names: new Map(),
     engineFaults: new EngineFaults(engine),

@@ -1,8 +1,15 @@
 /** Makes the tables that a story shows, as kubectl prints them. */
 
 import { formatElapsed } from '../../../deploy/text/text-output.ts';
-import { findByAnyName, groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { ownField } from '../../../protocol/copy-object.ts';
+import {
+  type CustomResourceDefinition,
+  crdResource,
+} from '../../../protocol/kubernetes/custom-resources/definition.ts';
+import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { getTable } from '../tables/get.ts';
+import { describeUnknownKind } from '../value-formats.ts';
+import { isFollowed } from './cluster-view.ts';
 import { bySecond } from './pod-counts.ts';
 import type { RunContext } from './run-context.ts';
 import type { PrintedTable } from './run-reporter.ts';
@@ -22,23 +29,27 @@ const customTables: Readonly<Record<string, (stage: RunContext) => PrintedTable>
  * kubectl.
  */
 export function printTables(context: RunContext, names: readonly string[]): PrintedTable[] {
-  const tables = names.map((name) => customTables[name]?.(context) ?? tableOf(context, name));
+  const tables = names.map((name) => ownField(customTables, name)?.(context) ?? tableOf(context, name));
   const filled = tables.filter(({ rows }) => rows.length > 1);
   return filled.length === 0 ? tables.slice(0, 1) : filled;
 }
 
-function tableOf({ view, engine }: RunContext, name: string): PrintedTable {
-  const kind = findByAnyName(name);
-  const resource = kind === undefined ? name : groupResource(kind);
-  const objects = view.all(resource);
+function tableOf({ view, etcd, kinds, engine }: RunContext, name: string): PrintedTable {
+  const kind = kinds.findByName(name);
+  if (kind === undefined) return { title: `kubectl get ${name}`, rows: [[`error: ${describeUnknownKind(name)}`]] };
+  const resource = groupResource(kind);
+  const stored = () => [...etcd.objects.of(resource)].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, object]) => object);
+  const objects = isFollowed(resource) ? view.all(resource) : stored();
   if (objects.length === 0) {
-    const namespaceText = kind?.namespaced === true ? ' in default namespace.' : '';
+    const namespaceText = kind.namespaced ? ' in default namespace.' : '';
     return { title: `kubectl get ${name}`, rows: [[`No resources found${namespaceText}`]] };
   }
   const allNamespaces = objects.some(({ metadata }) => !['', 'default'].includes(metadata.namespace ?? ''));
-  const isWide = wideTables.includes(name);
+  const isWide = wideTables.includes(resource);
   const options = `${allNamespaces ? ' -A' : ''}${isWide ? ' -o wide' : ''}`;
-  const rows = getTable(resource, objects, { nowMs: engine.now(), wide: isWide, allNamespaces });
+  const { versions = [] } = view.find<CustomResourceDefinition>(crdResource, '', resource)?.spec ?? {};
+  const columns = versions.find((one) => one.name === kind.version)?.additionalPrinterColumns;
+  const rows = getTable(resource, objects, { nowMs: engine.now(), wide: isWide, allNamespaces }, columns);
   // The last two wide columns of pods are not useful here.
   return { title: `kubectl get ${name}${options}`, rows: isWide ? rows.map((row) => row.slice(0, -2)) : rows };
 }

@@ -5,7 +5,6 @@ import { type AddonFaultChoice, readAddonFault } from '../../../deploy/faults/ad
 import { type FaultKind, faultCatalog, faultKindsOn } from '../../../deploy/faults/fault-catalog.ts';
 import { FaultError } from '../../../deploy/faults/fault-error.ts';
 import { checkParameters } from '../../../deploy/faults/parse-command.ts';
-import { findByAnyName, resourceKinds } from '../../../protocol/kubernetes/resources.ts';
 import { definedActions } from '../actions/actions.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionName, type LinkActionName, linkActions, type Step, type StoryAction } from '../format/step.ts';
@@ -18,7 +17,7 @@ import type { StoryValidator } from './story-validator.ts';
 import { checkNode, checkTarget } from './targets.ts';
 
 /** The actions that are a request with kubectl, which ends at once. */
-const refusableActions = ['apply', 'delete', 'scale', 'label', 'patch', 'resize', 'cordon', 'uncordon'];
+const refusableActions = ['apply', 'delete', 'scale', 'label', 'patch', 'status', 'resize', 'cordon', 'uncordon'];
 
 /** Returns the name of a step's action; undefined where it only waits or has a text. */
 export function actionNameOf(step: Step): ActionName | undefined {
@@ -94,7 +93,10 @@ function checkAction(
     const fix = `use it with one of ${refusableActions.join(', ')}`;
     validator.refuse([...path, 'refused'], 'there is no request here that the cluster could refuse', fix, 'key');
   }
+  const firstUse = validator.kindUses.length;
   checkActionFields(validator, path, act);
+  // A request that is to be refused may be for a subresource that does not exist.
+  if (act.refused !== undefined) for (const use of validator.kindUses.slice(firstUse)) use.subresource = undefined;
   const { steps } = act;
   if (steps !== undefined) checkGroupOfSteps(validator, [...path, 'steps'], steps, nodes);
   if (act.lose === 'message' && !(typeof step.at === 'object' && step.at.state === undefined)) {
@@ -163,10 +165,7 @@ function checkMessages(
   checkEnd(validator, [...path, 'from'], from);
   checkEnd(validator, [...path, 'to'], to);
   for (const [i, end] of (between ?? []).entries()) checkEnd(validator, [...path, 'between', i], end);
-  if (resource !== undefined && findByAnyName(resource) === undefined) {
-    const known = resourceKinds.flatMap(({ resource, singular, shortNames }) => [resource, singular, ...shortNames]);
-    validator.expectKnown([...path, 'resource'], resource, 'resource', known);
-  }
+  if (resource !== undefined) validator.expectKind([...path, 'resource'], resource);
 }
 
 function checkEnd(validator: StoryValidator, path: YamlPath, end: LinkSide | undefined): void {

@@ -3,14 +3,13 @@
 import { type Components, componentsOf } from '../../../deploy/cluster/components.ts';
 import { type ComponentTable, componentTableOf } from '../../../deploy/faults/component-table.ts';
 import type { Mistake } from '../../../deploy/input-error.ts';
-import { resourceKinds } from '../../../protocol/kubernetes/resources.ts';
 import { parseSelector, SelectorError } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import type { ExpressionType } from '../../invariants/custom/expression.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';
-import { kindWordOf, type ObjectName, parseObjectName } from '../value-formats.ts';
+import { kindWordOf } from '../value-formats.ts';
 import type { YamlSource } from '../yaml-source.ts';
 
 /** An expression or a reference to a function. It is compiled when all objects that it can name are known. */
@@ -18,6 +17,15 @@ export interface StoryExpression {
   readonly path: YamlPath;
   readonly text: string;
   readonly type: ExpressionType;
+}
+
+/** The name of a kind in a story. It is checked when all CustomResourceDefinitions of the story are known. */
+export interface KindUse {
+  readonly path: YamlPath;
+  readonly word: string;
+  readonly at: 'value' | 'key';
+  /** The subresource that the step writes. */
+  subresource?: string | undefined;
 }
 
 const requestTarget = /^(?:http:\/\/)?[^/:\s]+(?::\d{1,5})?(?:\/\S*)?$/;
@@ -32,6 +40,7 @@ export class StoryValidator {
   readonly componentTable: ComponentTable;
   readonly mistakes: Mistake[] = [];
   readonly expressions: StoryExpression[] = [];
+  readonly kindUses: KindUse[] = [];
   /** Names of nodes, from the start or joined later. */
   readonly nodes = new Set<string>();
   /** Zones of machines, from the start or joined later. */
@@ -106,19 +115,15 @@ export class StoryValidator {
     }
   }
 
-  /** Parses `kind/name`, and reports an unknown kind. */
-  expectReference(path: YamlPath, text: string, at: 'value' | 'key' = 'value'): ObjectName | undefined {
-    const reference = parseObjectName(text);
-    if (reference !== undefined) return reference;
-    if (!/^[^/]+(\/[^/]+){1,2}$/.test(text)) {
-      this.refuse(path, `"${text}" is not kind/name, such as rc/frontend`, undefined, at);
-      return undefined;
-    }
-    const word = kindWordOf(text);
-    const words = resourceKinds.flatMap(({ resource, singular, shortNames }) => [resource, singular, ...shortNames]);
-    const fix = suggestWord(word, 'kind', words);
-    this.refuse(path, `there is no kind "${word}"`, fix, at);
-    return undefined;
+  /** Checks that a text is `kind/name`. Its kind is checked later, and has to have `subresource` if that is given. */
+  expectReference(path: YamlPath, text: string, at: 'value' | 'key' = 'value', subresource?: string): void {
+    if (/^[^/]+(\/[^/]+){1,2}$/.test(text)) this.kindUses.push({ path, word: kindWordOf(text), at, subresource });
+    else this.refuse(path, `"${text}" is not kind/name, such as rc/frontend`, undefined, at);
+  }
+
+  /** Notes the name of a kind, which is checked later. */
+  expectKind(path: YamlPath, word: string): void {
+    this.kindUses.push({ path, word, at: 'value' });
   }
 }
 

@@ -3,7 +3,6 @@
 import { replicaCountOf } from '../../../deploy/faults/component-table.ts';
 import { faultCatalog, faultKindsOn } from '../../../deploy/faults/fault-catalog.ts';
 import type { AimIn, FaultAim } from '../../../deploy/faults/fault-definition.ts';
-import { findByAnyName } from '../../../protocol/kubernetes/resources.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { LinkActionName } from '../format/step.ts';
 import { isNodeSelector, type NodeChoice, type PodChoice, type Target } from '../format/target.ts';
@@ -134,8 +133,7 @@ export function checkPod(validator: StoryValidator, path: YamlPath, choice: PodC
     validator.expectSelector([...path, 'node'], choice.node);
   else if (choice.node !== undefined) validator.expectNode([...path, 'node'], choice.node);
   const [kind = ''] = choice.workload?.split('/') ?? [];
-  if (choice.workload !== undefined && findByAnyName(kind) === undefined)
-    validator.refuse([...path, 'workload'], `there is no kind "${kind}"`, 'write deployment, or deployment/web');
+  if (choice.workload !== undefined) validator.expectKind([...path, 'workload'], kind);
   recordName(validator, path, choice.as);
 }
 

@@ -14,10 +14,13 @@ import { checkSteps } from './steps.ts';
 import { StoryValidator } from './story-validator.ts';
 
 /**
- * Returns the mistakes of a story that matches its schema, and its expressions, which are checked later. `source` finds
+ * Returns the mistakes of a story that matches its schema, and its expressions and kinds, which are checked later. `source` finds
  * the positions of mistakes.
  */
-export function validateStory(source: YamlSource, story: Story): Pick<StoryValidator, 'mistakes' | 'expressions'> {
+export function validateStory(
+  source: YamlSource,
+  story: Story,
+): Pick<StoryValidator, 'mistakes' | 'expressions' | 'kindUses'> {
   const validator = new StoryValidator(source, story);
   if (story.date !== undefined && !isRfc3339(story.date))
     validator.refuse(['date'], `${story.date} is not a valid time`, 'write one such as 2026-01-01T00:00:00Z');

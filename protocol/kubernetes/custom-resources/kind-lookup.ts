@@ -1,6 +1,6 @@
 /** Kinds by their names in an object: the built-in ones, and those of CustomResourceDefinitions. */
 
-import { apiVersionOf, findKind, type ResourceKind } from '../resources.ts';
+import { apiVersionOf, findByAnyName, findKind, type ResourceKind } from '../resources.ts';
 import { type CustomResourceDefinition, crdResource, servedVersions, storageVersion } from './definition.ts';
 import { kindOfVersion } from './served-kinds.ts';
 
@@ -27,6 +27,23 @@ export class KindLookup {
   /** Returns the kind of an object; undefined where the cluster would not serve it. */
   find(apiVersion: string, kind: string): ResourceKind | undefined {
     return findKind(apiVersion, kind) ?? this.byName.get(`${apiVersion} ${kind}`);
+  }
+
+  /** Returns a kind by any name that kubectl accepts. As there, built-in kinds come first. */
+  findByName(name: string): ResourceKind | undefined {
+    return findByAnyName(name) ?? this.findCustom(name);
+  }
+
+  /** Returns a custom kind by its plural, singular, short name or kind, with or without `.GROUP` or `.VERSION.GROUP`. */
+  findCustom(name: string): ResourceKind | undefined {
+    const [word = '', ...rest] = name.toLowerCase().split('.');
+    const group = rest.join('.');
+    const named = this.custom.filter(({ resource, singular, kind, shortNames }) =>
+      [resource, singular, kind.toLowerCase(), shortNames].flat().includes(word),
+    );
+    // kubectl also takes the beginning of a group.
+    const exact = named.find((one) => [one.group, `${one.version}.${one.group}`].includes(group));
+    return exact ?? named.find((one) => one.group.startsWith(group));
   }
 
   /** Returns whether objects of this apiVersion and kind are custom resources. */

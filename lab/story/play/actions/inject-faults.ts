@@ -10,9 +10,11 @@ import { FaultError } from '../../../../deploy/faults/fault-error.ts';
 import { type FaultTarget, isPod } from '../../../../deploy/faults/fault-target.ts';
 import type { ImpactCounter } from '../../../../deploy/faults/impact-counter.ts';
 import { localHost, localInventory } from '../../../../deploy/faults/make-inventory.ts';
+import { findByAnyName, groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { CloudPart, ZonePart } from '../../../../protocol/messages/cloud.ts';
 import type { StoryActions } from '../../format/step.ts';
 import type { MessageSelector, Target } from '../../format/target.ts';
+import { describeUnknownKind } from '../../value-formats.ts';
 import type { ActionContext } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 import { endByRestart, type FaultEffect, markEnded } from './fault-effect.ts';
@@ -70,7 +72,7 @@ const resolvers: {
     ),
   messages: (context, selector: MessageSelector) =>
     resolveLinks(context, selector).map(({ link, ...names }) => ({
-      aimedAt: { ...selectFields(selector, messageFields), link },
+      aimedAt: { ...selectFields(selector, messageFields), ...customResourceOf(context, selector), link },
       ...names,
     })),
   target: (context, target: Target, kind) =>
@@ -82,6 +84,14 @@ const resolvers: {
   zone: (context, { zone }: ZonePart) => [resolveCloudPart(context, { zone })],
   cloud: (context, part: CloudPart | 'everywhere') => [resolveCloudPart(context, part === 'everywhere' ? {} : part)],
 };
+
+/** Returns the full name of the custom resource that a selector names: hosts know none of its other names. */
+function customResourceOf({ kinds }: ActionContext, { resource }: MessageSelector): { resource?: string } {
+  if (resource === undefined || findByAnyName(resource) !== undefined) return {};
+  const kind = kinds.findCustom(resource);
+  if (kind === undefined) throw new StoryError(describeUnknownKind(resource));
+  return { resource: groupResource(kind) };
+}
 
 function resolveCloudPart(context: ActionContext, part: CloudPart): ResolvedAim {
   try {

@@ -23,6 +23,7 @@ export function performAction(
 ): void {
   const files: ActionFiles = {
     manifests: manifests.applied.get(step) ?? [],
+    leftOut: manifests.leftOut.filter(({ action }) => action === step),
     pod: manifests.placed.get(step),
     changes: changes?.get(step),
   };

@@ -98,7 +98,7 @@ test('gives components the defaults of their version, and keeps the settings of 
     upgrade.perform(
       stage,
       { component: 'control-plane', to: '1.32' },
-      { manifests: [], pod: undefined, changes: undefined },
+      { manifests: [], leftOut: [], pod: undefined, changes: undefined },
     );
     return [before, grace()];
   };

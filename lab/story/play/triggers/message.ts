@@ -11,7 +11,7 @@ import { clusterOf, nodeAddress, nodeOf, podOf } from '../../../../protocol/subj
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
-import { parseObjectName } from '../../value-formats.ts';
+import { findObjectName } from '../../value-formats.ts';
 import { resolveTargets } from '../actions/resolve-targets.ts';
 import type { ActionContext } from '../run-context.ts';
 import { textAt, textOf } from './field.ts';
@@ -24,13 +24,18 @@ export function messageTest(context: ActionContext, point: TriggerPoint): Messag
   const { from, to, about, field, value } = point;
   const types = wildcardTest(point.message ?? '*');
   const [isSender, isReceiver] = [makeTargetTest(context, from), makeTargetTest(context, to)];
-  const objectName = about === undefined ? undefined : parseObjectName(about);
-  const mentions = objectName && new ObjectMentions(objectName);
+  let mentions: ObjectMentions | undefined;
+  const isAbout = (text: string, body: unknown) => {
+    // The kind may be defined later in the run.
+    const objectName = mentions === undefined ? findObjectName(context.kinds, text) : undefined;
+    if (objectName !== undefined) mentions = new ObjectMentions(objectName);
+    return mentions?.isIn(body) === true;
+  };
   const matchesValue = (text: string) => text === textOf(value) || (value === undefined && text !== textOf(null));
   return (message, receiver) =>
     types.test(message.type) &&
     wayOf(message, receiver).some((here, i, way) => i > 0 && isSender(way[i - 1] as string) && isReceiver(here)) &&
-    mentions?.isIn(message.body) !== false &&
+    (about === undefined || isAbout(about, message.body)) &&
     (field === undefined || matchesValue(textAt(message.body, field)));
 }
 

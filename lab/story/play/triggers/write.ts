@@ -2,13 +2,13 @@
  * The triggers before and after an object is written: before etcd receives the write, and before anybody learns of it.
  */
 
-import { groupResource } from '../../../../protocol/kubernetes/resources.ts';
-import { storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
+import { findResource, groupResource } from '../../../../protocol/kubernetes/resources.ts';
+import { resourceOfKey, storageKey } from '../../../../protocol/kubernetes/storage/storage-keys.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { KeyChanged, KeyValue, KvCommitted, KvTxn } from '../../../../protocol/messages/etcd.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import type { TriggerPoint } from '../../format/step.ts';
-import { parseObjectName } from '../../value-formats.ts';
+import { findObjectName, type ObjectName } from '../../value-formats.ts';
 import type { ActionContext } from '../run-context.ts';
 import { textAt, textOf } from './field.ts';
 import type { MessageTest } from './message.ts';
@@ -29,9 +29,27 @@ interface KnownValue {
 }
 
 /** Returns a test for messages that request such a write, or are the first to report it. */
-export function writeTest({ view }: ActionContext, { writing, written, field, value }: TriggerPoint): MessageTest {
-  const objectName = parseObjectName(writing ?? written ?? '');
-  if (objectName === undefined) return () => false;
+export function writeTest(context: ActionContext, point: TriggerPoint): MessageTest {
+  let test: MessageTest | undefined;
+  return (message, receiver) => {
+    // The kind may be defined later in the run.
+    const objectName =
+      test === undefined ? findObjectName(context.kinds, point.writing ?? point.written ?? '') : undefined;
+    if (objectName !== undefined) test = objectWriteTest(context, objectName, point);
+    return test?.(message, receiver) === true;
+  };
+}
+
+/** Returns whether a message requests or reports a write of any custom resource. */
+export function isCustomWrite(message: Message): boolean {
+  return keyWritesOf(message).some(({ key }) => findResource(resourceOfKey(key) ?? 'pods') === undefined);
+}
+
+function objectWriteTest(
+  { view }: ActionContext,
+  objectName: ObjectName,
+  { writing, field, value }: TriggerPoint,
+): MessageTest {
   const { kind, namespace, name } = objectName;
   const resource = groupResource(kind);
   const keys = wildcardTest(storageKey(resource, namespace, name));

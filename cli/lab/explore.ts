@@ -57,7 +57,7 @@ export const command = defineCommand({
     world: {
       type: 'positional',
       description:
-        'A story with the cluster, objects, traffic and expectations to use, or manifests; its own faults are ignored',
+        'A story with the cluster, objects, traffic and expectations to use, or manifests; its own steps are ignored',
       required: false,
       isList: true,
     },
@@ -120,7 +120,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     `${colours.bold(world.preparedStory.story.name)}  ${colours.dim(`${world.file}  seed ${options.seed}  ${out}`)}`,
   );
   if (world.leftOut > 0)
-    print(colours.dim(`${world.leftOut} expectations are about the story's own faults, and are ignored`));
+    print(colours.dim(`${world.leftOut} expectations are about the story's own steps, and are ignored`));
   if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, explorer, options, options.log);
   const files = new Map<string, string>();

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { userMessage } from './user-message.ts';
 import { loadWorkload } from './workload.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-workload-'));
@@ -48,4 +49,23 @@ test.each([
 ])('a custom kind that is misspelt: %s', (step, meant) => {
   writeFileSync(file, `story:\n  ${step}\n`);
   expect(() => loadWorkload(file, [join(example, 'boxes.yaml')])).toThrow(`fix: did you mean "${meant}"?`);
+});
+
+test('a patch means what it means in a story, and an empty list still clears', () => {
+  const steps = [
+    {
+      patch: {
+        'deploy/web': { metadata: { finalizers: [] }, spec: { template: { spec: { containers: [{ name: 'a' }] } } } },
+      },
+    },
+    { patch: { 'boxes/a': { metadata: { finalizers: [] } } } },
+    { status: { 'deploy/web': { replicas: 1 } } },
+  ];
+  writeFileSync(file, JSON.stringify({ story: steps }));
+  const writes = loadWorkload(file, [join(example, 'boxes.yaml')]).steps.flatMap((step) => step.writes);
+  expect(writes.map((write) => userMessage(write).body)).toMatchObject([
+    { patchType: 'strategic', patch: { metadata: { finalizers: null } } },
+    { patchType: 'merge', patch: { metadata: { finalizers: [] } } },
+    { subresource: 'status', patch: { status: { replicas: 1 } } },
+  ]);
 });

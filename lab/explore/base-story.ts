@@ -5,8 +5,11 @@ import { stringify } from 'yaml';
 import type { Expectation } from '../story/format/condition.ts';
 import type { Story } from '../story/format/story.ts';
 import { loadStory } from '../story/load-story.ts';
+import { silentReporter } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';
+import { actionNamesIn, allActions } from '../story/story-actions.ts';
+import { runOnce } from '../trial/run-once.ts';
 import { manifestsPath, type Schedule, stepsOf } from './schedule.ts';
 import { namePoolOf } from './world-names.ts';
 
@@ -31,7 +34,9 @@ export function defaultBaseStory(): string {
 
 /** Loads a base story from a story's file or from manifests. @throws InputError */
 export function loadBaseStory(paths: readonly string[], set: readonly string[] = []): BaseStory {
-  const preparedStory = loadStory(paths, { set });
+  const whole = loadStory(paths, { set });
+  const preparedStory = withoutEffectsOfSteps(whole);
+  const countOf = ({ story }: PreparedStory) => [story.expect ?? [], story.eventually ?? []].flat().length;
   // The faults of a schedule restart containers on purpose.
   const expectations = (preparedStory.story.expect ?? []).filter(({ stable }) => stable === undefined);
   const expect = expectations.filter(isLasting).map((one) => ({ ...one, within: expectationTimeout }));
@@ -42,8 +47,44 @@ export function loadBaseStory(paths: readonly string[], set: readonly string[] =
       expect.length === 0 && preparedStory.manifests.first.length > 0
         ? [{ ready: 'all', within: expectationTimeout }]
         : expect,
-    leftOut: expectations.length - expect.length,
+    leftOut: expectations.length - expect.length + countOf(whole) - countOf(preparedStory),
   };
+}
+
+/**
+ * Returns a story without the expectations that only its own steps make true. Each of them would be a finding in every
+ * run. It plays the story with and without its steps to tell.
+ */
+function withoutEffectsOfSteps(script: PreparedStory): PreparedStory {
+  const { story, end, always, ...frame } = script.story;
+  const { expect = [], eventually = [] } = frame;
+  const isGeneral = ({ say, within, weight, ready, ...rest }: Expectation) =>
+    ready === 'all' && Object.keys(rest).length === 0;
+  const suspects = expect.filter((one) => isLasting(one) && one.stable === undefined && !isGeneral(one));
+  const hasActions = allActions(script.story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
+  if (!hasActions || suspects.length + eventually.length === 0) return script;
+  const resultsOf = (played: Story) => {
+    const { outcome } = runOnce({ ...script, story: played }, silentReporter, {
+      isWatched: false,
+      hasAssumptions: false,
+    });
+    return outcome?.stop === undefined ? (outcome?.verdicts ?? []).map(({ holds }) => holds) : [];
+  };
+  const calm = resultsOf({
+    ...frame,
+    end: '1m',
+    expect: suspects.map((one) => ({ ...one, within: expectationTimeout })),
+  });
+  if (!calm.includes(false)) return script;
+  const own = resultsOf({ ...frame, ...(story && { story }), ...(end && { end }) });
+  const all = [...expect, ...eventually];
+  const effects = [...suspects, ...eventually].filter((one, i) => calm[i] === false && own[all.indexOf(one)] === true);
+  const rest = {
+    ...script.story,
+    expect: expect.filter((one) => !effects.includes(one)),
+    ...(eventually.length > 0 && { eventually: eventually.filter((one) => !effects.includes(one)) }),
+  };
+  return { ...script, story: rest };
 }
 
 /** Returns whether an expectation is about the final state and not about the way there. */
@@ -87,5 +128,8 @@ export function scriptOf(world: BaseStory, schedule: Schedule, seed: number): Pr
 
 /** Returns the objects of a base story as text of one file. */
 export function manifestsText({ preparedStory }: BaseStory): string {
-  return preparedStory.manifests.first.map(({ object }) => stringify(object)).join('---\n');
+  const { first, leftOut } = preparedStory.manifests;
+  return [...first, ...leftOut.filter(({ action }) => action === undefined)]
+    .map(({ object }) => stringify(object))
+    .join('---\n');
 }

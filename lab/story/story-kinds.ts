@@ -49,7 +49,9 @@ export function checkKinds(
       return fix ? source.mistake(path, `${groupResource(kind)} have no ${subresource} subresource`, fix, at) : [];
     }
     const close = closestKindName(word, kinds);
-    if (close === undefined && (hasCode || word.includes('.'))) return [];
+    // Each short name is close to some other one.
+    const isTypo = close !== undefined && word.length > 4;
+    if (!isTypo && (hasCode || word.includes('.'))) return [];
     const define = 'add its CustomResourceDefinition to the manifests';
     const fix =
       close === undefined

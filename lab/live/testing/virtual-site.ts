@@ -29,7 +29,15 @@ export class VirtualSite implements BlockingTransport {
   constructor(spec: ClusterSpec) {
     const parts = this.hosts.map((host, i): ClusterPart => {
       const own = (count: number) => [...Array(count).keys()].filter((replica) => replica % 3 === i);
-      const masters = Object.entries({ ...spec.controlPlane, 'metrics-server': 1, 'cluster-autoscaler': 1 });
+      const addons = (spec.addons ?? []).flatMap(({ components }) =>
+        components.map(({ token }) => [token, 1] as const),
+      );
+      const masters = Object.entries({
+        ...Object.fromEntries(addons),
+        ...spec.controlPlane,
+        'metrics-server': 1,
+        'cluster-autoscaler': 1,
+      });
       const nodes = spec.nodes.filter((_, n) => n % 3 === i);
       return {
         host,

@@ -104,6 +104,14 @@ export interface OutcomeOptions {
   readonly hasLostRequests?: boolean | undefined;
 }
 
+/** Which requests of a flow count. */
+export interface RequestWindow {
+  /** Those that have ended since this time, in ms since the epoch; 0 for all. */
+  readonly fromMs: number;
+  /** Whether requests that are overdue count as failed. Otherwise a request counts only once it has ended. */
+  readonly countsOverdue: boolean;
+}
+
 /** How many of the requests of a second were lost, for each that lost any: `[second since the start, count]`. */
 export type LostRequests = readonly (readonly [second: number, count: number])[];
 

@@ -5,8 +5,9 @@ import type { CheckCode } from '../../invariants/custom/check-code.ts';
 import { evaluateBoolean } from '../../invariants/custom/evaluate.ts';
 import { compile, type Expression, type ExpressionType } from '../../invariants/custom/expression.ts';
 import { isReference } from '../code/reference.ts';
+import type { RequestWindow } from '../outcome.ts';
 import type { ConditionContext } from '../play/run-context.ts';
-import { latencyOf, type RequestWindow } from '../play/traffic-meter.ts';
+import { latencyOf } from '../play/traffic-meter.ts';
 import { textSchema } from '../schema/schema-builders.ts';
 import type { ConditionDefinition, ConditionDependencies } from './definition.ts';
 

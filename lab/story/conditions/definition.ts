@@ -2,8 +2,8 @@
 
 import { type ConditionResult, combineResults } from '../../invariants/condition-result.ts';
 import type { YamlPath } from '../field-path.ts';
+import type { RequestWindow } from '../outcome.ts';
 import type { ConditionContext, RunContext } from '../play/run-context.ts';
-import type { RequestWindow } from '../play/traffic-meter.ts';
 import type { Schema } from '../schema/schema-builders.ts';
 import type { StoryValidator } from '../validation/story-validator.ts';
 

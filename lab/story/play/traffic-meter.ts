@@ -17,7 +17,7 @@ import type {
 import { controlPlaneGroup } from '../../../protocol/subjects.ts';
 import type { Phase } from '../format/condition.ts';
 import type { TrafficPlan } from '../format/story.ts';
-import type { TrafficResult } from '../outcome.ts';
+import type { RequestWindow, TrafficResult } from '../outcome.ts';
 import { inputRateOf } from '../traffic-rate.ts';
 import { parseMs } from '../value-formats.ts';
 import { addCauses } from './causes/cause-counts.ts';
@@ -32,16 +32,8 @@ import {
   type RunPhases,
 } from './request-places.ts';
 
-/** Which requests of a flow count. */
-export interface RequestWindow {
-  /** Those that have ended since this time, in ms since the epoch; 0 for all. */
-  readonly fromMs: number;
-  /** Whether requests that are overdue count as failed. Otherwise a request counts only once it has ended. */
-  readonly countsOverdue: boolean;
-}
-
 /** All requests, for the results at the end. */
-export const wholeRun: RequestWindow = { fromMs: 0, countsOverdue: true };
+const wholeRun: RequestWindow = { fromMs: 0, countsOverdue: true };
 
 /** Runs the traffic generators of a story. */
 export class TrafficMeter {

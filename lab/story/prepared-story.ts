@@ -42,6 +42,8 @@ export interface PreparedStory {
   readonly folder: string;
   readonly story: Story;
   readonly manifests: StoryManifests;
+  /** The files that its objects and the descriptions of its images were read from. */
+  readonly readPaths?: ReadonlySet<string>;
   /** What Kustomize and Helm have made of its folders, by their paths. */
   readonly rendered?: ReadonlyMap<string, string>;
   /** The path of its application file. The manifests have all that it says. */
@@ -100,7 +102,12 @@ export function parseStory(
   for (const one of findRefusedNodes(source, story)) if (!isStored || one.file !== file) mistakes.push(one);
   if (!isStored) mistakes.push(...findUnknownAssumptions(source, story));
   const rendered = new Map(files.rendered);
-  const place = { folder, files: { ...files, rendered } };
+  const readPaths = new Set<string>();
+  const read = (path: string) => {
+    readPaths.add(path);
+    return files.read(path);
+  };
+  const place = { folder, files: { ...files, read, rendered } };
   const written = readStoryManifests(source, story, place, mistakes, overrides);
   const { manifests, warnings, ...application } = withStoryApplication(source, written, story, place, mistakes);
   const vocabulary = storyEnvironment(story, manifests);
@@ -123,6 +130,7 @@ export function parseStory(
     folder,
     story: complete,
     ...played,
+    ...(readPaths.size > 0 && { readPaths }),
     ...(rendered.size > 0 && { rendered }),
     ...application,
     set,

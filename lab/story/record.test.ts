@@ -1,13 +1,13 @@
 /** The recording of a story. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { playStory } from './play/play-story.ts';
 import { parseStory } from './prepared-story.ts';
-import { StoryRecorder } from './record.ts';
+import { filesOfRecorded, StoryRecorder } from './record.ts';
 
 const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };
 
@@ -31,4 +31,24 @@ test('a run and its trace have the same count of messages, whether it is recorde
   onTestFinished(() => reader.close());
   expect(reader.index.kinds.get('message.sent')).toBe(messages);
   expect(playStory(story, silentReporter).messages).toBe(messages);
+});
+
+test('a trace has the files of static pods and of images, so that its story can be read without them', () => {
+  const own = mkdtempSync(join(tmpdir(), 'troupe-record-files-'));
+  const spec = { containers: [{ name: 'a', image: 'example.com/a' }] };
+  writeFileSync(
+    join(own, 'pod.yaml'),
+    JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec }),
+  );
+  writeFileSync(join(own, 'images.yaml'), '- { image: example.com/a, workload: { startupMs: 1 } }');
+  const place = { node: 'node-1', file: 'a.yaml', manifest: 'pod.yaml' };
+  const text = JSON.stringify({ name: 'a', cluster: { nodes: 1, images: ['images.yaml'] }, story: [{ place }] });
+  const [path, where] = [join(own, 'run.troupe'), { file: 'a.yaml', folder: own }];
+  const script = parseStory(text, where);
+  playStory(script, silentReporter, new StoryRecorder(script, { path, level: 'inputs' }, 'test'));
+  const reader = new TraceReader(path);
+  reader.close();
+  const recorded = reader.header?.story ?? expect.unreachable();
+  rmSync(own, { recursive: true });
+  expect(parseStory(text, { ...where, files: filesOfRecorded(recorded) }).story).toEqual(script.story);
 });

@@ -1,6 +1,6 @@
 /** Records the run of a story in a trace, with everything needed to repeat it. */
 
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { disk } from '../../deploy/files/disk.ts';
 import { type Files, filesInMemory } from '../../deploy/files/files.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
@@ -87,7 +87,10 @@ function recordedStoryOf(story: PreparedStory): RecordedStory {
   for (const { path, content } of changes.values())
     texts.set(path, content?.map((part) => new TextDecoder().decode(part)).join('') ?? readTextFile(path));
   const all = [manifests.first, ...manifests.applied.values()].flat();
-  const paths = [...all.map(({ position }) => position.file), ...manifests.leftOut.map(({ mistake }) => mistake.file)];
+  // Of a rendered folder the output is enough.
+  const isInRendered = (path: string) => [...rendered.keys()].some((one) => !relative(one, path).startsWith('..'));
+  const others = [...(story.readPaths ?? [])].filter((path) => !isInRendered(path));
+  const paths = [...all.map(({ position }) => position.file), ...others];
   // Objects that are written inline are part of the story's text already, and Troupe has those of CoreDNS.
   for (const path of [...paths, applicationFile])
     if (path !== file && !texts.has(path) && disk.kindOf(path) === 'file') texts.set(path, readTextFile(path));

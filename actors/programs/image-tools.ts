@@ -94,6 +94,23 @@ const contentsOf = memoizeByObject(
   },
 );
 
+/** The file by which later commands know that packages were installed. */
+export const packageLog = '/var/log/packages.log';
+
+/** Returns whether the shell and the tools of an image are BusyBox's, as its name tells. */
+export function isBusyBoxImage(image: string): boolean {
+  return /busybox|alpine|curlimages\/curl/.test(image);
+}
+
+/** Returns whether an image has the `nslookup` that BusyBox has had since 1.29, and Alpine since 3.11. */
+export function hasNewNslookup(image: string): boolean {
+  const repository = originalRepository(image);
+  const { tag } = parseReference(image);
+  if (repository === 'docker.io/library/busybox') return !/^1\.(1\d|2[0-8])\b/.test(tag);
+  if (repository === 'docker.io/library/alpine') return !/^3\.(\d|10)\b/.test(tag);
+  return repository === 'docker.io/curlimages/curl' || /alpine(?!3\.(\d|10)\b)/.test(tag);
+}
+
 const programFolders = ['/bin', '/sbin', '/usr/bin', '/usr/sbin', '/usr/local/bin', '/usr/local/sbin'];
 
 type Container = Pick<ContainerInput, 'config' | 'workload'>;

@@ -26,10 +26,15 @@ export interface ClusterQuery {
   /** The default is 5 s. */
   timeoutMs?: number;
   connectTimeoutMs?: number;
+  /** The time on the monotonic clock at which it times out at the latest. */
+  deadlineMs?: number;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
   question?: DnsQuestion;
 }
+
+/** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
+export const synTimeoutMs = 131_000;
 
 /** The note of a socket: the session and the process that have opened it. */
 interface SocketNote {
@@ -73,6 +78,7 @@ export interface ShellEnvironment {
   readonly nowMs: number;
   readonly dateMs: number;
   readonly files: FileSystem;
+  readonly image?: string;
   /** Whether other containers may have changed the volumes since this one fetched them. */
   readonly hasOldVolumes?: boolean;
   /** The memory that the script may use within the container's limit. By default there is no limit. */

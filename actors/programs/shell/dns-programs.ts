@@ -2,6 +2,7 @@
 
 import type { DnsQuestion, DnsRecord, DnsResponse } from '../../../protocol/messages/dns-records.ts';
 import { parseResolvConf } from '../../network/resolver/resolv-conf.ts';
+import { hasNewNslookup, packageLog } from '../image-tools.ts';
 import { isAddress } from '../workload/dependency.ts';
 import {
   type CommandRun,
@@ -19,6 +20,12 @@ import { failWithMessage, writeOutput } from './standard-streams.ts';
 const recordType = /^(a|aaaa|any|caa|cname|https|mx|ns|ptr|soa|srv|txt)$/i;
 const noServers = ';; connection timed out; no servers could be reached';
 
+/** The address of the server that a program asks, and its responses so far. */
+interface LookupMemo {
+  found?: QueryResult;
+  responses?: (DnsResponse | undefined)[];
+}
+
 function printLines(run: CommandRun, lines: readonly string[]): void {
   writeOutput(run, lines.map((line) => `${line}\n`).join(''));
 }
@@ -35,7 +42,7 @@ function withoutDot(name: string): string {
 function serverOf(run: CommandRun, given: string | undefined): string | undefined {
   if (given === undefined) return parseResolvConf(readFile(run, '/etc/resolv.conf') ?? '').servers[0] ?? '127.0.0.1';
   if (isAddress(given)) return given;
-  const memo = memoOf<{ found?: QueryResult }>(run, () => ({}));
+  const memo = memoOf<LookupMemo>(run, () => ({}));
   if (memo.found === undefined) {
     memo.found = queryCluster(run, { method: 'HOST', host: given, port: 0, path: '' });
     run.call.answer = undefined;
@@ -86,14 +93,35 @@ const nslookup: ShellProgram = (run, args) => {
   if (server === undefined) return failWithMessage(run, `nslookup: bad address '${given}'`);
   const isTcp = args.includes('-vc');
   const question = type !== undefined || isTcp ? { type: type ?? 'A', isTcp } : undefined;
-  const response = ask(run, isAddress(name) ? reverseName(name) : name, given && server, question);
-  const lines = response?.answer.map(describeRecord) ?? [noServers];
-  if (response !== undefined && response.code !== 'NOERROR')
-    lines.push(`** server can't find ${name}: ${response.code}`);
-  else if (lines.length === 0) lines.push(`*** Can't find ${name}: No answer`);
+  const names = isAddress(name) ? [reverseName(name)] : nslookupNames(run, name);
+  const memo = memoOf<LookupMemo>(run, () => ({}));
+  memo.responses ??= [];
+  const { responses } = memo;
+  while (responses.length < names.length && !responses.includes(undefined)) {
+    responses.push(ask(run, names[responses.length] ?? name, given && server, question));
+    run.call.answer = undefined;
+  }
+  const lines = responses.flatMap((response, i) => {
+    const asked = names.length > 1 ? withoutDot(names[i] ?? name) : name;
+    if (response === undefined) return noServers;
+    const records = response.answer.map(describeRecord);
+    if (response.code !== 'NOERROR') return [...records, `** server can't find ${asked}: ${response.code}`];
+    return records.length > 0 ? records : `*** Can't find ${asked}: No answer`;
+  });
   printLines(run, [`Server:\t\t${server}`, `Address:\t${server}:53`, '', ...lines, '']);
-  run.status = response?.code === 'NOERROR' ? 0 : 1;
+  run.status = responses.every((response) => response?.code === 'NOERROR') ? 0 : 1;
 };
+
+/**
+ * Returns the names that `nslookup` asks for, all of which must exist. That of a current BusyBox takes a name with a dot
+ * as it is, and asks for any other in every search domain. Others leave the search to the resolver.
+ */
+function nslookupNames(run: CommandRun, name: string): string[] {
+  if (!hasNewNslookup(run.environment.image ?? '') || readFile(run, packageLog)?.includes('bind-tools')) return [name];
+  const { searches } = parseResolvConf(readFile(run, '/etc/resolv.conf') ?? '');
+  const isWhole = name.includes('.') || searches.length === 0;
+  return (isWhole ? [name] : searches.map((domain) => `${name}.${domain}`)).map((one) => `${withoutDot(one)}.`);
+}
 
 const responseCodes = ['NOERROR', 'FORMERR', 'SERVFAIL', 'NXDOMAIN', 'NOTIMP', 'REFUSED'];
 

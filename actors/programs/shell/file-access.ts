@@ -206,7 +206,7 @@ export function testFile(run: PathContext, operator: string, path: string): bool
   const letter = operator.charAt(1);
   const inode = path === '' ? undefined : statFile(run, path, /[Lh]/.test(letter));
   if (inode === undefined) {
-    noteMissingFile(run, path);
+    if (path !== '') noteMissingFile(run, path);
     return false;
   }
   if (letter === 'r' || letter === 'w' || letter === 'x') return accessError(run, path, letter) === undefined;

@@ -8,7 +8,7 @@ const knownOptions: Readonly<Record<string, string>> = {
   chgrp: 'RhfP recursive',
   chown: 'RhfP recursive',
   cp: 'rRanfpvLPdT recursive force',
-  curl: 'sSfiILkqgo:w:H:m:X:d: header max-time connect-timeout insecure location silent show-error fail head include output write-out request data data-raw data-binary json cacert',
+  curl: 'sSfiILkqgo:w:H:m:X:d: header max-time connect-timeout insecure location silent show-error fail head include output write-out request data data-raw data-binary json cacert retry retry-delay retry-max-time retry-connrefused retry-all-errors',
   cut: 'd:f:c:',
   date: 'u',
   df: 'kmhPT',
@@ -49,7 +49,7 @@ const knownOptions: Readonly<Record<string, string>> = {
   uniq: 'c',
   uptime: '',
   wc: 'lwc',
-  wget: 'qSO:T:t: header spider server-response quiet timeout tries no-check-certificate no-verbose post-data post-file output-document ca-certificate',
+  wget: 'qSO:T:t: header spider server-response quiet timeout tries no-check-certificate no-verbose post-data post-file output-document ca-certificate retry-connrefused retry-on-http-error waitretry connect-timeout read-timeout',
   xargs: 'n:L:I:P:0r',
 };
 

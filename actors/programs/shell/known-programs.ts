@@ -1,7 +1,7 @@
 /** Calls a program by its name: one that the image describes, one that is simulated, or one that has to be guessed. */
 
 import type { CommandReply } from '../../../protocol/container-program.ts';
-import { isUsualPath } from '../image-tools.ts';
+import { isUsualPath, packageLog } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
 import { accessError, appendFile, awaitsVolumes, readFile, resolvePath } from './file-access.ts';
@@ -168,9 +168,6 @@ function borrow({ environment, outcome }: CommandRun, name: string): boolean {
   outcome.printed.push({ stream: 'stderr', text });
   return true;
 }
-
-/** The file by which later commands know that packages were installed. */
-export const packageLog = '/var/log/packages.log';
 
 function installPackages(run: CommandRun, args: readonly string[]): void {
   noteNotRun(run, programName(run), 'succeeds');

@@ -12,6 +12,7 @@ import {
   queryCluster,
   type SessionSockets,
   type ShellProgram,
+  synTimeoutMs,
 } from './command-run.ts';
 import { addPipe, callFrame, type SocketNews } from './script.ts';
 import { failWithMessage, isAtEnd, takePiece, writeOutput } from './standard-streams.ts';
@@ -82,7 +83,7 @@ export const nc: ShellProgram = (run, args) => {
     if (/^[\w-]+$/.test(port) && !/^\d+$/.test(port)) noteNotRun(run, `nc with the port ${port}`, 'fails');
     failWithMessage(run, 'usage: nc [-klnuvz] [-p PORT] [-w SECONDS] [HOST] [PORT]');
   } else if (flags.includes('z') && !/[lu]/.test(flags)) {
-    const timeoutMs = secondsOf(values.w, 131_000);
+    const timeoutMs = secondsOf(values.w, synTimeoutMs);
     const {
       addresses,
       isGood,
@@ -121,7 +122,7 @@ function start(run: CommandRun, { process, session }: SessionSockets, options: O
   const memo: Memo = { links: [], isWaiting: true, untilMs: never };
   if (!flags.includes('l')) {
     const localPort = Number(values.p) > 0 && { localPort: Number(values.p) };
-    process.connect({ host, port, protocol, timeoutMs: secondsOf(values.w, 131_000), ...localPort }, note);
+    process.connect({ host, port, protocol, timeoutMs: secondsOf(values.w, synTimeoutMs), ...localPort }, note);
   } else if (protocol === 'tcp' && process.plan.ports.includes(port)) run.call.socketEvents.push({ is: 'in-use' });
   else {
     if (port > 0)

@@ -1,6 +1,6 @@
 /** Bash's `/dev/tcp/HOST/PORT` in a redirection, as scripts use it to test a port. It carries no data. */
 
-import { type CommandRun, noteNotRun, type ProcessTurn, queryCluster } from './command-run.ts';
+import { type CommandRun, noteNotRun, type ProcessTurn, queryCluster, synTimeoutMs } from './command-run.ts';
 import type { ShellScript } from './shell.ts';
 import { failWithMessage } from './standard-streams.ts';
 import { shellName } from './variables.ts';
@@ -29,7 +29,13 @@ export function connectDevice(run: CommandRun, path: string): void {
     failWithMessage(run, `${shellName(run.proc)}: can't open ${path}: no such file`);
     return;
   }
-  const { failure } = queryCluster(run, { method: 'CONNECT', host, port: Number(port), path: '', timeoutMs: 131_000 });
+  const { failure } = queryCluster(run, {
+    method: 'CONNECT',
+    host,
+    port: Number(port),
+    path: '',
+    timeoutMs: synTimeoutMs,
+  });
   const reasons = {
     'unknown-name': 'Invalid argument',
     timeout: 'Connection timed out',

@@ -18,7 +18,7 @@ import { scriptRoomBytes } from './script-memory.ts';
 import { closeLeftSockets, socketsOf } from './session-sockets.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
 
-/** The timeout of `nslookup`, `nc` and `wget` in ms. */
+/** The timeout of a query that sets none, in ms. */
 const queryTimeoutMs = 5000;
 /** For this long, the volumes that a container has got at its start count as current. */
 const freshMs = 100;
@@ -120,6 +120,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     nowMs: process.monotonic(),
     dateMs: process.now(),
     files: process.fileSystem(),
+    image: input.config.image,
     hasOldVolumes:
       input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),
@@ -169,6 +170,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
   const target: CallAddress = { method, host, port, path, timeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (query.connectTimeoutMs !== undefined) target.connectTimeoutMs = query.connectTimeoutMs;
+  if (query.deadlineMs !== undefined) target.deadlineMs = query.deadlineMs;
   if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   if (request !== undefined) {

@@ -3,12 +3,12 @@
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { textBefore } from '../../../../protocol/cut-text.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
-import { isLent } from '../../image-tools.ts';
+import { isLent, packageLog } from '../../image-tools.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import { isMissingCommand, notFoundError } from '../../start-errors.ts';
 import type { ImageExecutables } from '../command-run.ts';
 import { findExecutable } from '../image-executables.ts';
-import { isFile, packageLog } from '../known-programs.ts';
+import { isFile } from '../known-programs.ts';
 import { findProcess } from '../script.ts';
 import type { CommandSession, ShellHost } from './shell-state.ts';
 

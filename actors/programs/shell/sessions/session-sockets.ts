@@ -1,6 +1,7 @@
 /** The sockets of a script's programs: how their events reach them, and their end with the program. */
 
 import type { PortsList } from '../../../../protocol/messages/network.ts';
+import { isBusyBoxImage } from '../../image-tools.ts';
 import type { SessionSockets } from '../command-run.ts';
 import { findProcess, type RunningScript, type SocketNews } from '../script.ts';
 import type { CommandSession, ShellHost, ShellNote } from './shell-state.ts';
@@ -12,7 +13,7 @@ export function socketsOf(process: ShellHost, session: CommandSession): SessionS
   return {
     process,
     session: session.number,
-    isBusyBox: /busybox|alpine/.test(input.config.image),
+    isBusyBox: isBusyBoxImage(input.config.image),
     listPorts: (pid) =>
       actor.request<PortsList>(input.pause, 'ports.list', undefined, {
         deadlineMs: 600_000,

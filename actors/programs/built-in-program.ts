@@ -29,7 +29,7 @@ import type {
 import type { HttpClient } from '../network/http/http-client.ts';
 import type { Invocation, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
-import type { ProcessPlan } from './process-plan.ts';
+import type { ProcessPlan, ProgramStart } from './process-plan.ts';
 import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
 
 /** With `both`, simulated clients send whole requests to the port, and sockets send bytes. */
@@ -184,7 +184,7 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** Sends it SIGTERM. Returns false if it has no handler for that. */
   terminate(running: RunningExecutable): boolean;
   /** Ends the container's command: the process becomes an executable or the image's program, as with `exec`. */
-  becomeProgram(invocation?: Invocation): void;
+  becomeProgram(invocation?: Invocation, start?: ProgramStart): void;
   /** Ends the container's command, and with it the process. */
   endCommand(exitCode: number): void;
   exit(code: number, reason?: 'OOMKilled'): void;

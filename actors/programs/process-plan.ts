@@ -8,6 +8,16 @@ import { parseSeconds } from './shell/process-programs.ts';
 import { stockServerOf } from './stock-servers.ts';
 import { type DependencyTarget, targetOf } from './workload/dependency.ts';
 
+/** Whether SIGTERM reaches a program. It is `ignored` by a shell in front of it, and `assumed` if that shell is not known. */
+export type TermDelivery = 'delivered' | 'assumed' | 'ignored';
+
+/** How a container's command has started the image's program. */
+export interface ProgramStart {
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly term: TermDelivery;
+}
+
 /** What a process will do if nothing happens to it. */
 export interface ProcessPlan {
   readonly workload: ContainerProgram;
@@ -24,6 +34,9 @@ export interface ProcessPlan {
    * first process of a namespace. So only SIGKILL ends it.
    */
   readonly handlesTerm: boolean;
+  /** Set if its command has started the program, with the command line of that. */
+  readonly term?: TermDelivery;
+  readonly argv?: readonly string[];
   /** False while its command runs, since the rest of the plan is not known yet. */
   readonly isWhole: boolean;
   /** The ms from the start until its command became the image's program, if it has. */
@@ -65,11 +78,17 @@ export function planCommand(image: ContainerProgram, argv: readonly string[]): P
  *
  * @param servesFromMs the ms after which its command became the image's program, or undefined if it has no command
  */
-export function planProcess(config: ContainerConfig, image: ContainerProgram, servesFromMs?: number): ProcessPlan {
+export function planProcess(
+  config: ContainerConfig,
+  image: ContainerProgram,
+  servesFromMs?: number,
+  start?: ProgramStart,
+): ProcessPlan {
   if (servesFromMs === undefined) return planServer(config, programOf(config, image), 0);
   // The image of an operating system has no server. A container with ports has installed one, or runs BusyBox's.
   const isInstalled = config.ports.length > 0 && image.startupMs === 0 && shellImage.test(config.image);
-  return { ...planServer(config, isInstalled ? {} : image, servesFromMs), servesFromMs };
+  const plan = planServer(config, isInstalled ? {} : image, servesFromMs);
+  return { ...plan, servesFromMs, ...(start && { term: start.term, argv: start.argv }) };
 }
 
 /** Returns the program that runs without a command. The container's settings override those of its image. */

@@ -5,6 +5,7 @@ import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
 import type { Invocation, RunningExecutable } from '../executable.ts';
 import type { FileSystem } from '../files/file-system.ts';
+import type { ProgramStart } from '../process-plan.ts';
 import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
 import { builtinCpuMs, callWorkMax, checkSize, forkCpuMs, ScriptLimitError } from './script-limits.ts';
@@ -79,6 +80,8 @@ export interface ShellEnvironment {
   readonly dateMs: number;
   readonly files: FileSystem;
   readonly image?: string;
+  /** Whether the image's entry point has started the script, which may be an init process that passes signals on. */
+  readonly mayHaveInit?: boolean;
   /** Whether other containers may have changed the volumes since this one fetched them. */
   readonly hasOldVolumes?: boolean;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
@@ -131,6 +134,8 @@ export interface CommandOutcome {
   exitCode: number;
   /** The executable or the Go program that it has become. */
   invocation?: Invocation;
+  /** How it has started the image's program. */
+  start?: ProgramStart;
   readonly printed: { readonly stream: 'stdout' | 'stderr'; text: string }[];
   /** New queries. Each of these processes waits for its result. */
   readonly queries: { readonly pid: number; readonly query: ClusterQuery }[];

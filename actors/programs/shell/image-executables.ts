@@ -2,7 +2,8 @@
 
 import type { CommandRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
-import { endProcess, type Frame, findProcess, type ShellProcess } from './script.ts';
+import { isDone, startServing } from './first-process.ts';
+import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import { writeOutput } from './standard-streams.ts';
 import { exportedVariables } from './variables.ts';
 
@@ -32,10 +33,8 @@ export function runExecutable(run: CommandRun, argv: readonly string[]): boolean
     if (program === undefined || !executables.isLoaded(program)) return false;
     const env = Object.fromEntries(exportedVariables(proc));
     if (executables.isFirstProcess && replacesShell(run)) {
-      outcome.end = 'serves';
+      startServing(run, argv);
       outcome.invocation = { program, argv, env };
-      script.isServing = true;
-      script.isOver = true;
       for (const one of [script.shell, ...script.processes.values()]) if (one.job === 0) endProcess(script, one, 0);
       return true;
     }
@@ -67,9 +66,4 @@ function replacesShell({ proc, script }: CommandRun): boolean {
     if (!waitsForIt || one.traps?.size || !one.frames.slice(0, -1).every(isDone)) return false;
   }
   return true;
-}
-
-function isDone(frame: Frame): boolean {
-  if (frame.kind === 'check' || frame.kind === 'scope') return true;
-  return frame.kind === 'script' && frame.script.kind === 'list' && frame.at >= frame.script.items.length;
 }

@@ -4,6 +4,7 @@ import { parseDuration } from '../../../protocol/flags.ts';
 import { applyOptions, printVariables } from './builtins.ts';
 import { type CommandRun, fork, memoOf, noteNotRun, type ShellProgram, sleepFor, spend } from './command-run.ts';
 import { compileScript } from './expansion.ts';
+import { commandTerm, lastCommandTerm } from './first-process.ts';
 import { terminateExecutable } from './image-executables.ts';
 import { callFrame, type Frame, killProcess, leaveShell, unwind } from './script.ts';
 import { checkCount, checkNesting, checkSize, wordsMax } from './script-limits.ts';
@@ -24,7 +25,9 @@ export function runShell(
     runMissing(file ?? '');
     return;
   }
-  const proc = startProgram(run, compileScript(run, text));
+  const frame = compileScript(run, text);
+  const proc = startProgram(run, frame);
+  proc.lastTerm = script === undefined ? 'ignored' : lastCommandTerm(run, shell, text, frame.script);
   proc.options = shell.endsWith('bash') ? 'B' : undefined;
   applyOptions(proc, options);
   setParameters(proc, parameters);
@@ -36,9 +39,12 @@ export function runShell(
 function startProgram(run: CommandRun, frame: Frame): CommandRun['proc'] {
   const { proc, script } = run;
   const isOnly = proc.frames.length === 1 && (proc !== script.shell || proc.hasExited) && proc.traps === undefined;
+  const term = commandTerm(run);
   const started = isOnly ? proc : fork(run, frame);
   proc.frames.push(isOnly ? frame : { kind: 'join', pids: [started.pid] });
   started.functions = undefined;
+  started.term = term;
+  started.lastTerm = undefined;
   dropUnexported(started);
   return started;
 }
@@ -59,6 +65,7 @@ const exec: ShellProgram = ({ proc }, args) => {
   if (args.length === 0) return;
   leaveShell(proc, 0);
   proc.traps = undefined;
+  proc.lastTerm = undefined;
   checkNesting(proc.frames.length);
   proc.frames.push(callFrame(args[0] === '--' ? args.slice(1) : args));
 };

@@ -2,6 +2,7 @@
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { RunningExecutable } from '../executable.ts';
+import type { TermDelivery } from '../process-plan.ts';
 import type { Socket, SocketError } from '../program.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';
@@ -68,6 +69,9 @@ export interface ShellProcess {
   /** The commands of `trap` by signal, and a signal whose command has not run yet. */
   traps?: Map<string, string> | undefined;
   signal?: string | undefined;
+  /** What becomes of the container's SIGTERM for this process, and if it is a shell, for its last command. */
+  term?: TermDelivery;
+  lastTerm?: TermDelivery | undefined;
 }
 
 /** What a process waits for. `ever` and `spin` never end, and `spin` keeps a core busy. */
@@ -272,6 +276,7 @@ export function addChild(script: RunningScript, parent: ShellProcess, frame: Fra
   child.options = isTested(parent) ? parent.options?.replace('e', '') : parent.options;
   child.unexported = parent.unexported && new Set(parent.unexported);
   child.functions = parent.functions;
+  child.term = 'ignored';
   script.processes.set(child.pid, child);
   parent.children.set(child.pid, undefined);
   // As a real shell does, it forgets the oldest jobs that nobody has waited for.

@@ -3,6 +3,7 @@
 import { isUtility } from '../image-tools.ts';
 import { type CommandRun, noteNotRun } from './command-run.ts';
 import { resolvePath } from './file-access.ts';
+import { startServing } from './first-process.ts';
 import { endProcess, findProcess, type ShellProcess } from './script.ts';
 import type { ListItem, ShellScript } from './shell.ts';
 import { baseName, failWithMessage } from './standard-streams.ts';
@@ -102,9 +103,7 @@ function serve(run: CommandRun, what: string, argv: readonly string[]): void {
   noteNotRun(run, what, 'serves');
   if (go !== undefined) outcome.invocation = { program: go, argv, env: Object.fromEntries(exportedVariables(proc)) };
   if (!restOf(run).every(isEnd)) noteNotRun(run, `the rest of the script after ${what}`, 'serves');
-  outcome.end = 'serves';
-  script.isServing = true;
-  script.isOver = true;
+  startServing(run, argv);
   for (const one of [script.shell, ...script.processes.values()]) {
     if (one.job !== 0 && one.job !== proc.job) continue;
     one.traps = undefined;

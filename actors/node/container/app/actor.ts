@@ -118,6 +118,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         handleWorkDone: inKernel(work.handleWorkDone),
         acknowledge: (self, event: SignalSend) => {
           const { containerId } = self.state.input;
+          if (event.body.signal === 'SIGTERM') life.reportAssumedTerm(self);
           self.reply<SignalDelivered>(event, 'signal.delivered', { containerId });
         },
         deliverSignal: inKernel((kernel) => tellRunning(kernel, 'onSignal', 'SIGTERM')),
@@ -259,7 +260,8 @@ function isMine({ state }: AppContainerSelf, event: ProcessStart | SignalSend): 
 }
 
 function isTerm(self: AppContainerSelf, event: SignalSend): boolean {
-  return isMine(self, event) && event.body.signal === 'SIGTERM' && self.state.plan?.handlesTerm === true;
+  const { handlesTerm = false, term } = self.state.plan ?? {};
+  return isMine(self, event) && event.body.signal === 'SIGTERM' && handlesTerm && term !== 'ignored';
 }
 
 function catchesTerm(kernel: Kernel): boolean {

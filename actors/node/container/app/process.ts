@@ -19,6 +19,7 @@ import {
   baseMemoryBytes,
   commandOf,
   type ProcessPlan,
+  type ProgramStart,
   planCommand,
   planProcess,
   programOf,
@@ -110,13 +111,13 @@ export function startPrograms(kernel: Kernel): void {
 }
 
 /** Lets the process become an executable or the image's program, after its command. */
-export function becomeProgram(kernel: Kernel, invocation?: Invocation): void {
+export function becomeProgram(kernel: Kernel, invocation?: Invocation, start?: ProgramStart): void {
   const { self } = kernel;
   const { state } = self;
   const { config, workload } = state.input;
   // An executable listens only where it says.
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
-  const plan = planProcess(config, own, self.monotonic() - state.startedMs);
+  const plan = planProcess(config, own, self.monotonic() - state.startedMs, start);
   if (invocation === undefined) setPlan(kernel, plan);
   else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
   else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
@@ -212,6 +213,15 @@ export function closePorts(kernel: Kernel): void {
   if (ended === undefined && shutdownMs(kernel) === lameDuckMs(kernel)) return;
   if (ended === undefined) body.connections = plan.workload.keepsConnections ? 'none' : 'idle';
   self.send<PortClose>(input.pause, 'port.close', body);
+}
+
+/** Names it among the run's assumptions if SIGTERM reaches the program only with some shells. */
+export function reportAssumedTerm(self: AppContainerSelf): void {
+  const { plan, input } = self.state;
+  if (plan?.term !== 'assumed') return;
+  const [subject = ''] = plan.argv ?? [];
+  const text = `SIGTERM is assumed to reach ${subject} in the container ${input.config.name}; without "exec", a shell such as dash keeps it until the grace period ends`;
+  reportOmission(self, { name: 'commands', subject, text });
 }
 
 /** Returns the ms from SIGTERM until the program has closed its ports. */

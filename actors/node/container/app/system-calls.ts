@@ -19,6 +19,7 @@ import type {
 import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
+import type { ProgramStart } from '../../../programs/process-plan.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
 import type {
   FileStatus,
@@ -338,8 +339,8 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   terminate(running: RunningExecutable) {
     return executables.terminateExecutable(this, running);
   }
-  becomeProgram(invocation?: Invocation) {
-    becomeProgram(this, invocation);
+  becomeProgram(invocation?: Invocation, start?: ProgramStart) {
+    becomeProgram(this, invocation, start);
   }
   endCommand(exitCode: number) {
     endCommand(this.self, exitCode);

@@ -6,6 +6,7 @@
 import type { CallAddress } from '../../built-in-program.ts';
 import { containerUser } from '../../files/users.ts';
 import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
+import { originalRepository } from '../../mirrors.ts';
 import { findReply, programOf } from '../../process-plan.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
@@ -121,6 +122,8 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     dateMs: process.now(),
     files: process.fileSystem(),
     image: input.config.image,
+    mayHaveInit:
+      input.config.command === undefined && !originalRepository(input.config.image).startsWith('docker.io/library/'),
     hasOldVolumes:
       input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),

@@ -81,7 +81,7 @@ function launch(process: ShellHost, argv: readonly string[]): void {
 
 /** Runs the next step of the container's own command. The process ends with it, or becomes the image's program. */
 function continueCommand(process: ShellHost, session: CommandSession): void {
-  const { end, exitCode = 0, printed = [], invocation } = stepSession(process, session) ?? {};
+  const { end, exitCode = 0, printed = [], invocation, start } = stepSession(process, session) ?? {};
   const live = process.state.lives?.get(session.number);
   for (const { stream, text } of printed) {
     if (live === undefined) process.print(text, stream);
@@ -90,7 +90,7 @@ function continueCommand(process: ShellHost, session: CommandSession): void {
   if (end === 'serves' && live !== undefined) lives.closeStreams(process, live, 0);
   removeIfDone(process, session);
   if (end === 'exits') process.endCommand(exitCode);
-  else if (end === 'serves') process.becomeProgram(invocation);
+  else if (end === 'serves') process.becomeProgram(invocation, start);
 }
 
 function sessionOf({ state }: ShellHost, { session = -1 }: ShellNote): CommandSession | undefined {

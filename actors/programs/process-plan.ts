@@ -3,6 +3,7 @@
 import type { CommandReply, ContainerProgram } from '../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import type { Invocation } from './executable.ts';
+import { startsServer } from './server-commands.ts';
 import { isFile } from './shell/known-programs.ts';
 import { parseSeconds } from './shell/process-programs.ts';
 import { stockServerOf } from './stock-servers.ts';
@@ -84,10 +85,10 @@ export function planProcess(
   servesFromMs?: number,
   start?: ProgramStart,
 ): ProcessPlan {
-  if (servesFromMs === undefined) return planServer(config, programOf(config, image), 0);
+  if (servesFromMs === undefined) return planServer(config, programOf(config, image), 0, undefined);
   // The image of an operating system has no server. A container with ports has installed one, or runs BusyBox's.
   const isInstalled = config.ports.length > 0 && image.startupMs === 0 && shellImage.test(config.image);
-  const plan = planServer(config, isInstalled ? {} : image, servesFromMs);
+  const plan = planServer(config, isInstalled ? {} : image, servesFromMs, start?.argv);
   return { ...plan, servesFromMs, ...(start && { term: start.term, argv: start.argv }) };
 }
 
@@ -154,9 +155,14 @@ function unique(ports: readonly number[]): readonly number[] {
   return ports.length < 2 ? ports : [...new Set(ports)];
 }
 
-function planServer(config: ContainerConfig, workload: ContainerProgram, fromMs: number): ProcessPlan {
+function planServer(
+  config: ContainerConfig,
+  workload: ContainerProgram,
+  fromMs: number,
+  argv: readonly string[] | undefined,
+): ProcessPlan {
   const { startupMs = 500, exitCode = 0, ports } = workload;
-  const { exitAfterMs = defaultEndMs(config, workload, startupMs) } = workload;
+  const { exitAfterMs = defaultEndMs(config, workload, startupMs, argv) } = workload;
   return {
     workload,
     startupMs: fromMs + startupMs,
@@ -180,12 +186,19 @@ function declaredPorts(config: ContainerConfig, workload: ContainerProgram): rea
 /** The fields that say nothing about how long a program runs. */
 const besides: ReadonlySet<string> = new Set(['applies', 'commands', 'files', 'says', 'user']);
 
-/** Returns the ms after which a program ends that has no time of its own. A task ends only if its program is unknown. */
-function defaultEndMs(config: ContainerConfig, workload: ContainerProgram, startupMs: number): number {
+/** Returns the ms after which a program ends that has no time of its own. A well-known server does not, even as a task. */
+function defaultEndMs(
+  config: ContainerConfig,
+  workload: ContainerProgram,
+  startupMs: number,
+  argv: readonly string[] | undefined,
+): number {
+  if (!config.isInit && !config.isTask) return Number.POSITIVE_INFINITY;
   // A user's program exits by itself, also in an init container.
   if (workload.taskCpuMs !== undefined || workload.program !== undefined) return Number.POSITIVE_INFINITY;
+  const isServer = startsServer(argv === undefined ? config : { image: config.image, command: argv });
+  if (isServer && config.workload?.taskMs === undefined) return Number.POSITIVE_INFINITY;
   if (config.isInit) return startupMs;
   const isUnknown = config.workload === undefined && Object.keys(workload).every((field) => besides.has(field));
-  if (!config.isTask) return Number.POSITIVE_INFINITY;
   return workload.taskMs ?? (isUnknown ? taskMs : Number.POSITIVE_INFINITY);
 }

@@ -1,9 +1,9 @@
 /** What users have put into a cluster: their objects, the templates in them, and the programs of their containers. */
 
-import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
 import { findCredentials, findDescription, findEntry, findImage } from '../../actors/outside/registry/catalogue.ts';
 import { wellKnownImages } from '../../actors/programs/catalogue.ts';
 import { describingRepository } from '../../actors/programs/mirrors.ts';
+import { startsServer } from '../../actors/programs/server-commands.ts';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { type ContainerProgram, programAnnotation, type RegistryImage } from '../../protocol/container-program.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
@@ -88,7 +88,7 @@ export class Inventory implements ClusterInventory {
     const describe = (container: Container, isMain: boolean): InventoryContainer => {
       const { image = '' } = container;
       const { program, describedBy, ...privacy } = this.#programOf(image);
-      const isTask = !istioRoleOf(container) && (isMain ? isJob && !isPlainServer(image) : !isSidecar(container));
+      const isTask = !istioRoleOf(container) && !startsServer(container) && (isMain ? isJob : !isSidecar(container));
       const facts = { owner, pod, container, isTask, ...privacy };
       const isIstio = (istioRoleOf(container) ?? 'router') !== 'router';
       if (annotation === undefined || isIstio) return { ...facts, program, describedBy };

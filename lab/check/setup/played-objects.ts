@@ -5,6 +5,7 @@
 
 import { isPlainServer } from '../../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts } from '../../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { startsServer } from '../../../actors/programs/server-commands.ts';
 import { type Manifest, readLocated } from '../../../deploy/manifests/manifests.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
 import type {
@@ -189,7 +190,9 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
     played.ports = [...listeningPorts(workload.pod, container)];
   // Without its arguments and variables, a stock server would lack its settings and its password.
   const isConfigured = (command ?? args ?? env ?? container.envFrom) !== undefined;
-  if (container !== workload.main && isConfigured && isPlainServer(container.image ?? '')) played.args = ['configured'];
+  // An init container would start the server of its image.
+  const isServer = isPlainServer(container.image ?? '') || startsServer(kept);
+  if (container !== workload.main && isConfigured && isServer) played.args = ['configured'];
   for (const name of probeNames) {
     const probe = container[name];
     if (probe?.exec !== undefined) played[name] = withoutCommand(probe, port);

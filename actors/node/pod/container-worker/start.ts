@@ -26,7 +26,6 @@ import { environmentSources, type SourceRef, sourceKey } from '../volumes/source
 import { backOffLeftMs, nextBackOff } from './backoff.ts';
 import { containerConfig } from './config/container-config.ts';
 import { makeEnvironment } from './config/environment.ts';
-import { isPlainServer } from './config/known-servers.ts';
 import { listeningPorts } from './config/listening-ports.ts';
 import { oomScoreAdjustment } from './config/oom-score.ts';
 import { imagesOf } from './image.ts';
@@ -332,5 +331,5 @@ function isTask({ metadata, spec }: Pod, container: Container): boolean {
   if (spec.restartPolicy !== 'OnFailure' && spec.restartPolicy !== 'Never') return false;
   const isOfJob = metadata.ownerReferences?.some(({ kind, controller }) => kind === 'Job' && controller === true);
   const isHook = metadata.annotations?.['helm.sh/hook'] !== undefined;
-  return (isOfJob === true || isHook) && !isPlainServer(container.image ?? '') && !istioRoleOf(container);
+  return (isOfJob === true || isHook) && !istioRoleOf(container);
 }

@@ -73,17 +73,12 @@ const shells: readonly RegistryImage[] = [
   },
 ];
 
-const redisCommands = [reply('redis-cli ping', 'PONG'), reply('valkey-cli ping', 'PONG')];
 const redisReplies = [{ onText: 'PING', content: '+PONG\r\n' }];
-const postgresCommands = [
-  reply('pg_isready', '/var/run/postgresql:5432 - accepting connections'),
-  reply('psql --version', 'psql (PostgreSQL) 17.5'),
-];
-const mysqlCommands = [reply('admin ping', 'mysqld is alive')];
+const postgresCommands = [reply('psql --version', 'psql (PostgreSQL) 17.5')];
 
 const databases: readonly RegistryImage[] = [
-  server('redis', 'a key-value store', [6379], { stock: 'redis', rawReplies: redisReplies, commands: redisCommands }),
-  server('valkey/valkey', 'a key-value store', [6379], { rawReplies: redisReplies, commands: redisCommands }),
+  server('redis', 'a key-value store', [6379], { stock: 'redis', rawReplies: redisReplies }),
+  server('valkey/valkey', 'a key-value store', [6379], { rawReplies: redisReplies }),
   server('postgres', 'a database', [5432], {
     stock: 'postgres',
     memoryBytes: 50 * mega,
@@ -102,20 +97,17 @@ const databases: readonly RegistryImage[] = [
     startupMs: 10_000,
     memoryBytes: 400 * mega,
     rawReplies: [],
-    commands: mysqlCommands,
   }),
   server('mariadb', 'a database', [3306], {
     stock: 'mariadb',
     memoryBytes: 100 * mega,
     startupMs: 4000,
     rawReplies: [],
-    commands: mysqlCommands,
   }),
   server('mongo', 'a document database', [27_017], {
     memoryBytes: 150 * mega,
     startupMs: 2000,
     rawReplies: [],
-    commands: [reply('mongosh ping', '{ ok: 1 }')],
   }),
   server('memcached', 'a cache', [11_211], { rawReplies: [] }),
   server('influxdb', 'a time series database', [8086], { memoryBytes: 100 * mega, startupMs: 2000 }),
@@ -131,7 +123,6 @@ const databases: readonly RegistryImage[] = [
   server('quay.io/coreos/etcd', 'a key-value store with consensus', [2379, 2380], {
     memoryBytes: 50 * mega,
     startupMs: 1000,
-    commands: [reply('etcdctl endpoint health', '127.0.0.1:2379 is healthy: successfully committed proposal')],
   }),
   server('quay.io/minio/minio', 'an object store', [9000, 9001], { memoryBytes: 120 * mega, startupMs: 1000 }),
 ];
@@ -140,7 +131,6 @@ const messaging: readonly RegistryImage[] = [
   server('rabbitmq', 'a message broker', [5672, 15_672, 15_692], {
     memoryBytes: 150 * mega,
     startupMs: 8000,
-    commands: [reply('rabbitmq-diagnostics ping', 'Ping succeeded'), reply('rabbitmqctl status', 'Status of node')],
   }),
   server('nats', 'a message broker', [4222, 8222]),
   server('apache/kafka', 'an event log', [9092], { startupMs: 6000, memoryBytes: 600 * mega }),
@@ -339,7 +329,7 @@ const cluster: readonly RegistryImage[] = [
   server('hashicorp/consul', 'a service registry', [8500, 8600, 8300, 8301], {
     memoryBytes: 60 * mega,
     startupMs: 3000,
-    commands: [reply('curl /v1/status/leader', '"127.0.0.1:8300"')],
+    replies: [{ onPath: '/v1/status/leader', content: '"127.0.0.1:8300"' }],
   }),
   server('hashicorp/consul-k8s-control-plane', 'connects Consul with Kubernetes', [8080, 9445], {
     memoryBytes: 40 * mega,

@@ -85,6 +85,10 @@ const contentsOf = memoizeByObject(
       };
     if (repository === 'docker.io/curlimages/curl')
       return { lacks: (name) => /^(bash|jq|dig|apt-get|kubectl)$/.test(name) };
+    // MariaDB 11 has dropped the names of MySQL's tools, and MongoDB 6 its old shell.
+    if (official === 'mariadb' && /^(1[1-9]|latest|lts|$)/.test(tag))
+      return { lacks: (name) => /^mysql(admin|dump)?$/.test(name) };
+    if (official === 'mongo' && /^([6-9]|latest|$)/.test(tag)) return { lacks: (name) => name === 'mongo' };
     if (!/^(nginx|httpd|redis|memcached|postgres|python|node)$/.test(official)) return undefined;
     const has = official === 'nginx' ? 'curl' : official === 'postgres' ? 'bash' : '';
     if (/alpine|e2e-test-images/.test(image))

@@ -178,7 +178,7 @@ export function handleAccepted<Request extends PooledRequest>(
 }
 
 function isTest({ payload }: PooledRequest): boolean {
-  return payload.method === 'CONNECT';
+  return payload.method === 'CONNECT' && payload.content === undefined;
 }
 
 /** Returns the request that a packet answers; undefined if the client has given it up, or sent it before a restart. */

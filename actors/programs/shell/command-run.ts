@@ -24,6 +24,8 @@ export interface ClusterQuery {
   headerHost?: string;
   /** What a request has beyond a plain GET. The names of headers are in lower case. */
   request?: { readonly method: string; readonly headers: Readonly<Record<string, string>>; readonly body: string };
+  /** What a `CONNECT` sends. It then waits for the answer. */
+  bytes?: string;
   /** The default is 5 s. */
   timeoutMs?: number;
   connectTimeoutMs?: number;
@@ -82,6 +84,9 @@ export interface ShellEnvironment {
   readonly image?: string;
   /** Whether the image's entry point has started the script, which may be an init process that passes signals on. */
   readonly mayHaveInit?: boolean;
+  readonly isProbe?: boolean;
+  /** The server of the container. It may listen on a port that is closed here, if its configuration is not read. */
+  readonly ownServer?: { mayListen(port: number): boolean } | undefined;
   /** Whether other containers may have changed the volumes since this one fetched them. */
   readonly hasOldVolumes?: boolean;
   /** The memory that the script may use within the container's limit. By default there is no limit. */

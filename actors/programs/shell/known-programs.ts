@@ -4,6 +4,7 @@ import type { CommandReply } from '../../../protocol/container-program.ts';
 import { isUsualPath, packageLog } from '../image-tools.ts';
 import { builtins } from './builtins.ts';
 import { type CommandRun, noteNotRun, type ProcessTurn, type ShellProgram, sleepsFirst, spend } from './command-run.ts';
+import { databasePrograms } from './databases/clients.ts';
 import { accessError, appendFile, awaitsVolumes, readFile, resolvePath } from './file-access.ts';
 import { findIgnoredOption } from './ignored-options.ts';
 import { runExecutable } from './image-executables.ts';
@@ -30,6 +31,7 @@ const knownPrograms: ReadonlyMap<string, ShellProgram> = new Map(
     ...shellPrograms,
     ...processPrograms,
     ...builtins,
+    ...databasePrograms(commandNames),
     sh: shell,
     bash: shell,
     ash: shell,

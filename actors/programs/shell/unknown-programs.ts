@@ -28,15 +28,9 @@ export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly 
     noteNotRun(run, what, 'succeeds');
     run.proc.wait = { for: 'ever' };
   } else if (hasProgram === undefined && !isTool && isProgramOfImage(run, names, name)) serve(run, what, argv);
-  else if (
-    hasProgram === undefined ||
-    names.isBuiltIn(name) ||
-    (!isScript && option === undefined && hasProgram(name))
-  ) {
-    noteNotRun(run, what, 'succeeds');
-    run.script.skips = (run.script.skips ?? 0) + 1;
-    run.status = 0;
-  } else {
+  else if (hasProgram === undefined || names.isBuiltIn(name) || (!isScript && option === undefined && hasProgram(name)))
+    skip(run, what);
+  else {
     const code = `Troupe runs no ${baseName(name)} code; say what it answers with "commands" of the image`;
     if (isScript) failWithMessage(run, noScript, 2);
     else
@@ -47,6 +41,20 @@ export function runUnknown(run: CommandRun, names: CommandNames, argv: readonly 
       );
     noteNotRun(run, what, 'fails');
   }
+}
+
+function skip(run: CommandRun, what: string): void {
+  noteNotRun(run, what, 'succeeds');
+  run.script.skips = (run.script.skips ?? 0) + 1;
+  run.status = 0;
+}
+
+/** Skips what a simulated program leaves out. A probe or a task that reads its output cannot go on, and succeeds. */
+export function skipWork(run: CommandRun, names: CommandNames, what: string): void {
+  const { environment, proc, call } = run;
+  const isRead = proc.writes !== 0 && environment.hasProgram === undefined;
+  if (environment.isProbe || (isRead && isProgramOfImage(run, names, what))) serve(run, what, call.argv);
+  else skip(run, what);
 }
 
 /** Returns whether a program is what the container is there for: its last command, or the last one that may be. */

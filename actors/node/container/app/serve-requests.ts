@@ -3,10 +3,12 @@
 import type { Packet, PacketForward, Payload } from '../../../../protocol/messages/network.ts';
 import { answerFromOutside } from '../../../network/resolver/outside-names.ts';
 import type { ServedRequest } from '../../../programs/built-in-program.ts';
+import { answerLogin } from '../../../programs/workload/logins.ts';
 import { answerBytes } from '../../../programs/workload/raw-replies.ts';
-import { answerLookup, answerTo, lookupOf, refuseLookup, replyTo } from '../../network/packet.ts';
+import { answerLookup, answerTo, isLoopback, lookupOf, refuseLookup, replyTo } from '../../network/packet.ts';
 import { admit, isEarlyPing, noteAnswered, setHung } from './accepted-connections.ts';
 import { stopRequests } from './cpu.ts';
+import { readContainerFile } from './files.ts';
 import { type Kernel, runningWith, tellRunning } from './kernel.ts';
 import { logRequest } from './log.ts';
 import { enforceMemoryLimit, reportWorkMemory } from './memory.ts';
@@ -129,9 +131,16 @@ function acceptConnection(self: AppContainerSelf, packet: Packet): void {
     const { plan, input, listeners } = self.state;
     // A program that has opened the port for HTTP is known to speak nothing else. A proxy may.
     const isHttp = listeners?.has(dst.port) && plan?.workload.ingressController === undefined;
+    const server = {
+      config: input.config,
+      argv: plan?.argv,
+      isLocal: isLoopback(packet.src.ip),
+      readFile: (path: string) => readContainerFile(self.state, path),
+    };
     const text = isHttp
       ? undefined
-      : answerBytes(self, plan?.workload ?? {}, input.config.image, dst.port, payload.content);
+      : (answerLogin(server, payload.content) ??
+        answerBytes(self, plan?.workload ?? {}, input.config.image, dst.port, payload.content));
     const content = text ?? '400 Bad Request';
     answer(self, packet, { kind: 'response', status: text === undefined ? 400 : 200, bytes: content.length, content });
   } else answer(self, packet, { kind: 'response', status: isEarlyPing(self, packet) ? 429 : 200, bytes: 0 });

@@ -8,6 +8,7 @@ import { containerUser } from '../../files/users.ts';
 import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
 import { originalRepository } from '../../mirrors.ts';
 import { findReply, programOf } from '../../process-plan.ts';
+import { stockServerOf } from '../../stock-servers.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
@@ -124,6 +125,8 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     image: input.config.image,
     mayHaveInit:
       input.config.command === undefined && !originalRepository(input.config.image).startsWith('docker.io/library/'),
+    isProbe: session.place === 'probe',
+    ownServer: ownServerOf(process),
     hasOldVolumes:
       input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),
@@ -140,6 +143,12 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     go: program.go,
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
+}
+
+function ownServerOf({ plan, input }: ShellHost): ShellEnvironment['ownServer'] {
+  if (!plan.handlesTerm) return undefined;
+  const isKnown = (plan.workload.ports ?? stockServerOf(input.config, plan.workload)) !== undefined;
+  return { mayListen: (port) => !isKnown && !plan.ports.includes(port) };
 }
 
 /**
@@ -181,6 +190,8 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
     const first = { kind: 'request', method: request.method, path, host: headerHost ?? host } as const;
     target.request = { ...first, bytes: 128 + body.length, headers, content: body };
   }
+  if (query.bytes !== undefined)
+    target.request = { kind: 'request', method, path, host, bytes: query.bytes.length, ping: {}, content: query.bytes };
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);
   return end !== undefined;

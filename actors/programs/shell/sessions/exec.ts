@@ -2,8 +2,10 @@
 
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
 import { mentionsVolume } from '../../volume-paths.ts';
+import { isDatabaseClient } from '../databases/clients.ts';
 import { isKnownCommand } from '../known-programs.ts';
 import { startCommand } from '../script.ts';
+import { baseName } from '../standard-streams.ts';
 import {
   addSession,
   removeIfDone,
@@ -44,8 +46,8 @@ export function runExec(process: ShellHost, { question, isHung }: ExecRequest): 
   }
   const timeout: ShellNote = { timedOut: question };
   process.setTimer(timeoutMs(question), timeout);
-  // A tool of the image (`redis-cli ping`) talks to the program. It succeeds unless the program hangs.
-  if (isHung && !isKnownCommand(command)) return;
+  // A tool of the image talks to the program, even where its connection is only assumed.
+  if (isHung && (!isKnownCommand(command) || isDatabaseClient(baseName(command[0] ?? '')))) return;
   const session = addSession(process, isHook ? 'hook' : 'probe', variablesOf(process));
   timeout.session = session.number;
   session.exec = { question, output: '' };

@@ -91,12 +91,18 @@ export function stockServerOf(config: ContainerConfig, workload: ContainerProgra
   return serverByConfig.get(config);
 }
 
+/** Returns whether a container runs the entry point of an official database, which initializes its data directory. */
+export function initializesDatabase(config: ContainerConfig, workload: ContainerProgram): boolean {
+  const { image, command, args: [first = '-'] = [] } = config;
+  const isDatabase = officialServer(workload, image)?.password !== undefined;
+  return isDatabase && command === undefined && /^(-|(postgres|mysqld|mariadbd)$)/.test(first);
+}
+
 /** Returns what the entry point of a database says if it has no password, and so ends. */
 export function findMissingPassword(config: ContainerConfig, workload: ContainerProgram): string | undefined {
-  const { image, command, args: [first = '-'] = [], env } = config;
+  const { image, env } = config;
   const password = officialServer(workload, image)?.password;
-  if (password === undefined || command !== undefined || !/^(-|(postgres|mysqld|mariadbd)$)/.test(first))
-    return undefined;
+  if (password === undefined || !initializesDatabase(config, workload)) return undefined;
   return Object.entries(env).some(([name, value]) => value !== '' && password.names.test(name))
     ? undefined
     : password.error;

@@ -85,6 +85,8 @@ export interface Mount {
    * root. `shared`: it has files and permissions that are not known, as a directory of the node has.
    */
   kind?: 'config' | 'secret' | 'disk' | 'shared';
+  /** A disk with ext4, whose root has the directory `lost+found`. */
+  hasLostFound?: boolean;
   isReadOnly?: boolean;
   subPath?: string;
   /** The group that owns its files. */

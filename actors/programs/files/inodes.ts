@@ -114,6 +114,7 @@ function storedInode(store: FileStore, mount: MountPoint, path: string): Inode |
     const { volume, subPath, kind, type } = mount;
     // The kubelet makes the directory of a subPath with the mode of its volume.
     const inVolume = joinPath(subPath, pathBelow(mount.path, path));
+    if (mount.hasLostFound && inVolume === 'lost+found') return rootOwned(store, 'directory', 0o700);
     const isMade = mountPointsOf(store.config).some(
       (one) => one.volume === volume && pathBelow(inVolume, one.subPath ?? '') !== undefined,
     );
@@ -173,6 +174,7 @@ export function namesAt(store: FileStore, keys: readonly string[], directory: st
   const data = hasLinks ? dataDirectory(store, mount) : undefined;
   const from = data === undefined ? directory : directory.replace(`/${data}`, '');
   const names = new Set(data !== undefined && directory === mount.path ? [data, '..data'] : []);
+  if (mount.hasLostFound) names.add('lost+found');
   const made = mountPointsOf(config).flatMap(({ path, volume, subPath = '' }) =>
     volume === undefined ? path : pathsInContainer(config, volume, subPath),
   );

@@ -1,10 +1,12 @@
 /** Connects the file system that programs use with the files in the container's state. */
 
+import { reportOmission } from '../../../../protocol/assumptions.ts';
 import { ownField } from '../../../../protocol/copy-object.ts';
 import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import type { VolumeWrite } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
+import { checkDataDirectory } from '../../../programs/files/data-directories.ts';
 import { FileSystem } from '../../../programs/files/file-system.ts';
 import { formatAttributes } from '../../../programs/files/inodes.ts';
 import { type MountPoint, mountAt, mountPointsOf, mountTable, pathBelow } from '../../../programs/files/mounts.ts';
@@ -42,6 +44,14 @@ export function writeErrorOf(kernel: Kernel): string | undefined {
   const { input, plan } = kernel.self.state;
   if (plan === undefined || (input.config.security ?? input.config.mounts) === undefined) return undefined;
   return findWriteError(fileSystemOf(kernel), plan.workload);
+}
+
+/** Returns why a database refuses its data directory. */
+export function dataErrorOf(kernel: Kernel): string | undefined {
+  const { plan } = kernel.self.state;
+  const refusal = plan?.workload.stock && checkDataDirectory(fileSystemOf(kernel), plan.workload);
+  if (refusal) reportOmission(kernel.self, refusal.omission);
+  return refusal?.error;
 }
 
 /** Returns the mounts of a part of a volume whose contents are known. */

@@ -15,6 +15,7 @@ import type { PortClose } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
 import type { Invocation } from '../../../programs/executable.ts';
+import { findDataOnDiskRoot } from '../../../programs/files/data-directories.ts';
 import {
   baseMemoryBytes,
   commandOf,
@@ -31,7 +32,7 @@ import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
-import { makeSubPaths, subPathMounts, writeErrorOf } from './file-store.ts';
+import { dataErrorOf, makeSubPaths, subPathMounts, writeErrorOf } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
@@ -53,12 +54,13 @@ export function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolea
 
 /** Returns whether the process may read its volumes from its start on. */
 export function needsVolumes(self: AppContainerSelf): boolean {
-  const { config } = self.state.input;
+  const { config, workload } = self.state.input;
   if (config.volumes === undefined) return false;
   return (
     hasLoadedProgram(self) ||
     subPathMounts(config).length > 0 ||
     writesVolumeData(self) ||
+    findDataOnDiskRoot(config, programOf(config, workload)) !== undefined ||
     mentionsVolume(config, commandOf(config) ?? [])
   );
 }
@@ -85,7 +87,8 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
   const refusal =
-    findMissingPassword(config, programOf(config, workload)) ?? (argv === undefined ? writeErrorOf(kernel) : undefined);
+    findMissingPassword(config, programOf(config, workload)) ??
+    (argv === undefined ? (dataErrorOf(kernel) ?? writeErrorOf(kernel)) : undefined);
   if (refusal === undefined) return;
   log.logOutput(self, 'stderr', `${refusal}\n`);
   self.raise({ type: 'process.exit', body: { exitCode: 1 } });

@@ -141,6 +141,7 @@ export type FileError =
   | 'Not a directory'
   | 'Directory not empty'
   | 'Device or resource busy'
+  | 'No space left on device'
   | 'Invalid argument'
   | 'Too many levels of symbolic links';
 

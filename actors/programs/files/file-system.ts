@@ -1,7 +1,7 @@
 /** The system calls for files: they follow links, and check permissions and read-only mounts as Linux does. */
 
 import type { FileError } from '../program.ts';
-import { appendContent } from './file-content.ts';
+import { appendContent, pieceBytes, sizeOfContent, zeros } from './file-content.ts';
 import { isSystemImage } from './image-users.ts';
 import {
   type FileStore,
@@ -13,7 +13,7 @@ import {
   setgidBit,
   stickyBit,
 } from './inodes.ts';
-import { joinPath, type MountPoint, mountAt } from './mounts.ts';
+import { isInMemory, joinPath, type MountPoint, mountAt } from './mounts.ts';
 import { type ContainerUser, containerUser } from './users.ts';
 
 /** Where a path leads. */
@@ -46,6 +46,8 @@ export class FileSystem {
   hasReadVolumes = false;
   /** Counts the files that calls have gone through to list directories. */
   listedCount = 0;
+  /** By how much the calls have made the large files in memory grow. */
+  addedMemoryBytes = 0;
 
   constructor(store: FileStore) {
     this.store = store;
@@ -94,11 +96,18 @@ export class FileSystem {
   write(path: string, text: string, mode: number, isAdded = false): FileError | undefined {
     const found = this.#walk(path);
     const { inode } = found;
-    if (inode === undefined) return this.#create(found, { type: 'file', mode }, text);
-    const error = inode.type === 'directory' ? 'Is a directory' : this.#accessError(found, 'w');
-    if (error !== undefined || inode.type === 'device') return error;
-    const content = isAdded ? appendContent(this.#contentOf(found) ?? '', text) : text;
-    return this.#store(found.path, { ...inode, modifiedMs: this.store.now() }, content);
+    const error = inode?.type === 'directory' ? 'Is a directory' : inode && this.#accessError(found, 'w');
+    if (error !== undefined || inode?.type === 'device') return error;
+    const whole = isAdded && inode ? appendContent(this.#contentOf(found) ?? '', text) : text;
+    const bytes = sizeOfContent(whole);
+    const isCounted = bytes > pieceBytes && isInMemory(this.store.config, found.path);
+    const room = isCounted ? this.#roomFor(found.path) : bytes;
+    const content = bytes > room ? zeros(room) : whole;
+    const refusal = inode
+      ? this.#store(found.path, { ...inode, modifiedMs: this.store.now() }, content)
+      : this.#create(found, { type: 'file', mode }, content);
+    if (isCounted && refusal === undefined) this.addedMemoryBytes += Math.min(bytes, room) - (inode?.size ?? 0);
+    return refusal ?? (bytes > room ? 'No space left on device' : undefined);
   }
 
   /** Writes a file with the directories that it needs, or removes it, as a program's `writeFile` does. */
@@ -281,6 +290,17 @@ export class FileSystem {
   #store(path: string, inode: Inode, content?: string): undefined {
     if (!this.store.write(path, content, formatAttributes(inode)))
       this.assumed.push(`the content of the large file ${path}`);
+  }
+
+  /** Returns the size to which a file may grow. Only file systems in memory are known to have a limit. */
+  #roomFor(path: string): number {
+    const mount = mountAt(this.store.config, path);
+    if (mount.sizeBytes === undefined) return Number.POSITIVE_INFINITY;
+    const others = this.paths().filter((one) => one !== path && mountAt(this.store.config, one) === mount);
+    return Math.max(
+      0,
+      others.reduce((room, one) => room - sizeOfContent(this.store.read(one) ?? ''), mount.sizeBytes),
+    );
   }
 
   #erase(path: string): void {

@@ -61,6 +61,11 @@ export function mountAt(config: ContainerConfig, path: string): MountPoint {
   return mountPointsOf(config).findLast((mount) => pathBelow(mount.path, path) !== undefined) as MountPoint;
 }
 
+/** Returns whether a path is on a file system that takes memory: `/dev/shm`, or an `emptyDir` with `medium: Memory`. */
+export function isInMemory(config: ContainerConfig, path: string): boolean {
+  return mountAt(config, path).sizeBytes !== undefined;
+}
+
 /** Returns the paths at which a container sees a path of a volume. It may mount the volume several times, or in part. */
 export function pathsInContainer(config: ContainerConfig, volume: string, path: string): string[] {
   return mountPointsOf(config).flatMap((mount) => {

@@ -5,7 +5,7 @@ import { type FileSystem, missing } from '../files/file-system.ts';
 import type { Inode } from '../files/inodes.ts';
 import { mountAt } from '../files/mounts.ts';
 import type { FileError } from '../program.ts';
-import { blocked, type CommandRun, noteNotRun, type ProcessTurn, spend } from './command-run.ts';
+import { blocked, type CommandRun, noteNotRun, outOfMemory, type ProcessTurn, spend } from './command-run.ts';
 import type { Pipe } from './script.ts';
 import { checkCount } from './script-limits.ts';
 
@@ -112,6 +112,7 @@ export class FileRefusal extends Error {
     const { path, message } = this;
     if (program === 'sed')
       return `sed: can't ${message.endsWith('busy') ? 'move' : 'create'} temp file '${path}XXXXXX': ${message}`;
+    if (message.startsWith('No space')) return `${program}: error writing '${path}': ${message}`;
     return program === 'tee' ? `tee: ${path}: ${message}` : `${program}: can't open '${path}': ${message}`;
   }
 }
@@ -152,6 +153,8 @@ function changeFile(
   change: (files: FileSystem, absolutePath: string) => FileError | undefined,
 ): void {
   const error = isDevice(resolvePath(run, path)) ? undefined : callFiles(run, path, change, 3);
+  const { files, memoryBytes = Number.POSITIVE_INFINITY } = run.environment;
+  if (files.addedMemoryBytes > memoryBytes) throw outOfMemory;
   if (error !== undefined) throw new FileRefusal(path, error);
 }
 

@@ -17,7 +17,6 @@ import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
 import type { Invocation } from '../../../programs/executable.ts';
 import { findDataOnDiskRoot } from '../../../programs/files/data-directories.ts';
 import {
-  baseMemoryBytes,
   commandOf,
   type ProcessPlan,
   type ProgramStart,
@@ -37,7 +36,7 @@ import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
 import * as log from './log.ts';
-import { memoryBytes, reportMemoryGrowth } from './memory.ts';
+import { memoryBytes, reportLeftFiles, reportMemoryGrowth, startMemoryBytes } from './memory.ts';
 import * as serving from './serve-requests.ts';
 import { addMemoryVolumes, writeDataFiles, writesVolumeData } from './sized-volumes.ts';
 import { openPort } from './sockets/listeners.ts';
@@ -121,7 +120,7 @@ export function becomeProgram(kernel: Kernel, invocation?: Invocation, start?: P
   // An executable listens only where it says.
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
   const plan = planProcess(config, own, self.monotonic() - state.startedMs, start);
-  if (invocation === undefined) setPlan(kernel, plan);
+  if (invocation === undefined) setPlan(kernel, plan, start);
   else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
   else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
@@ -144,14 +143,14 @@ function announcePlan(self: AppContainerSelf): void {
   self.raise({ type: 'plan.made' });
 }
 
-function setPlan(kernel: Kernel, plan: ProcessPlan): void {
+function setPlan(kernel: Kernel, plan: ProcessPlan, start?: ProgramStart): void {
   const { self } = kernel;
   const { state } = self;
   const { config } = state.input;
   state.plan = plan;
   setIdleLoad(kernel);
   state.growth = {
-    bytes: baseMemoryBytes(state.plan.workload, config.resources.memoryLimitBytes),
+    bytes: startMemoryBytes(self, plan, start),
     bytesPerSecond: state.plan.workload.memoryGrowthBytesPerSecond ?? 0,
     // The node's kernel counts the memory from when the program has started up.
     sinceMs: state.startedMs + state.plan.startupMs,
@@ -300,6 +299,7 @@ export function reportExit(kernel: Kernel): void {
   tellRunning(kernel, 'afterExit', state.ended?.exitCode ?? 0);
   writeDataFiles(self);
   saveFiles(self, true);
+  reportLeftFiles(self);
   state.programs = undefined;
   state.executables?.clear();
   state.due = [];

@@ -7,6 +7,7 @@ import { ownField } from '../../../../protocol/copy-object.ts';
 import type { FileGrowth } from '../../../../protocol/messages/container.ts';
 import { isInCloud } from '../../../../protocol/messages/volume-files.ts';
 import { sizeOfContent, zeros } from '../../../programs/files/file-content.ts';
+import { mountAt } from '../../../programs/files/mounts.ts';
 import { programOf } from '../../../programs/process-plan.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { saveFiles, writeFile } from './file-writes.ts';
@@ -40,12 +41,11 @@ export function sizeAt({ state }: AppContainerSelf, path: string): number {
 export function addMemoryVolumes(self: AppContainerSelf): void {
   const { state } = self;
   const { config } = state.input;
-  const sizes = config.storage?.memoryVolumes;
-  if (sizes === undefined) return;
+  if (state.plan?.workload.writes === undefined) return;
   state.due = state.due.filter(({ kind }) => kind !== 'volume-full');
-  for (const [index, write] of (state.plan?.workload.writes ?? []).entries()) {
+  for (const [index, write] of state.plan.workload.writes.entries()) {
     const { to, bytesPerSecond = 0, maxBytes = Number.POSITIVE_INFINITY } = write;
-    const size = Math.min(ownField(sizes, volumePathOf(config, to)?.volume ?? '') ?? 0, maxBytes);
+    const size = to.startsWith('/') ? Math.min(mountAt(config, to).sizeBytes ?? 0, maxBytes) : 0;
     if (size === 0) continue;
     // What was in memory before the node's last boot is gone.
     const path = dataPath(self, to, `${self.boot}-${index}`);

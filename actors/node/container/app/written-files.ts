@@ -2,10 +2,10 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { ProgramWrite } from '../../../../protocol/container-program.ts';
-import { ownField } from '../../../../protocol/copy-object.ts';
 import type { DiskFilled, FilesGrew, MemoryGrew, WrittenFiles } from '../../../../protocol/messages/container.ts';
 import type { ContainerConfig } from '../../../../protocol/messages/cri.ts';
 import { folderPath } from '../../../../protocol/messages/volume-files.ts';
+import { isInMemory } from '../../../programs/files/mounts.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
 import { changeGrowthRate, fileBytesAt } from './growth.ts';
 import { writeLogLine } from './log.ts';
@@ -34,8 +34,8 @@ export function countFile(self: AppContainerSelf, path: string, bytes: number): 
   const { state } = self;
   if (bytes < minCountedBytes && state.largeFiles?.has(path) !== true) return;
   if (state.dataFiles?.has(path)) return;
-  if (placeOf(state.input.config, path) === undefined) {
-    const text = `the large file ${path} of a command counts neither as memory nor against the size of its volume`;
+  if (placeOf(state.input.config, path) === undefined && !isInMemory(state.input.config, path)) {
+    const text = `the large file ${path} of a command does not count against the size of its volume`;
     if (!state.largeFiles?.has(path)) reportOmission(self, { name: 'disks', subject: path, text });
   }
   state.largeFiles ??= new Map();
@@ -59,9 +59,9 @@ function sumLargeFiles(self: AppContainerSelf): WrittenFiles[] {
 /** Returns the place of a path. Claimed volumes and those in memory are not on the node's disk. */
 function placeOf(config: ContainerConfig, path: string): string | undefined {
   if (path === 'log') return 'log';
+  if (isInMemory(config, path)) return undefined;
   const volume = volumePathOf(config, path)?.volume;
   if (volume === undefined) return 'layer';
-  if (ownField(config.storage?.memoryVolumes, volume) !== undefined) return undefined;
   const folder = folderPath(volume);
   if (folder === undefined) return `volume/${volume}`;
   return folder.startsWith('/') ? `folder${folder}` : undefined;

@@ -99,6 +99,7 @@ export function stepSession(
   closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
+  if (environment.files.addedMemoryBytes !== 0) process.updateMemory();
   if (outcome.end === 'out-of-memory') {
     // With cgroup v2 the kernel kills all processes of the container.
     session.isHeld = true;

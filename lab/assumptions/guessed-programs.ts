@@ -7,7 +7,7 @@ import { defaultMemoryBytes } from '../../actors/programs/process-plan.ts';
 import { findExecutable } from '../../actors/programs/shell/image-executables.ts';
 import { isKnownCommand } from '../../actors/programs/shell/known-programs.ts';
 import { runtimeBytes } from '../../actors/programs/start-errors.ts';
-import { findStockServer } from '../../actors/programs/stock-servers.ts';
+import { findStockServer, stockServers } from '../../actors/programs/stock-servers.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import type { ClientChoice } from '../../protocol/client-settings.ts';
 import { programAnnotation } from '../../protocol/container-program.ts';
@@ -25,6 +25,7 @@ export function findGuesses({ containers }: Inventory, services: ServiceIndex): 
     guessImage,
     guessTask,
     (one: InventoryContainer) => guessProbes(one, targets.get(one)),
+    (one: InventoryContainer) => findStockPort(one, targets.get(one)),
     guessMemory,
     findGrpcCalls,
   ];
@@ -119,6 +120,25 @@ function guessProbes(
       texts.push(`a probe of ${owner} asks ${withoutVersion(image)} for ${httpGet.path}, which is assumed to exist`);
   }
   return texts.map((text) => ({ name: 'probes', subject: owner, text }));
+}
+
+/** Finds a stock server that is expected on another port than the only one on which it listens. */
+function findStockPort(one: InventoryContainer, targets: readonly unknown[] = []): Omission[] {
+  const { owner, container, program, pod } = one;
+  if (program.stock === undefined || program.ports !== undefined || !isStock(one)) return [];
+  const { port } = stockServers[program.stock];
+  const { ports = [], startupProbe, readinessProbe, livenessProbe } = container;
+  const probed = [startupProbe, readinessProbe, livenessProbe].map(
+    (probe) => (probe?.httpGet ?? probe?.tcpSocket)?.port,
+  );
+  const expected = [
+    ...ports.map(({ containerPort }) => containerPort),
+    ...(pod.spec.containers.length === 1 ? [...probed, ...targets] : []),
+  ];
+  const other = expected.find((wanted) => typeof wanted === 'number' && wanted !== port);
+  if (other === undefined) return [];
+  const text = `${program.stock} in ${owner} listens only on port ${port}, not on ${other}: the pod does not change its configuration`;
+  return [{ name: 'ports', subject: owner, text }];
 }
 
 function guessMemory({ owner, container, program }: InventoryContainer): Omission[] {

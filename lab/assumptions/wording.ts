@@ -55,7 +55,7 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   'unknown-images': ({ subjects, word }) =>
     `${word(`the image ${subjects[0]} is`, `${subjects.length} images are`)} unknown, and ${word('is', 'are')} assumed to start in 0.5 s and to serve ${word('its', 'their')} ports`,
   'catalogue-images': ({ subjects, word }) =>
-    `${list(subjects)} ${word('is', 'are')} simulated: any tag exists, any configuration works, and only nginx and httpd answer 404`,
+    `${list(subjects)} ${word('is', 'are')} simulated: any tag exists, configuration files are not read, and only nginx and httpd answer 404`,
 };
 
 /** Describes omissions of the same name in one sentence. */

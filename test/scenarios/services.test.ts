@@ -82,7 +82,7 @@ describe('a Service can be reached by', () => {
     cluster.create(idlePod({ name: 'near' }));
     untilServed(cluster, 1);
     cluster.until('the shell runs', () => cluster.get<Pod>('pods', 'near').status?.phase === 'Running');
-    const finds = () => cluster.exec('near', ['nslookup', 'web']).exitCode === 0;
+    const finds = () => cluster.exec('near', ['nslookup', 'web.default.svc.cluster.local']).exitCode === 0;
 
     cluster.engine.crash('c.master.dns.0');
     expect([finds(), finds(), finds()]).toEqual([true, true, true]);

@@ -157,7 +157,7 @@ describe('a container', () => {
     const world = createWorld();
     const { sandboxId } = world.runSandbox('a');
     const script = 'until nslookup db; do echo waiting; sleep 2; done; until nc -z db 5432; do sleep 1; done';
-    const id = world.startContainer(sandboxId, { image: 'busybox', command: ['sh', '-c', script] });
+    const id = world.startContainer(sandboxId, { image: 'busybox:1.28', command: ['sh', '-c', script] });
     world.engine.runFor(60_000);
     expect(world.containerStatus(id).state).toBe('running');
     world.addDnsName('db', '10.244.1.3');

@@ -81,7 +81,7 @@ export interface ShellEnvironment {
   readonly nowMs: number;
   readonly dateMs: number;
   readonly files: FileSystem;
-  readonly image?: string;
+  readonly imageName?: string;
   /** Whether the image's entry point has started the script, which may be an init process that passes signals on. */
   readonly mayHaveInit?: boolean;
   readonly isProbe?: boolean;

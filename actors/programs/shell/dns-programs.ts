@@ -117,7 +117,8 @@ const nslookup: ShellProgram = (run, args) => {
  * as it is, and asks for any other in every search domain. Others leave the search to the resolver.
  */
 function nslookupNames(run: CommandRun, name: string): string[] {
-  if (!hasNewNslookup(run.environment.image ?? '') || readFile(run, packageLog)?.includes('bind-tools')) return [name];
+  if (!hasNewNslookup(run.environment.imageName ?? '') || readFile(run, packageLog)?.includes('bind-tools'))
+    return [name];
   const { searches } = parseResolvConf(readFile(run, '/etc/resolv.conf') ?? '');
   const isWhole = name.includes('.') || searches.length === 0;
   return (isWhole ? [name] : searches.map((domain) => `${name}.${domain}`)).map((one) => `${withoutDot(one)}.`);

@@ -16,7 +16,7 @@ const deliveries: readonly TermDelivery[] = ['delivered', 'assumed', 'ignored'];
 export function lastCommandTerm(run: CommandRun, shell: string, text: string, script: ShellScript): TermDelivery {
   const byAsh = !/\n[ \t]*$/.test(text.slice(-200));
   const byBash = endsWithSimpleCommand(script) && !/\n[ \t]*(#.*)?\n$/.test(text.slice(-200));
-  const isAsh = /(^|\/)ash$/.test(shell) || isBusyBoxImage(run.environment.image ?? '');
+  const isAsh = /(^|\/)ash$/.test(shell) || isBusyBoxImage(run.environment.imageName ?? '');
   const isDebian = run.environment.lacksProgram?.('apk') === true && !run.environment.lacksProgram('dash');
   if (shell.endsWith('bash')) return byBash ? 'delivered' : 'ignored';
   if (shell.endsWith('dash') || isDebian) return 'ignored';

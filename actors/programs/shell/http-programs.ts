@@ -92,9 +92,9 @@ const gnuOptions = ['retry-connrefused', 'waitretry', 'connect-timeout', 'read-t
 
 /** Returns whose `wget` a container has, or undefined if its image does not tell. */
 function wgetMaker(run: CommandRun, line: CommandLine): 'busybox' | 'gnu' | undefined {
-  const { image = 'busybox', lacksProgram } = run.environment;
+  const { imageName = 'busybox', lacksProgram } = run.environment;
   if (readFile(run, packageLog)?.includes('wget')) return 'gnu';
-  if (isBusyBoxImage(image)) return 'busybox';
+  if (isBusyBoxImage(imageName)) return 'busybox';
   return line.has(...gnuOptions) || lacksProgram?.('apk') ? 'gnu' : undefined;
 }
 

@@ -18,6 +18,7 @@ const errnoOf: Readonly<Record<FileError, number>> = {
   'Is a directory': 31,
   'Too many levels of symbolic links': 32,
   'No such file or directory': 44,
+  'No space left on device': 51,
   'Not a directory': 54,
   'Directory not empty': 55,
   'Operation not permitted': 63,

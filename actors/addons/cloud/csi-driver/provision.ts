@@ -155,6 +155,8 @@ function volumeFor(
   const { accessModes, resources, volumeMode } = claim.spec ?? {};
   const own = { key: zoneLabel, operator: 'In', values: [zone] };
   const volume = `pvc-${uid}`;
+  const { parameters = {} } = storageClass;
+  const fsType = parameters['csi.storage.k8s.io/fstype'] ?? parameters.fsType ?? 'ext4';
   const isEbs = driver === 'ebs.csi.aws.com';
   return {
     apiVersion: 'v1',
@@ -167,7 +169,7 @@ function volumeFor(
       csi: {
         driver,
         volumeHandle: isEbs ? `vol-0${uid.replaceAll('-', '').slice(0, 16)}` : volume,
-        ...(volumeMode !== 'Block' && { fsType: 'ext4' }),
+        ...(volumeMode !== 'Block' && { fsType }),
       },
       ...(zone !== '' && { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [own] }] } } }),
       ...(storageClass.mountOptions !== undefined && { mountOptions: storageClass.mountOptions }),

@@ -88,7 +88,8 @@ function claimedVolume(volume: Volume, pod: Pod, sources: FetchedSources): Volum
     const isDisk = csiSourceOf(persistent) !== undefined && !isForManyNodes(persistent);
     const fsGroup = isDisk ? pod.spec.securityContext?.fsGroup : undefined;
     const mount: Mount = shared === undefined ? {} : { kind: isDisk ? 'disk' : 'shared' };
-    if (isDisk && csiSourceOf(persistent)?.fsType?.startsWith('ext')) mount.hasLostFound = true;
+    const { fsType } = (persistent.spec?.csi ?? {}) as { fsType?: string };
+    if (isDisk && fsType?.startsWith('ext')) mount.hasLostFound = true;
     if (fsGroup !== undefined) mount.fsGroup = fsGroup;
     if (volume.persistentVolumeClaim?.readOnly) mount.isReadOnly = true;
     return { writable: shared === undefined ? folderVolume(volumeName) : cloudVolume(shared), mount };

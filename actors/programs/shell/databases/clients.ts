@@ -4,7 +4,14 @@ import { parseCommandLine, timeLimitMs } from '../command-line.ts';
 import type { CommandRun, ShellProgram } from '../command-run.ts';
 import { failWithMessage, programName, writeOutput } from '../standard-streams.ts';
 import { type CommandNames, skipWork } from '../unknown-programs.ts';
-import { connect, connectErrors, type DatabaseClient, type DatabaseTarget, parseAddress, variableOf } from './connection.ts';
+import {
+  connect,
+  connectErrors,
+  type DatabaseClient,
+  type DatabaseTarget,
+  parseAddress,
+  variableOf,
+} from './connection.ts';
 import { sqlClients } from './sql-clients.ts';
 
 const redisCli: DatabaseClient = (run, args) => {
@@ -15,7 +22,11 @@ const redisCli: DatabaseClient = (run, args) => {
   const host = last('s') ?? last('h') ?? (url.host || '127.0.0.1');
   const port = last('p') ?? url.port ?? '6379';
   const password =
-    last('a', 'pass') ?? url.password ?? url.user ?? variableOf(run, 'REDISCLI_AUTH') ?? variableOf(run, 'VALKEYCLI_AUTH');
+    last('a', 'pass') ??
+    url.password ??
+    url.user ??
+    variableOf(run, 'REDISCLI_AUTH') ??
+    variableOf(run, 'VALKEYCLI_AUTH');
   const user = last('user') ?? ((url.password !== undefined && url.user) || 'default');
   const error = connect(run, { protocol: 'redis', host, port, user, password, timeoutMs: timeLimitMs(last('t')) });
   if (error === 'denied') {
@@ -38,15 +49,25 @@ function reaches(run: CommandRun, target: DatabaseTarget): boolean {
 }
 
 const mongoShell: DatabaseClient = (run, args) => {
-  const line = parseCommandLine(args, /^([upf]|host|port|username|password|eval|file|authentication\w+|(tls|ssl)\w+File)$/);
+  const line = parseCommandLine(
+    args,
+    /^([upf]|host|port|username|password|eval|file|authentication\w+|(tls|ssl)\w+File)$/,
+  );
   const last = (...names: string[]) => line.valuesOf(...names).at(-1);
   const given = line.operands.find((word) => /[:/]/.test(word) && !word.endsWith('.js')) ?? '';
   const url = parseAddress(last('host')?.replace(/^[\w-]+\/(?!\/)/, '') ?? given);
   if (url.hasOthers || given.startsWith('mongodb+srv') || line.has('nodb')) return 'the connection';
-  const target = { protocol: 'mongo', host: url.host || '127.0.0.1', port: url.port ?? last('port') ?? '27017' } as const;
+  const target = {
+    protocol: 'mongo',
+    host: url.host || '127.0.0.1',
+    port: url.port ?? last('port') ?? '27017',
+  } as const;
   const [user, password] = [last('u', 'username') ?? url.user, last('p', 'password') ?? url.password];
   if (!reaches(run, { ...target, user, password, timeoutMs: 30_000 })) return undefined;
-  const [, field] = /^db\.(?:admin|run)Command\((?:'ping'|\{'?ping'?:1\})\)(\.ok|);?$/.exec(last('eval')?.replace(/\s/g, '').replaceAll('"', "'") ?? '') ?? [];
+  const [, field] =
+    /^db\.(?:admin|run)Command\((?:'ping'|\{'?ping'?:1\})\)(\.ok|);?$/.exec(
+      last('eval')?.replace(/\s/g, '').replaceAll('"', "'") ?? '',
+    ) ?? [];
   if (field === undefined) return 'the script';
   return void writeOutput(run, field ? '1\n' : '{ ok: 1 }\n');
 };
@@ -61,14 +82,22 @@ const rabbitTool: DatabaseClient = (run, args) => {
 };
 
 const kafkaTool: DatabaseClient = (run, args) => {
-  const { host, port = '9092', hasOthers } = parseAddress(parseCommandLine(args, /^bootstrap-server$/).valuesOf('bootstrap-server')[0] ?? '');
+  const {
+    host,
+    port = '9092',
+    hasOthers,
+  } = parseAddress(parseCommandLine(args, /^bootstrap-server$/).valuesOf('bootstrap-server')[0] ?? '');
   if (!host || hasOthers) return 'the connection';
   return reaches(run, { protocol: 'kafka', host, port, timeoutMs: 60_000 }) ? 'the work' : undefined;
 };
 
 const etcdctl: DatabaseClient = (run, args) => {
   const line = parseCommandLine(args, /^(w|endpoints|cacert|cert|key|user|write-out|(dial|command)-timeout)$/);
-  const { host, port = '2379', hasOthers } = parseAddress(line.valuesOf('endpoints')[0] ?? variableOf(run, 'ETCDCTL_ENDPOINTS') ?? '127.0.0.1');
+  const {
+    host,
+    port = '2379',
+    hasOthers,
+  } = parseAddress(line.valuesOf('endpoints')[0] ?? variableOf(run, 'ETCDCTL_ENDPOINTS') ?? '127.0.0.1');
   if (!host || hasOthers) return 'the connection';
   if (!reaches(run, { protocol: 'etcd', host, port, timeoutMs: 5000 })) return undefined;
   if (line.operands.join(' ') !== 'endpoint health') return 'the work';

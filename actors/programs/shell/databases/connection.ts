@@ -47,8 +47,18 @@ export function parseAddress(text: string) {
   const [user, ...password] = at < 0 ? [] : main.slice(0, at).split(':').map(decode);
   const [hosts = '', database] = main.slice(at + 1).split('/');
   const [host, port] = (hosts.split(',')[0] ?? '').split(':').map(decode);
-  const options: Record<string, string | undefined> = Object.fromEntries(query.split('&').map((pair) => pair.split('=').map(decode)));
-  return { host, port, user, password: password.length > 0 ? password.join(':') : undefined, database, options, hasOthers: hosts.includes(',') };
+  const options: Record<string, string | undefined> = Object.fromEntries(
+    query.split('&').map((pair) => pair.split('=').map(decode)),
+  );
+  return {
+    host,
+    port,
+    user,
+    password: password.length > 0 ? password.join(':') : undefined,
+    database,
+    options,
+    hasOthers: hosts.includes(','),
+  };
 }
 
 function decode(text: string): string {

@@ -4,7 +4,16 @@ import { type CommandLine, parseCommandLine, timeLimitMs } from '../command-line
 import type { CommandRun } from '../command-run.ts';
 import { readFile } from '../file-access.ts';
 import { failWithMessage, programName, writeOutput } from '../standard-streams.ts';
-import { type ConnectError, connect, connectErrors, type DatabaseClient, type DatabaseTarget, isSelectOne, parseAddress, variableOf } from './connection.ts';
+import {
+  type ConnectError,
+  connect,
+  connectErrors,
+  type DatabaseClient,
+  type DatabaseTarget,
+  isSelectOne,
+  parseAddress,
+  variableOf,
+} from './connection.ts';
 
 const postgresSocket = '/var/run/postgresql';
 
@@ -22,7 +31,8 @@ function postgresTarget(run: CommandRun, line: CommandLine): DatabaseTarget | un
     const { database, options, hasOthers, ...address } = parseAddress(name);
     if (hasOthers) return undefined;
     given = { ...address, dbname: database, ...options };
-  } else if (isAddress(name)) given = Object.fromEntries(name.split(/\s+/).map((pair) => pair.replaceAll("'", '').split(/=(.*)/)));
+  } else if (isAddress(name))
+    given = Object.fromEntries(name.split(/\s+/).map((pair) => pair.replaceAll("'", '').split(/=(.*)/)));
   const setting = (key: string, variable: string, ...options: string[]) =>
     given[key] || line.valuesOf(...options).at(-1) || variableOf(run, variable) || undefined;
   const host = setting('hostaddr', 'PGHOSTADDR') ?? setting('host', 'PGHOST', 'h', 'host') ?? postgresSocket;
@@ -45,14 +55,24 @@ const pgIsReady: DatabaseClient = (run, args) => {
   const line = parseCommandLine(args, /^([dhpUt]|dbname|host|port|username|timeout)$/);
   // An unset variable without quotes lets an option take the next one as its value.
   if (line.operands.length > 0)
-    return void failWithMessage(run, `pg_isready: error: too many command-line arguments (first is "${line.operands[0]}")`, 3);
+    return void failWithMessage(
+      run,
+      `pg_isready: error: too many command-line arguments (first is "${line.operands[0]}")`,
+      3,
+    );
   if (/^-[dhpUt]$/.test(args.at(-1) ?? ''))
     return void failWithMessage(run, `pg_isready: option requires an argument -- '${args.at(-1)?.slice(1)}'`, 3);
   const target = postgresTarget(run, line);
   if (target === undefined) return 'the connection';
   const { protocol, host, port } = target;
-  const error = connect(run, { protocol, host, port, timeoutMs: timeLimitMs(line.valuesOf('t', 'timeout').at(-1)) ?? 3000 });
-  if (!line.has('q', 'quiet')) writeOutput(run, `${host}:${port} - ${error ? 'no response' : 'accepting connections'}\n`);
+  const error = connect(run, {
+    protocol,
+    host,
+    port,
+    timeoutMs: timeLimitMs(line.valuesOf('t', 'timeout').at(-1)) ?? 3000,
+  });
+  if (!line.has('q', 'quiet'))
+    writeOutput(run, `${host}:${port} - ${error ? 'no response' : 'accepting connections'}\n`);
   run.status = error ? 2 : 0;
   return undefined;
 };
@@ -61,7 +81,9 @@ function postgresError(error: ConnectError, { host, port, user, password }: Data
   if (error === 'unknown-name') return `could not translate host name "${host}" to address: ${connectErrors[error]}`;
   if (host.startsWith('/') && error === 'refused')
     return `connection to server on socket "${host}/.s.PGSQL.${port}" failed: No such file or directory`;
-  const denial = password ? `FATAL:  password authentication failed for user "${user}"` : 'fe_sendauth: no password supplied';
+  const denial = password
+    ? `FATAL:  password authentication failed for user "${user}"`
+    : 'fe_sendauth: no password supplied';
   return `connection to server at "${host}", port ${port} failed: ${error === 'denied' ? denial : connectErrors[error]}`;
 }
 
@@ -130,13 +152,15 @@ const mysqlClient: DatabaseClient = (run, args) => {
   if (isAdmin && error !== 'denied' && line.has('w', 'wait')) return 'the waiting';
   const [code, message] = mysqlError(error, target);
   if (!isAdmin) failWithMessage(run, `ERROR ${code}: ${message}`);
-  else if (!line.has('s', 'silent')) failWithMessage(run, `${name}: connect to server at '${host}' failed\nerror: '${message}'`);
+  else if (!line.has('s', 'silent'))
+    failWithMessage(run, `${name}: connect to server at '${host}' failed\nerror: '${message}'`);
   // A server that refuses the password is alive.
   run.status = isPing && error === 'denied' ? 0 : name.endsWith('dump') ? 2 : 1;
   return undefined;
 };
 
-const named = (names: string, client: DatabaseClient) => Object.fromEntries(names.split(' ').map((name) => [name, client]));
+const named = (names: string, client: DatabaseClient) =>
+  Object.fromEntries(names.split(' ').map((name) => [name, client]));
 
 /** The clients of SQL databases, by name. */
 export const sqlClients: Readonly<Record<string, DatabaseClient>> = {

@@ -99,7 +99,11 @@ export function stepSession(
   closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
-  if (environment.files.addedMemoryBytes !== 0) process.updateMemory();
+  if (environment.files.addedMemoryBytes !== 0) {
+    const { memoryLimitBytes = Number.POSITIVE_INFINITY } = process.input.config.resources;
+    process.updateMemory();
+    if (process.usedMemoryBytes() > memoryLimitBytes) outcome.end = 'out-of-memory';
+  }
   if (outcome.end === 'out-of-memory') {
     // With cgroup v2 the kernel kills all processes of the container.
     session.isHeld = true;
@@ -123,7 +127,7 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     nowMs: process.monotonic(),
     dateMs: process.now(),
     files: process.fileSystem(),
-    image: input.config.image,
+    imageName: input.config.image,
     mayHaveInit:
       input.config.command === undefined && !originalRepository(input.config.image).startsWith('docker.io/library/'),
     isProbe: session.place === 'probe',

@@ -27,9 +27,9 @@ import type {
   OutputWritten,
 } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
-import type { Invocation, RunningExecutable } from './executable.ts';
+import type { Invocation, ProgramStart, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
-import type { ProcessPlan, ProgramStart } from './process-plan.ts';
+import type { ProcessPlan } from './process-plan.ts';
 import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
 
 /** With `both`, simulated clients send whole requests to the port, and sockets send bytes. */

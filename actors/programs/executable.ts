@@ -1,4 +1,4 @@
-/** A run of one of an image's executables, as the shell and the kernel both know it. */
+/** A run of an image's program or of one of its executables, as the shell and the kernel both know it. */
 
 import type { LogLine } from '../../protocol/messages/streaming.ts';
 
@@ -7,6 +7,16 @@ export interface Invocation {
   readonly program: string;
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+}
+
+/** Whether SIGTERM reaches a program. It is `ignored` by a shell in front of it, and `assumed` if that shell is not known. */
+export type TermDelivery = 'delivered' | 'assumed' | 'ignored';
+
+/** How a container's command has started the image's program. */
+export interface ProgramStart {
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly term: TermDelivery;
 }
 
 /** An executable that runs. Its parent takes what it has printed, and resets `isNoticed` to be woken again. */

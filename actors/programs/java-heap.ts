@@ -3,8 +3,8 @@
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
 import { wellKnownImages } from './catalogue.ts';
+import type { ProgramStart } from './executable.ts';
 import { originalRepository } from './mirrors.ts';
-import type { ProgramStart } from './process-plan.ts';
 import { startsServer } from './server-commands.ts';
 import { parseSize } from './shell/large-files.ts';
 

@@ -2,22 +2,12 @@
 
 import type { CommandReply, ContainerProgram } from '../../protocol/container-program.ts';
 import type { ContainerConfig } from '../../protocol/messages/cri.ts';
-import type { Invocation } from './executable.ts';
+import type { Invocation, ProgramStart, TermDelivery } from './executable.ts';
 import { startsServer } from './server-commands.ts';
 import { isFile } from './shell/known-programs.ts';
 import { parseSeconds } from './shell/process-programs.ts';
 import { stockServerOf } from './stock-servers.ts';
 import { type DependencyTarget, targetOf } from './workload/dependency.ts';
-
-/** Whether SIGTERM reaches a program. It is `ignored` by a shell in front of it, and `assumed` if that shell is not known. */
-export type TermDelivery = 'delivered' | 'assumed' | 'ignored';
-
-/** How a container's command has started the image's program. */
-export interface ProgramStart {
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  readonly term: TermDelivery;
-}
 
 /** What a process will do if nothing happens to it. */
 export interface ProcessPlan {

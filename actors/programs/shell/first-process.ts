@@ -3,8 +3,8 @@
  * place of the program, and ignores it. The rules are those of bash 5.2, Debian's dash 0.5.12 and BusyBox 1.35.
  */
 
+import type { TermDelivery } from '../executable.ts';
 import { isBusyBoxImage } from '../image-tools.ts';
-import type { TermDelivery } from '../process-plan.ts';
 import type { CommandRun } from './command-run.ts';
 import { type Frame, findProcess, type ShellProcess } from './script.ts';
 import type { ShellScript } from './shell.ts';

@@ -1,8 +1,7 @@
 /** A running script as plain data: its processes, what each of them does next, and the pipes between them. */
 
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
-import type { RunningExecutable } from '../executable.ts';
-import type { TermDelivery } from '../process-plan.ts';
+import type { RunningExecutable, TermDelivery } from '../executable.ts';
 import type { Socket, SocketError } from '../program.ts';
 import { checkCount, fullSpeedWork, processesMax } from './script-limits.ts';
 import type { ShellScript } from './shell.ts';

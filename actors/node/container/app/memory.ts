@@ -2,9 +2,10 @@
 
 import { reportOmission } from '../../../../protocol/assumptions.ts';
 import type { MemoryGrew, MemoryGrowth } from '../../../../protocol/messages/container.ts';
+import type { ProgramStart } from '../../../programs/executable.ts';
 import { isInMemory } from '../../../programs/files/mounts.ts';
 import { findHeapUse } from '../../../programs/java-heap.ts';
-import { baseMemoryBytes, type ProcessPlan, type ProgramStart } from '../../../programs/process-plan.ts';
+import { baseMemoryBytes, type ProcessPlan } from '../../../programs/process-plan.ts';
 import { bytesAt } from './growth.ts';
 import { type Kernel, runningWith } from './kernel.ts';
 import type { AppContainerSelf, AppContainerState } from './state.ts';

@@ -14,12 +14,11 @@ import type {
 import type { PortClose } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
-import type { Invocation } from '../../../programs/executable.ts';
+import type { Invocation, ProgramStart } from '../../../programs/executable.ts';
 import { findDataOnDiskRoot } from '../../../programs/files/data-directories.ts';
 import {
   commandOf,
   type ProcessPlan,
-  type ProgramStart,
   planCommand,
   planProcess,
   programOf,

@@ -16,10 +16,9 @@ import type {
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
-import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
+import type { Invocation, ProgramStart, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
-import type { ProgramStart } from '../../../programs/process-plan.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
 import type {
   FileStatus,

@@ -71,6 +71,7 @@ export function probeFailures(quietMs: number): Record<string, ProbeFailure> {
     },
     'a program that hangs': { fault: hang, says: timeout },
     'a command in a program that hangs': {
+      isAlwaysSent: true,
       fault: hang,
       probe: { exec: { command: ['redis-cli', 'ping'] } },
       says: 'command "redis-cli ping" timed out',

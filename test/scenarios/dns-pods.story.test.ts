@@ -68,7 +68,7 @@ function answeredPart(cluster: TestCluster, fromMs: number, untilMs: number): nu
 }
 
 const lookUp = (cluster: TestCluster, ...args: string[]) => cluster.exec('near', ['nslookup', ...args]);
-const finds = (cluster: TestCluster, name = 'web') => lookUp(cluster, name).exitCode === 0;
+const finds = (cluster: TestCluster, name = 'web') => lookUp(cluster, name).output.includes('Name:');
 
 describe('CoreDNS in pods', () => {
   test('answers in place of the built-in servers, also for clients outside, until its Service is deleted', () => {
@@ -83,7 +83,7 @@ describe('CoreDNS in pods', () => {
     );
     expect(finds(cluster, 'api.example.com')).toBe(true);
     expect(lookUp(cluster, 'nobody').output).toContain('NXDOMAIN');
-    for (const pod of pods) expect(lookUp(cluster, 'web', addressOf(pod)).exitCode).toBe(0);
+    for (const pod of pods) expect(lookUp(cluster, 'web', addressOf(pod)).output).toContain('Name:');
 
     cluster.scale('deployments.apps', deployment, 0);
     cluster.until('no server is left', () => cluster.pods(labels).length === 0);

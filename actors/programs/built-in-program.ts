@@ -27,7 +27,7 @@ import type {
   OutputWritten,
 } from '../../protocol/messages/streaming.ts';
 import type { HttpClient } from '../network/http/http-client.ts';
-import type { Invocation, RunningExecutable } from './executable.ts';
+import type { Invocation, ProgramStart, RunningExecutable } from './executable.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { ProcessPlan } from './process-plan.ts';
 import type { ApiRequest, CallResult, Handlers, HttpRequest, PortProtocol, Process, Socket, Timer } from './program.ts';
@@ -184,7 +184,7 @@ export interface BuiltInProcess<State = unknown, Note = unknown> extends Omit<Pr
   /** Sends it SIGTERM. Returns false if it has no handler for that. */
   terminate(running: RunningExecutable): boolean;
   /** Ends the container's command: the process becomes an executable or the image's program, as with `exec`. */
-  becomeProgram(invocation?: Invocation): void;
+  becomeProgram(invocation?: Invocation, start?: ProgramStart): void;
   /** Ends the container's command, and with it the process. */
   endCommand(exitCode: number): void;
   exit(code: number, reason?: 'OOMKilled'): void;

@@ -3,7 +3,7 @@
 import type { CommandReply } from '../../../protocol/container-program.ts';
 import type { CommandAnswer } from '../../../protocol/messages/container.ts';
 import type { DnsQuestion } from '../../../protocol/messages/dns-records.ts';
-import type { Invocation, RunningExecutable } from '../executable.ts';
+import type { Invocation, ProgramStart, RunningExecutable } from '../executable.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { PortProtocol, Process } from '../program.ts';
 import { addChild, type CallFrame, type Frame, type RunningScript, type ShellProcess } from './script.ts';
@@ -23,13 +23,20 @@ export interface ClusterQuery {
   headerHost?: string;
   /** What a request has beyond a plain GET. The names of headers are in lower case. */
   request?: { readonly method: string; readonly headers: Readonly<Record<string, string>>; readonly body: string };
+  /** What a `CONNECT` sends. It then waits for the answer. */
+  bytes?: string;
   /** The default is 5 s. */
   timeoutMs?: number;
   connectTimeoutMs?: number;
+  /** The time on the monotonic clock at which it times out at the latest. */
+  deadlineMs?: number;
   /** The DNS server that is asked, in place of those in `resolv.conf`. */
   dnsServer?: string;
   question?: DnsQuestion;
 }
+
+/** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
+export const synTimeoutMs = 131_000;
 
 /** The note of a socket: the session and the process that have opened it. */
 interface SocketNote {
@@ -73,6 +80,12 @@ export interface ShellEnvironment {
   readonly nowMs: number;
   readonly dateMs: number;
   readonly files: FileSystem;
+  readonly imageName?: string;
+  /** Whether the image's entry point has started the script, which may be an init process that passes signals on. */
+  readonly mayHaveInit?: boolean;
+  readonly isProbe?: boolean;
+  /** The server of the container. It may listen on a port that is closed here, if its configuration is not read. */
+  readonly ownServer?: { mayListen(port: number): boolean } | undefined;
   /** Whether other containers may have changed the volumes since this one fetched them. */
   readonly hasOldVolumes?: boolean;
   /** The memory that the script may use within the container's limit. By default there is no limit. */
@@ -125,6 +138,8 @@ export interface CommandOutcome {
   exitCode: number;
   /** The executable or the Go program that it has become. */
   invocation?: Invocation;
+  /** How it has started the image's program. */
+  start?: ProgramStart;
   readonly printed: { readonly stream: 'stdout' | 'stderr'; text: string }[];
   /** New queries. Each of these processes waits for its result. */
   readonly queries: { readonly pid: number; readonly query: ClusterQuery }[];

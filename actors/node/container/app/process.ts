@@ -14,9 +14,9 @@ import type {
 import type { PortClose } from '../../../../protocol/messages/network.ts';
 import type { ProcessorMeasured } from '../../../../protocol/messages/system.ts';
 import { foldersOf } from '../../../../protocol/messages/volume-files.ts';
-import type { Invocation } from '../../../programs/executable.ts';
+import type { Invocation, ProgramStart } from '../../../programs/executable.ts';
+import { findDataOnDiskRoot } from '../../../programs/files/data-directories.ts';
 import {
-  baseMemoryBytes,
   commandOf,
   type ProcessPlan,
   planCommand,
@@ -30,12 +30,12 @@ import { systemCall } from '../system-call.ts';
 import { addClaimedDisks } from './claimed-disks.ts';
 import { leaveProcessor, setIdleLoad, takeUsage } from './cpu.ts';
 import { addExecutable, startExecutable } from './executables.ts';
-import { makeSubPaths, subPathMounts, writeErrorOf } from './file-store.ts';
+import { dataErrorOf, makeSubPaths, subPathMounts, writeErrorOf } from './file-store.ts';
 import { saveFiles } from './file-writes.ts';
 import { crossesAt } from './growth.ts';
 import { type Kernel, tellAll, tellRunning } from './kernel.ts';
 import * as log from './log.ts';
-import { memoryBytes, reportMemoryGrowth } from './memory.ts';
+import { memoryBytes, reportLeftFiles, reportMemoryGrowth, startMemoryBytes } from './memory.ts';
 import * as serving from './serve-requests.ts';
 import { addMemoryVolumes, writeDataFiles, writesVolumeData } from './sized-volumes.ts';
 import { openPort } from './sockets/listeners.ts';
@@ -52,12 +52,13 @@ export function hasLoadedProgram({ state: { input } }: AppContainerSelf): boolea
 
 /** Returns whether the process may read its volumes from its start on. */
 export function needsVolumes(self: AppContainerSelf): boolean {
-  const { config } = self.state.input;
+  const { config, workload } = self.state.input;
   if (config.volumes === undefined) return false;
   return (
     hasLoadedProgram(self) ||
     subPathMounts(config).length > 0 ||
     writesVolumeData(self) ||
+    findDataOnDiskRoot(config, programOf(config, workload)) !== undefined ||
     mentionsVolume(config, commandOf(config) ?? [])
   );
 }
@@ -84,7 +85,8 @@ export function startProcess(kernel: Kernel, event: { type: string; body?: unkno
   if (state.question !== undefined) replyStarted(self, state.question);
   state.question = undefined;
   const refusal =
-    findMissingPassword(config, programOf(config, workload)) ?? (argv === undefined ? writeErrorOf(kernel) : undefined);
+    findMissingPassword(config, programOf(config, workload)) ??
+    (argv === undefined ? (dataErrorOf(kernel) ?? writeErrorOf(kernel)) : undefined);
   if (refusal === undefined) return;
   log.logOutput(self, 'stderr', `${refusal}\n`);
   self.raise({ type: 'process.exit', body: { exitCode: 1 } });
@@ -110,14 +112,14 @@ export function startPrograms(kernel: Kernel): void {
 }
 
 /** Lets the process become an executable or the image's program, after its command. */
-export function becomeProgram(kernel: Kernel, invocation?: Invocation): void {
+export function becomeProgram(kernel: Kernel, invocation?: Invocation, start?: ProgramStart): void {
   const { self } = kernel;
   const { state } = self;
   const { config, workload } = state.input;
   // An executable listens only where it says.
   const own = invocation === undefined ? workload : { ports: [], ...workload, program: invocation.program };
-  const plan = planProcess(config, own, self.monotonic() - state.startedMs);
-  if (invocation === undefined) setPlan(kernel, plan);
+  const plan = planProcess(config, own, self.monotonic() - state.startedMs, start);
+  if (invocation === undefined) setPlan(kernel, plan, start);
   else if (invocation.program === workload.go) setPlan(kernel, { ...plan, invocation });
   else setPlan(kernel, { ...plan, executable: addExecutable(self, invocation).name });
   // Until the start is confirmed, the runtime learns the plan from that reply.
@@ -140,14 +142,14 @@ function announcePlan(self: AppContainerSelf): void {
   self.raise({ type: 'plan.made' });
 }
 
-function setPlan(kernel: Kernel, plan: ProcessPlan): void {
+function setPlan(kernel: Kernel, plan: ProcessPlan, start?: ProgramStart): void {
   const { self } = kernel;
   const { state } = self;
   const { config } = state.input;
   state.plan = plan;
   setIdleLoad(kernel);
   state.growth = {
-    bytes: baseMemoryBytes(state.plan.workload, config.resources.memoryLimitBytes),
+    bytes: startMemoryBytes(self, plan, start),
     bytesPerSecond: state.plan.workload.memoryGrowthBytesPerSecond ?? 0,
     // The node's kernel counts the memory from when the program has started up.
     sinceMs: state.startedMs + state.plan.startupMs,
@@ -212,6 +214,15 @@ export function closePorts(kernel: Kernel): void {
   if (ended === undefined && shutdownMs(kernel) === lameDuckMs(kernel)) return;
   if (ended === undefined) body.connections = plan.workload.keepsConnections ? 'none' : 'idle';
   self.send<PortClose>(input.pause, 'port.close', body);
+}
+
+/** Names it among the run's assumptions if SIGTERM reaches the program only with some shells. */
+export function reportAssumedTerm(self: AppContainerSelf): void {
+  const { plan, input } = self.state;
+  if (plan?.term !== 'assumed') return;
+  const [subject = ''] = plan.argv ?? [];
+  const text = `SIGTERM is assumed to reach ${subject} in the container ${input.config.name}; without "exec", a shell such as dash keeps it until the grace period ends`;
+  reportOmission(self, { name: 'commands', subject, text });
 }
 
 /** Returns the ms from SIGTERM until the program has closed its ports. */
@@ -287,6 +298,7 @@ export function reportExit(kernel: Kernel): void {
   tellRunning(kernel, 'afterExit', state.ended?.exitCode ?? 0);
   writeDataFiles(self);
   saveFiles(self, true);
+  reportLeftFiles(self);
   state.programs = undefined;
   state.executables?.clear();
   state.due = [];

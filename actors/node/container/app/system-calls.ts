@@ -16,7 +16,7 @@ import type {
   ServedRequest,
   WholeApiRequest,
 } from '../../../programs/built-in-program.ts';
-import type { Invocation, RunningExecutable } from '../../../programs/executable.ts';
+import type { Invocation, ProgramStart, RunningExecutable } from '../../../programs/executable.ts';
 import { containerUser } from '../../../programs/files/users.ts';
 import { apiserverOf } from '../../../programs/pod-access.ts';
 import { type ProcessPlan, scriptPlan } from '../../../programs/process-plan.ts';
@@ -338,8 +338,8 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   terminate(running: RunningExecutable) {
     return executables.terminateExecutable(this, running);
   }
-  becomeProgram(invocation?: Invocation) {
-    becomeProgram(this, invocation);
+  becomeProgram(invocation?: Invocation, start?: ProgramStart) {
+    becomeProgram(this, invocation, start);
   }
   endCommand(exitCode: number) {
     endCommand(this.self, exitCode);

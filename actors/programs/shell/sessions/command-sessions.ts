@@ -6,7 +6,9 @@
 import type { CallAddress } from '../../built-in-program.ts';
 import { containerUser } from '../../files/users.ts';
 import { isLent, isWhollyKnown, lacksProgram } from '../../image-tools.ts';
+import { originalRepository } from '../../mirrors.ts';
 import { findReply, programOf } from '../../process-plan.ts';
+import { stockServerOf } from '../../stock-servers.ts';
 import type { ClusterQuery, CommandOutcome, ShellEnvironment } from '../command-run.ts';
 import { makeScript } from '../script.ts';
 import { answerQuery, stepScript } from '../script-steps.ts';
@@ -18,7 +20,7 @@ import { scriptRoomBytes } from './script-memory.ts';
 import { closeLeftSockets, socketsOf } from './session-sockets.ts';
 import { type CommandSession, mainSessionNumber, type ShellHost } from './shell-state.ts';
 
-/** The timeout of `nslookup`, `nc` and `wget` in ms. */
+/** The timeout of a query that sets none, in ms. */
 const queryTimeoutMs = 5000;
 /** For this long, the volumes that a container has got at its start count as current. */
 const freshMs = 100;
@@ -97,6 +99,11 @@ export function stepSession(
   closeLeftSockets(process, session);
   process.saveFiles(outcome.end !== undefined);
   setUsage(process, session, outcome);
+  if (environment.files.addedMemoryBytes !== 0) {
+    const { memoryLimitBytes = Number.POSITIVE_INFINITY } = process.input.config.resources;
+    process.updateMemory();
+    if (process.usedMemoryBytes() > memoryLimitBytes) outcome.end = 'out-of-memory';
+  }
   if (outcome.end === 'out-of-memory') {
     // With cgroup v2 the kernel kills all processes of the container.
     session.isHeld = true;
@@ -120,6 +127,11 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     nowMs: process.monotonic(),
     dateMs: process.now(),
     files: process.fileSystem(),
+    imageName: input.config.image,
+    mayHaveInit:
+      input.config.command === undefined && !originalRepository(input.config.image).startsWith('docker.io/library/'),
+    isProbe: session.place === 'probe',
+    ownServer: ownServerOf(process),
     hasOldVolumes:
       input.config.volumes !== undefined && process.now() > process.startedAt + freshMs && process.mayFetchVolumes(),
     memoryBytes: scriptRoomBytes(process, session),
@@ -136,6 +148,12 @@ function environmentOf(process: ShellHost, session: CommandSession): ShellEnviro
     go: program.go,
     hasUnknownFiles: session.exec !== undefined && process.plan.handlesTerm,
   };
+}
+
+function ownServerOf({ plan, input }: ShellHost): ShellEnvironment['ownServer'] {
+  if (!plan.handlesTerm) return undefined;
+  const isKnown = (plan.workload.ports ?? stockServerOf(input.config, plan.workload)) !== undefined;
+  return { mayListen: (port) => !isKnown && !plan.ports.includes(port) };
 }
 
 /**
@@ -169,6 +187,7 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
   const target: CallAddress = { method, host, port, path, timeoutMs, waitsForResolver: true };
   if (dnsServer !== undefined) target.dnsServer = dnsServer;
   if (query.connectTimeoutMs !== undefined) target.connectTimeoutMs = query.connectTimeoutMs;
+  if (query.deadlineMs !== undefined) target.deadlineMs = query.deadlineMs;
   if (query.question !== undefined) target.question = query.question;
   if (headerHost !== undefined) target.request = { kind: 'request', method, path, host: headerHost, bytes: 128 };
   if (request !== undefined) {
@@ -176,6 +195,8 @@ function sendQuery(process: ShellHost, session: CommandSession, pid: number, que
     const first = { kind: 'request', method: request.method, path, host: headerHost ?? host } as const;
     target.request = { ...first, bytes: 128 + body.length, headers, content: body };
   }
+  if (query.bytes !== undefined)
+    target.request = { kind: 'request', method, path, host, bytes: query.bytes.length, ping: {}, content: query.bytes };
   const end = process.startCall(target, { session: session.number, pid });
   if (end !== undefined) answerQuery(session.script, pid, end.answer);
   return end !== undefined;

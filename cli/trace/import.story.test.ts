@@ -157,6 +157,48 @@ test('warns where the story differs from the recording', async () => {
   expect(output.err).toMatch(/^node b-1 +NotReady .* Ready$/m);
 });
 
+// Regression: what each host did for a fault was "left out", beside the fault itself.
+test('the faults of a story on a live cluster appear once, however late their names come', () => {
+  const run = new LiveRun();
+  const { engine } = run;
+  const named = (what: string, begin: () => () => unknown) => {
+    const end = begin();
+    engine.runFor(200);
+    engine.reportFault(what, { id: what, is: 'begin' });
+    engine.runFor(2_000);
+    end();
+    engine.runFor(200);
+    engine.reportFault(`${what}: healed`, { id: what, is: 'end' });
+    engine.runFor(5_000);
+  };
+  const onTwoHosts = (a: string, b: string) => () => {
+    const parts = [1, 2].map(() => engine.addMessageFault({ between: { a: [a], b: [b] } }, 'drop'));
+    return () => parts.map((part) => part.heal());
+  };
+  const pause = (address: string) => () => {
+    engine.pause(address, 1e9);
+    return () => engine.resume(address, 0);
+  };
+  run.record(at('named.troupe'));
+  named('cut off node b-3', onTwoHosts('b-3', '*'));
+  named('cut off the link from node b-1 to node b-2', onTwoHosts('b-1', 'b-2'));
+  named('pause kubelet of b-2', pause('c.node.b-2.kubelet'));
+  named('pause kube-scheduler-0', pause('c.master.scheduler.0'));
+  named('lose 50% of the messages of node b-3', onTwoHosts('b-3', '*'));
+  run.finish(100);
+
+  const { script, caveats } = importTraceFile(at('named.troupe'), at('named.yaml'), []).story;
+  expect(script.story.story?.slice(1).map(({ at, for: length, ...action }) => action)).toEqual([
+    { cut: { node: 'b-3' } },
+    { cut: { from: 'b-1', to: 'b-2' } },
+    { pause: { component: 'kubelet', node: 'b-2' } },
+    { pause: { component: 'kube-scheduler', replica: 0 } },
+  ]);
+  expect(caveats.filter(({ kind }) => kind === 'left out').map(({ text }) => text)).toEqual([
+    'lose 50% of the messages of node b-3: the trace has only its description',
+  ]);
+});
+
 test('every kind of fault becomes a step, on a cluster with the same names, zones and replicas', () => {
   const nodes = nodesOf([
     { count: 4, prefix: 'rack2', zones: ['east', 'west'], labels: { disk: 'ssd' }, gpus: '1 × l4' },

@@ -5,15 +5,17 @@ import type { FaultSpec } from '../../deploy/faults/fault-command.ts';
 import { FaultError } from '../../deploy/faults/fault-error.ts';
 import { parseFault } from '../../deploy/faults/parse-command.ts';
 import type { FaultOrigin } from '../../deploy/trace/fault-spans.ts';
+import { escapeToken } from '../../protocol/subjects.ts';
 
 /** Returns the fault; undefined where the trace does not say enough about it. */
 export function specOf({ what, spec, input }: FaultOrigin): FaultSpec | undefined {
   if (spec !== undefined) return validFault(spec);
   if (what.endsWith(' stays down')) return validFault({ kind: 'crash', whom: what.split(' ', 1)[0] });
   if (input === undefined) {
-    const read = guessesFor(what).map(validFault);
-    const ofStory = /^cut off node (\S+)$/.exec(what)?.[1];
-    return ofStory ? { kind: 'cut', a: ofStory, b: '*' } : read.find((fault) => fault && describeFault(fault) === what);
+    if (/^(cut off|pause) /.test(what)) return readCutOrPause(what);
+    return guessesFor(what)
+      .map(validFault)
+      .find((fault) => fault && describeFault(fault) === what);
   }
   const { deed } = input;
   if (!('do' in deed)) return undefined;
@@ -23,6 +25,27 @@ export function specOf({ what, spec, input }: FaultOrigin): FaultSpec | undefine
   return kind === 'decay' || kind === 'pause' || kind === 'restart'
     ? validFault({ kind, whom: deed.args[0] })
     : undefined;
+}
+
+/** Reads a cut or a pause as a story names it: `cut off the link from node a to etcd-1`, `pause kubelet of a`. */
+function readCutOrPause(what: string): FaultSpec | undefined {
+  const words = what.slice(0, 1000);
+  if (words.startsWith('pause ')) return validFault({ kind: 'pause', whom: placeOf(words.slice('pause '.length)) });
+  const link = /^cut off the link (between|from) (.*)$/.exec(words);
+  const ends =
+    link?.[2]?.split(link[1] === 'from' ? ' to ' : ' and ') ?? words.slice('cut off '.length).split(' from ');
+  const [a, b = '*'] = ends
+    .map((end) => end.split(', ').map(placeOf))
+    .map((all) => (all.length > 1 ? all : (all[0] ?? [])));
+  return validFault({ kind: 'cut', a, b, ...(link?.[1] === 'from' && { oneWay: true }) });
+}
+
+/** Returns a target as a command names it; undefined for a container, whose namespace a story does not record. */
+function placeOf(title: string): string | undefined {
+  const [first = '', second, third, ...rest] = title.split(' ');
+  if (second === undefined) return first === 'everybody' ? '*' : first;
+  if (third === undefined) return first === 'node' ? second : first === 'zone' ? `zone/${second}` : undefined;
+  return second === 'of' && rest.length === 0 ? `node.${escapeToken(third)}.${first}` : undefined;
 }
 
 /** Returns what the words of a fault without a choice of messages can mean. */

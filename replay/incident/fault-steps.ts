@@ -17,6 +17,7 @@ import { parseRecordedTarget, recordedReplicas, targetsOf } from './fault-target
 import type { HostOutage } from './host-log.ts';
 import type { Incident } from './incident.ts';
 import { type NodeSilence, unexplainedSilences } from './node-silences.ts';
+import { withoutRepeats } from './story-faults.ts';
 
 /** A fault of a trace. Times are ms since its beginning; `fromMs` is negative for one that was in force by then. */
 export interface IncidentFault {
@@ -41,8 +42,9 @@ const outageWords = {
 
 /** Returns all faults of a trace in order. */
 export function faultsOf(incident: Incident): IncidentFault[] {
+  const hasSteps = (origin: FaultOrigin) => injectedFault(incident, origin).problem === undefined;
   // What an external actor does in a handler, such as the cloud's hypervisor, is the work of the cluster.
-  const origins = incident.faults.filter(
+  const origins = withoutRepeats(incident.faults, hasSteps).filter(
     (origin) => origin.input?.during === undefined && !endsCrash(incident, origin) && !announcesCrash(incident, origin),
   );
   const isDelayed = (atMs: number) =>

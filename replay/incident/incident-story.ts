@@ -95,8 +95,9 @@ export function storyOfIncident(incident: Incident, course: RunCourse, target: S
       (text) => ({ kind: 'different', text }) as const,
     ),
     ...skipped.lines.map((text) => ({ kind: 'left out', text }) as const),
-    ...faults.flatMap(({ what, problem }) =>
-      problem ? [{ kind: 'left out', text: `${what}: ${problem}` } as const] : [],
+    // Each host records its own part of a fault, in the same words.
+    ...[...new Set(faults.flatMap(({ what, problem }) => (problem ? [`${what}: ${problem}`] : [])))].map(
+      (text) => ({ kind: 'left out', text }) as const,
     ),
   ];
   const traffic = trafficOf(incident, at);

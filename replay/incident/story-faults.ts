@@ -1,0 +1,50 @@
+/**
+ * Finds each fault of a story on a live cluster once. Every host records what its engine does for the fault, and a
+ * little later one of them records the fault's name.
+ */
+
+import type { FaultOrigin } from '../../deploy/trace/fault-spans.ts';
+
+/** How far apart the records of one fault can be, in ms of a clock that may run many times faster than real time. */
+const apartMsMax = 3000;
+
+/** Returns the faults of a trace without the records that only repeat another one. */
+export function withoutRepeats(
+  origins: readonly FaultOrigin[],
+  hasSteps: (origin: FaultOrigin) => boolean,
+): FaultOrigin[] {
+  const named = origins.filter(({ spec, input }) => spec === undefined && input === undefined);
+  const namedPauses = named.filter(({ what }) => what.startsWith('pause '));
+  const pausedProcesses = origins.filter((one) => commandOf(one) === 'pause');
+  const isRepeat = (origin: FaultOrigin): boolean => {
+    switch (commandOf(origin)) {
+      case 'lift':
+        return true;
+      case 'cut':
+      case 'fault':
+        return named.some(({ fromMs }) => isNear(fromMs, origin.fromMs));
+      case 'setClock':
+        return named.some(({ fromMs, toMs }) => isNear(fromMs, origin.fromMs) || isNear(toMs, origin.fromMs));
+      case 'pause': {
+        const names = namedPauses.filter((one) => isNear(one.fromMs, origin.fromMs));
+        return names.length > 0 && names.every(hasSteps);
+      }
+      default:
+        // The paused processes stand in for a name that cannot be read.
+        return (
+          namedPauses.includes(origin) &&
+          !hasSteps(origin) &&
+          pausedProcesses.some(({ fromMs }) => isNear(fromMs, origin.fromMs))
+        );
+    }
+  };
+  return origins.filter((origin) => !isRepeat(origin));
+}
+
+function commandOf({ input }: FaultOrigin): string | undefined {
+  return input !== undefined && 'do' in input.deed ? input.deed.do : undefined;
+}
+
+function isNear(aMs: number | undefined, bMs: number): boolean {
+  return aMs !== undefined && Math.abs(aMs - bMs) <= apartMsMax;
+}

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { deployment } from '../../lab/assumptions/testing/small-app.ts';
 import type { PodDeletion } from '../../lab/story/actions/delete.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
@@ -36,7 +37,7 @@ writeFileSync(
     .join('\n---\n'),
 );
 
-/** Imports objects. Returns the steps of the story after the first one, which only waits; and the report. */
+/** Imports objects. Returns the steps of the story but the first and the last, which only wait; and the report. */
 async function importObjects(
   name: string,
   ...objects: object[]
@@ -49,7 +50,7 @@ async function importObjects(
   expect(code, output.out + output.err).toBe(0);
   // The story is valid.
   loadStory([story]);
-  return { steps: parse(readFileSync(story, 'utf8')).story.slice(1), report: output.out, story };
+  return { steps: parse(readFileSync(story, 'utf8')).story.slice(1, -1), report: output.out, story };
 }
 
 const chaos = (kind: string, spec: object) => ({
@@ -63,6 +64,44 @@ const podsOf = (app: string, mode = 'all') => ({
   selector: { namespaces: ['default'], labelSelectors: { app } },
 });
 const podEnd = (app: string, pick = 'all') => ({ pod: { matching: `app=${app}`, namespace: 'default', pick } });
+
+// Regression: the story ended at the instant of its last kill, when the API still showed the pod as ready.
+describe('an application that does not survive its last kill', () => {
+  const selector = { labelSelectors: { app: 'web' } };
+  const kill = { action: 'container-kill', mode: 'one', containerNames: ['main'], selector };
+  const env = [{ name: 'TOTAL_CHAOS_DURATION', value: '5' }];
+  const engine = {
+    ...chaos('ChaosEngine', {
+      appinfo: { appns: 'default', applabel: 'app=web', appkind: 'deployment' },
+      experiments: [{ name: 'container-kill', spec: { components: { env } } }],
+    }),
+    apiVersion: 'litmuschaos.io/v1alpha1',
+  };
+  const workflow = chaos('Workflow', {
+    entry: 'all',
+    templates: [
+      { name: 'all', templateType: 'Serial', children: ['wait', 'kill'] },
+      { name: 'wait', templateType: 'Suspend', deadline: '3m' },
+      { name: 'kill', templateType: 'PodChaos', podChaos: kill },
+    ],
+  });
+
+  test.each<[string, object, string, number]>([
+    ['fails under Chaos Mesh', chaos('PodChaos', kill), 'exit 3', 1],
+    ['fails under Litmus', engine, 'exit 3', 1],
+    ['fails in a long workflow', workflow, 'exit 3', 1],
+    ['fails if it is ready between its crashes', chaos('PodChaos', kill), '{ sleep 20; exit 3; }', 1],
+    ['passes once it is mended', chaos('PodChaos', kill), 'true', 0],
+  ])('%s', async (_, experiment, ifLocked, code) => {
+    const command = ['sh', '-c', `mkdir /scratch/lock || ${ifLocked}; sleep 9999`];
+    const container = { name: 'main', image: 'busybox', command, volumeMounts: [{ name: 'v', mountPath: '/scratch' }] };
+    const web = deployment('web', container, { volumes: [{ name: 'v', emptyDir: {} }] });
+    const { story } = await importObjects('last-kill', web, experiment);
+    expect(await runTroupe(['run', story, '--quiet']), output.out + output.err).toBe(code);
+    expect(output.out).not.toContain('could not continue');
+    rmSync(story);
+  });
+});
 
 describe('an experiment of Chaos Mesh', () => {
   test.each<[string, object, object]>([

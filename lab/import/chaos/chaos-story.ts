@@ -6,7 +6,7 @@ import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Step } from '../../story/format/step.ts';
 import type { Story } from '../../story/format/story.ts';
-import { formatMs } from '../../story/value-formats.ts';
+import { formatMs, parseMs } from '../../story/value-formats.ts';
 import type { PlannedAction } from './experiment-plan.ts';
 import type { ExperimentFile } from './read-experiments.ts';
 
@@ -22,6 +22,8 @@ export interface ExperimentStoryOptions {
 
 /** Time from the moment when all is ready to the first fault. */
 const leadMs = 10_000;
+/** Time from the end of the last fault to the expectations. Until probes and the node monitor notice, all looks ready. */
+const noticeMs = 60_000;
 
 /** Returns the content of the story's file. */
 export function formatExperimentStory(
@@ -39,8 +41,12 @@ export function formatExperimentStory(
     about: `The experiments of ${basename(source)}.${caveat}`,
     cluster: { nodes: typeof nodes === 'number' ? nodes : [nodes] },
     ...(applied.length > 0 && { manifests: applied }),
-    story: [{ when: { ready: 'all' } }, ...stepsOf(plan.actions)],
-    expect: [{ ready: 'all', within: '5m' }],
+    story: [{ when: { ready: 'all' } }, ...stepsOf(plan.actions), lastStepOf(plan.actions)],
+    // A container that keeps crashing can be ready in between.
+    expect: [
+      { ready: 'all', within: '5m' },
+      { stable: '1m', within: '30m' },
+    ],
   };
   const document = new Document(story);
   const heading =
@@ -65,4 +71,16 @@ function stepsOf(actions: readonly PlannedAction[]): Step[] {
         ...(waitFor !== undefined && { waitFor }),
       };
     });
+}
+
+/** Returns the step that waits until all faults are over and their effects have had time to show. */
+function lastStepOf(actions: readonly PlannedAction[]): Step {
+  let [lastMs, endMs] = [0, 0];
+  for (const { atMs, action, everyMs = 0, times = 1, waitFor } of actions) {
+    // A repetition that waits for something can come at any time in its last interval.
+    const intervals = waitFor === undefined ? times - 1 : times;
+    lastMs = Math.max(lastMs, atMs);
+    endMs = Math.max(endMs, atMs + everyMs * intervals + parseMs(action.for ?? '0s'));
+  }
+  return { after: formatMs(endMs - lastMs + noticeMs), say: 'the last fault ended a minute ago' };
 }

@@ -206,7 +206,8 @@ export function testFile(run: PathContext, operator: string, path: string): bool
   const letter = operator.charAt(1);
   const inode = path === '' ? undefined : statFile(run, path, /[Lh]/.test(letter));
   if (inode === undefined) {
-    noteMissingFile(run, path);
+    // No file has an empty name, as in a test of a variable that is not set.
+    if (path !== '') noteMissingFile(run, path);
     return false;
   }
   if (letter === 'r' || letter === 'w' || letter === 'x') return accessError(run, path, letter) === undefined;

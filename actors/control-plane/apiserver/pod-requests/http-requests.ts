@@ -3,6 +3,7 @@
 import { encodeBytes } from '../../../../protocol/byte-text.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
+import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Requester, RequestRoute, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { PacketForward, Payload } from '../../../../protocol/messages/network.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
@@ -118,7 +119,10 @@ export function responseOf(
   if (unserved !== undefined) throw new NotSimulatedError(unserved);
   const kind = kindOf(self.state, info);
   // The kind may have appeared since the request came, of which only the access was checked.
-  if (kind === undefined || reply.object === accessStatus) throw new StatusError(failure.noSuchResource());
+  if (kind === undefined || reply.object === accessStatus) {
+    logRefusal(self, { from: self.address, ...accessCheckOf(info, {}) }, failure.noSuchResource());
+    throw new StatusError(failure.noSuchResource());
+  }
   return successResponse(reply, formOf(info, kind, request, formats), self.now(), formats);
 }
 

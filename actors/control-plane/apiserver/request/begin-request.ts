@@ -13,6 +13,7 @@
  */
 
 import { failure, success } from '../../../../protocol/kubernetes/status.ts';
+import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { Authorization } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
@@ -33,6 +34,7 @@ export function beginRequest(self: ApiServerSelf, request: Message): void {
   const { state } = self;
   const entry = enterRequest(self, request);
   if ('refusal' in entry) {
+    logRefusal(self, request, entry.refusal);
     sendReply(self, request, refusalReply(entry.refusal), entry.user);
     return;
   }
@@ -78,6 +80,7 @@ function enterRequest(self: ApiServerSelf, request: Message): RequestEntry {
 /** Replies whether a user may access a path, or objects that another server serves. */
 export function checkAccess(self: ApiServerSelf, request: Message): void {
   const user = authorizeRequest(self.state, request);
+  if (isForbidden(user)) logRefusal(self, request, user.status);
   const reply = isForbidden(user)
     ? refusalReply(user.status)
     : ({ type: 'request.succeeded', body: { code: 200, object: accessStatus } } as const);

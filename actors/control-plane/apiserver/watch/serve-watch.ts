@@ -4,6 +4,7 @@ import { groupResource, type ResourceKind } from '../../../../protocol/kubernete
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { versionOf, versionSyntaxRefusal } from '../../../../protocol/kubernetes/storage/resource-version.ts';
 import { type Selection, selectionOf } from '../../../../protocol/kubernetes/storage/selection.ts';
+import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, WatchOpened } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
@@ -35,6 +36,7 @@ function beginWatch(self: ApiServerSelf, request: Message): void {
   const user = authorizeRequest(self.state, request);
   const route = isForbidden(user) ? user.status : routeRequest(request, self.state.kinds);
   if (isRefusal(route)) {
+    logRefusal(self, request, route);
     refuseWatch(self, request, route);
     return;
   }

@@ -208,6 +208,7 @@ function reportResult(script: PreparedStory, reporter: RunReporter, result: RunR
   const reasons = reasonsOf(result).map(({ what }) => what);
   for (const { name, text } of outcome?.assumptions ?? [])
     log.write('info', `not simulated: ${text}`, { assumption: name });
+  for (const { name, text } of outcome?.warnings ?? []) log.write('warn', text, { warning: name });
   if (reasons.length === 0) log.write('info', 'passed', { fingerprint });
   else log.write('error', `failed: ${reasons.join('; ')}`, { fingerprint });
   if (outcome === undefined) {

@@ -15,6 +15,7 @@ import { type FinishedLab, readLab } from '../../lab/compare/lab-file.ts';
 import { seedsUntilPrecise } from '../../lab/compare/precision.ts';
 import { chooseMeasure } from '../../lab/compare/winner.ts';
 import type { StudySource } from '../../lab/figures/citation.ts';
+import { commonWarnings } from '../../lab/story/report/warning-lines.ts';
 import { defineCommand, flag, positional } from '../shared/cli-command.ts';
 import { printJson, terminalOutput } from '../shared/terminal.ts';
 import { printComparison, printRows } from './comparison-report.ts';
@@ -64,13 +65,14 @@ async function compareFiles(files: readonly FinishedLab[], options: CompareOptio
   const { until } = options;
   const precise = until === undefined ? undefined : seedsUntilPrecise(labs, measure, until);
   const comparison = compareLabs(labs, precise === undefined ? {} : { seeds: precise });
-  const assumptions = commonAssumptions(labs.flatMap(({ trials }) => trials));
+  const played = labs.flatMap(({ trials }) => trials);
+  const notes = { assumptions: commonAssumptions(played), warnings: commonWarnings(played) };
   const worse = findWorseLabs(comparison, measure);
   const output = terminalOutput(options.asJson ? process.stderr : process.stdout);
-  if (options.asJson) printJson(JSON.stringify({ ...comparisonJson(comparison), measure, worse, assumptions }));
+  if (options.asJson) printJson(JSON.stringify({ ...comparisonJson(comparison), measure, worse, ...notes }));
   else {
     printLabs(output, files);
-    printComparison(output, comparison, measure, assumptions);
+    printComparison(output, comparison, measure, played);
     const failed = output.colours.bold(output.colours.red('WORSE'));
     if (options.failsIfWorse) for (const { lab, by } of worse) output.print(`${failed}   ${lab}, by ${by}`);
   }

@@ -1,6 +1,7 @@
 /** Prints a comparison of labs: each measure, the best lab, and what it costs. */
 
 import type { TextOutput } from '../../deploy/text/text-output.ts';
+import { commonAssumptions, linesOf } from '../../lab/assumptions/assumption.ts';
 import {
   type ComparedMeasure,
   type Comparison,
@@ -11,21 +12,24 @@ import {
 import { formatAmount, formatDifference } from '../../lab/compare/format-amount.ts';
 import { seedsMin } from '../../lab/compare/precision.ts';
 import { findWinner, type Winner } from '../../lab/compare/winner.ts';
-import { type AssumptionLine, printAssumptions } from '../../lab/story/report/assumption-lines.ts';
+import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
+import { commonWarnings, printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { formatTable, type Rows } from '../../lab/story/tables/table.ts';
+import type { Trial } from '../../lab/trial/run-trial.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
 export function printComparison(
   output: TextOutput,
   comparison: Comparison,
   measure: string,
-  assumptions: readonly AssumptionLine[],
+  trials: readonly Trial[],
 ): void {
   const { print, colours } = output;
   for (const one of comparison.measures) if (saysSomething(one) || one.name === measure) printMeasure(output, one);
   const winner = findWinner(comparison, measure);
   print('');
-  printAssumptions(output, assumptions);
+  printAssumptions(output, linesOf(commonAssumptions(trials)));
+  printWarnings(output, commonWarnings(trials));
   if (winner !== undefined) printWinner(output, winner);
   const count = comparison.seeds.length;
   print(colours.dim(`${count === 1 ? '1 seed' : `${count} seeds`} each, compared in pairs`));

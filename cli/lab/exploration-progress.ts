@@ -3,11 +3,13 @@
 import type { Log } from '../../deploy/log/log.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { formatElapsed, type TextOutput, wrap } from '../../deploy/text/text-output.ts';
-import { type AssumptionSummary, commonAssumptions } from '../../lab/assumptions/assumption.ts';
+import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/assumptions/assumption.ts';
 import { countTransitions } from '../../lab/coverage/component-coverage.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
 import type { Explorer } from '../../lab/explore/explorer.ts';
+import type { RunWarning } from '../../lab/story/outcome.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
+import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
@@ -25,6 +27,8 @@ export class ExplorationProgress {
   virtualMs = 0;
   /** What at least one run has assumed. */
   assumptions: readonly AssumptionSummary[] = [];
+  /** The warnings that every run that passed has had. Others come from the faults that were drawn for a run. */
+  warnings: readonly RunWarning[] | undefined;
   readonly #line: StatusLine;
   readonly #colours: StatusOutput['colours'];
   readonly #explorer: Explorer;
@@ -45,6 +49,9 @@ export class ExplorationProgress {
   countTrial(trial: Trial, found: DistinctFailure | undefined): void {
     const { messages, virtualMs } = trial;
     this.assumptions = commonAssumptions([this, trial]);
+    const { warnings = [] } = trial;
+    if (trial.passed)
+      this.warnings = (this.warnings ?? warnings).filter(({ name }) => warnings.some((one) => one.name === name));
     this.runs += 1;
     this.messages += messages;
     this.virtualMs += virtualMs;
@@ -93,13 +100,14 @@ export function printDistinctFailure(
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
 export function printEffort(
   output: TextOutput,
-  { runs, messages, virtualMs, assumptions }: ExplorationProgress,
+  { runs, messages, virtualMs, assumptions, warnings }: ExplorationProgress,
   explorer: Explorer,
 ): void {
   const { print, colours } = output;
   const counted = (count: number) => count.toLocaleString('en-US');
   print('');
-  printAssumptions(output, assumptions);
+  printAssumptions(output, linesOf(assumptions));
+  printWarnings(output, warnings);
   print(
     colours.dim(
       `${counted(runs)} runs, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time; ` +

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { componentsOf } from '../../deploy/cluster/components.ts';
 import type { Log } from '../../deploy/log/log.ts';
-import { assumptionsSuffix } from '../../lab/assumptions/wording.ts';
+import { verdictSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
 import { type BaseStory, defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/explore/base-story.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
@@ -162,9 +162,7 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   printEffort(output, progress, explorer);
   if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
   else if (found.length === 0)
-    print(
-      `${colours.bold(colours.green('PASSED'))}   nothing failed${assumptionsSuffix(progress.assumptions.length, ', ')}`,
-    );
+    print(`${colours.bold(colours.green('PASSED'))}   nothing failed${verdictSuffix(progress, ', ')}`);
   else
     print(
       `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,

@@ -1,7 +1,6 @@
 /** `troupe lab run --vary`: plays every combination of settings with the same seeds, and compares them. */
 
 import type { Log } from '../../deploy/log/log.ts';
-import { commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import { CollectedTrials } from '../../lab/compare/collected-trials.ts';
 import { compareLabs } from '../../lab/compare/comparison.ts';
 import {
@@ -74,7 +73,12 @@ export async function runCombinations(
     return interruptedExitCode;
   }
   const measure = chooseMeasure(labs, options.measure);
-  printComparison(output, comparison, measure, commonAssumptions(labs.flatMap(({ trials }) => trials)));
+  printComparison(
+    output,
+    comparison,
+    measure,
+    labs.flatMap(({ trials }) => trials),
+  );
   if (options.until !== undefined) output.print(describePrecision(options.until.text, precise));
   const study = { labs, comparison, measure, fields: fields.map(toColumn(combinations)) };
   await writeStudyFiles(output, options, study, ownSource(first.story.story.name, commandOf('run', options.words)));

@@ -5,7 +5,8 @@ import { extname } from 'node:path';
 import { componentsOf } from '../../deploy/cluster/components.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import type { TextOutput } from '../../deploy/text/text-output.ts';
-import { assumptionsSuffix } from '../../lab/assumptions/wording.ts';
+import { linesOf } from '../../lab/assumptions/assumption.ts';
+import { verdictSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
 import { addCoverage } from '../../lab/coverage/coverage.ts';
 import { buildReport, type ReportOptions } from '../../lab/report/build-report.ts';
@@ -14,6 +15,7 @@ import type { LabRun, Report } from '../../lab/report/report.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
+import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { junitOf } from '../../lab/trial/junit.ts';
 import { runSeeds } from '../../lab/trial/pool.ts';
 import { ResultsFile } from '../../lab/trial/results-file.ts';
@@ -196,9 +198,11 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   // Only when all seeds are played is it certain that none of them showed it.
   const unseen = missing > 0 ? [] : summary.sometimes.filter((one) => one.trials === 0).map(({ what }) => what);
   const { failed, assumptions } = summary;
-  if (assumptions.length > 0) print('');
-  printAssumptions(output, assumptions);
-  print(describeResult(colours, { failed, played: trials.length, missing, unseen, assumed: assumptions.length }));
+  const suffix = verdictSuffix(summary, ', ');
+  if (suffix !== '') print('');
+  printAssumptions(output, linesOf(assumptions));
+  printWarnings(output, summary.warnings);
+  print(describeResult(colours, { failed, played: trials.length, missing, unseen, suffix }));
   if (summary.failed > 0 || unseen.length > 0) return 1;
   return missing > 0 ? interruptedExitCode : 0;
 }
@@ -244,20 +248,20 @@ interface LabResult {
   readonly missing: number;
   /** What is to be so sometimes, and was not so with any seed. */
   readonly unseen: readonly string[];
-  /** The number of assumptions. */
-  readonly assumed: number;
+  /** What a pass adds about warnings and assumptions. */
+  readonly suffix: string;
 }
 
 function describeResult(
   colours: TextOutput['colours'],
-  { failed, played, missing, unseen, assumed }: LabResult,
+  { failed, played, missing, unseen, suffix }: LabResult,
 ): string {
   const rest = missing === 0 ? '' : `; ${missing} were not run`;
   if (failed > 0) return `${colours.bold(colours.red('FAILED'))}   ${failed} of ${played} seeds${rest}`;
   if (missing > 0) return `${colours.bold(colours.yellow('STOPPED'))}   none of ${played} seeds failed${rest}`;
   if (unseen.length > 0)
     return `${colours.bold(colours.red('FAILED'))}   no seed failed, but these "sometimes" expectations never held: ${unseen.join(', ')}`;
-  return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}${assumptionsSuffix(assumed, ', ')}`;
+  return `${colours.bold(colours.green('PASSED'))}   ${played === 1 ? 'the seed' : `all ${played} seeds`}${suffix}`;
 }
 
 const writers: Readonly<Record<string, (report: Report, runs: readonly WatchedRun[]) => string>> = {

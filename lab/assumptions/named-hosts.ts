@@ -48,8 +48,7 @@ export class Configuration {
   }
 
   hostsOf(candidate: ContainerInPod): NamedHost[] {
-    const { pod, container } = candidate;
-    const { command = [], args = [], volumeMounts = [] } = container;
+    const { command = [], args = [] } = candidate.container;
     const variables = this.#variablesOf(candidate);
     const find = (written: string, source: string, { place, holder }: Omit<Variable, 'text'>): NamedHost[] => {
       let isSecret = holder?.kind === 'Secret';
@@ -60,17 +59,26 @@ export class Configuration {
       const addresses = getOrCreate(this.#addresses, text, () => addressesIn(text));
       return addresses.map((address) => ({ ...address, source, place, holder, isSecret }));
     };
-    const mounted = (pod.spec.volumes ?? [])
+    return [
+      ...[...variables].flatMap(([name, variable]) => find(`${name}=${variable.text}`, name, variable)),
+      ...find([...command, ...args].join(' '), 'in its arguments', { place: 'args' }),
+      ...this.#mountedOf(candidate).flatMap((holder) => hostsInFiles(holder)),
+    ];
+  }
+
+  /** Returns the text of a key of the ConfigMaps and Secrets that a container mounts. */
+  fileOf(candidate: ContainerInPod, key: string): string | undefined {
+    return this.#mountedOf(candidate).flatMap((holder) => ownField(textsOf(holder), key) ?? [])[0];
+  }
+
+  #mountedOf({ pod, container: { volumeMounts = [] } }: ContainerInPod): KubernetesObject[] {
+    return (pod.spec.volumes ?? [])
       .filter(({ name }) => volumeMounts.some((mount) => mount.name === name))
       .flatMap(({ configMap, secret, projected }) => [
         this.#find(pod, configMap?.name, secret?.secretName),
         ...(projected?.sources ?? []).map((one) => this.#find(pod, one.configMap?.name, one.secret?.name)),
-      ]);
-    return [
-      ...[...variables].flatMap(([name, variable]) => find(`${name}=${variable.text}`, name, variable)),
-      ...find([...command, ...args].join(' '), 'in its arguments', { place: 'args' }),
-      ...mounted.flatMap((holder) => (holder === undefined ? [] : hostsInFiles(holder))),
-    ];
+      ])
+      .filter((holder) => holder !== undefined);
   }
 
   readonly #variablesOf = memoizeByObject(({ pod, container }: ContainerInPod): ReadonlyMap<string, Variable> => {

@@ -8,6 +8,7 @@ import type { LogLevel } from '../../protocol/actor.ts';
 import { type Omission, omissionMessage } from '../../protocol/assumptions.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectWatch } from '../../protocol/messages/api.ts';
 import type { NameResolved } from '../../protocol/messages/network.ts';
@@ -22,6 +23,8 @@ export class ReportedOmissions implements Recorder {
   /** The resources that clients outside the cluster have watched, and the custom ones that Go programs in pods have. */
   readonly watched = new Set<string>();
   private readonly byName = new Map<string, Map<string, Omission>>();
+  /** By the key of an omission: the UIDs of some pods that have reported it. */
+  private readonly pods = new Map<string, Set<string>>();
   readonly #apiServers: number;
 
   constructor({ controlPlane }: ClusterSpec) {
@@ -32,8 +35,12 @@ export class ReportedOmissions implements Recorder {
     return [...this.byName.values()].flatMap((kept) => [...kept.values()]);
   }
 
-  logged(_address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
-    if (message === omissionMessage) this.#add(fields?.omission as Omission);
+  podsOf(omission: Omission): string[] {
+    return [...(this.pods.get(keyOfOmission(omission)) ?? [])];
+  }
+
+  logged(address: string, _level: LogLevel, message: string, fields: Record<string, unknown> | undefined): void {
+    if (message === omissionMessage) this.#add(fields?.omission as Omission, podOf(address)?.split('.').at(-1));
     else if (message === fastForwardLogs.began) this.#add({ name: 'fast-forward', subject: 'heartbeats' });
   }
 
@@ -59,9 +66,13 @@ export class ReportedOmissions implements Recorder {
     if (isOfApi && this.#apiServers > 1) this.#add({ name: 'api-connections', subject: 'kube-apiserver' });
   }
 
-  #add(omission: Omission): void {
+  #add(omission: Omission, podUid?: string): void {
     const kept = this.byName.get(omission.name) ?? new Map<string, Omission>();
     this.byName.set(omission.name, kept);
-    if (kept.size < keptMax) kept.set(keyOfOmission(omission), omission);
+    const key = keyOfOmission(omission);
+    if (kept.size < keptMax) kept.set(key, omission);
+    if (podUid === undefined || !kept.has(key)) return;
+    const pods = getOrCreate(this.pods, key, () => new Set<string>());
+    if (pods.size < keptMax) pods.add(podUid);
   }
 }

@@ -7,6 +7,7 @@ import type { Service } from '../../protocol/objects.ts';
 import { runsExecutables, runsShell } from './guessed-programs.ts';
 import type { Inventory } from './inventory.ts';
 import { Configuration } from './named-hosts.ts';
+import { runsOnlyTools } from './script-commands.ts';
 import type { ServiceIndex } from './service-index.ts';
 
 /** Returns the Services that are named and not called, and those that nothing calls. `visited` are the hosts of traffic. */
@@ -22,6 +23,7 @@ export function findUndescribedCalls(
   for (const candidate of inventory.containers) {
     const { owner, pod, program } = candidate;
     const { namespace, labels } = pod.metadata;
+    const { command, args = [] } = candidate.container;
     const variables = configuration.variablesOf(candidate);
     const called = (program.dependencies ?? []).flatMap((call) =>
       [targetOf(call, variables).host, call.host ?? ''].map((host) => services.resolve(host, namespace)),
@@ -31,6 +33,7 @@ export function findUndescribedCalls(
     const isSimulated =
       runsShell(candidate) ||
       runsExecutables(candidate) ||
+      (command !== undefined && runsOnlyTools([...command, ...args], (key) => configuration.fileOf(candidate, key))) ||
       (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program);
     if (!isSimulated && !candidate.isTask && program.dependencies === undefined) callers.add(owner);
     for (const { host, source } of configuration.hostsOf(candidate)) {

@@ -2,13 +2,27 @@
 
 import { plural } from '../../deploy/text/counts.ts';
 import type { AssumptionName, Omission } from '../../protocol/assumptions.ts';
+import { groupBy } from '../../protocol/multimap.ts';
 
 /** The line above the assumptions of a run. */
 export const assumptionsHeading = 'Not simulated, so the result may differ on a real cluster:';
 
-/** Returns what a verdict adds about a number of assumptions, after a separator; nothing for none. */
-export function assumptionsSuffix(count: number, separator: string): string {
-  return count === 0 ? '' : `${separator}with ${plural(count, 'assumption', 'assumptions')}`;
+/** The words before the effect of an assumption. */
+export const effectHeading = 'Can change this verdict:';
+
+/** Returns what a verdict adds about its warnings and assumptions, after a separator; nothing for none. */
+export function verdictSuffix(
+  {
+    assumptions,
+    warnings = [],
+  }: { readonly assumptions: readonly unknown[]; readonly warnings?: readonly unknown[] | undefined },
+  separator: string,
+): string {
+  const counts = [
+    ...(warnings.length === 0 ? [] : [plural(warnings.length, 'warning', 'warnings')]),
+    ...(assumptions.length === 0 ? [] : [plural(assumptions.length, 'assumption', 'assumptions')]),
+  ];
+  return counts.length === 0 ? '' : `${separator}with ${counts.join(' and ')}`;
 }
 
 /** The omissions of one name, ready to be put into a sentence. */
@@ -20,10 +34,13 @@ interface Parts {
   readonly word: (one: string, many: string) => string;
 }
 
+/** The most causes that one assumption names. */
+const causesMax = 8;
+
 const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
   kinds: ({ subjects, texts }) => {
     const operators = [...new Set(texts)];
-    const reason = `: ${list(operators)} ${operators.length === 1 ? 'is' : 'are'} not simulated`;
+    const reason = `: ${list(operators, causesMax)} ${operators.length === 1 ? 'is' : 'are'} not simulated`;
     return `nothing acts on ${list(subjects)}${operators.length === 0 ? '' : reason}`;
   },
   'left-out': ({ subjects, word }) =>
@@ -60,12 +77,13 @@ const wordings: Partial<Record<AssumptionName, (parts: Parts) => string>> = {
 
 /** Describes omissions of the same name in one sentence. */
 export function describeOmissions(name: AssumptionName, omissions: readonly Omission[]): string {
+  if (name === 'calls') return describeCalls(omissions);
   // A field with a sentence of its own is simulated in part.
   const [partly, ignored] = [true, false].map((hasText) =>
     omissions.filter(({ text }) => name === 'fields' && (text !== undefined) === hasText),
   );
   if (partly?.length)
-    return [...(ignored?.length ? [describeOmissions(name, ignored)] : []), firstText(partly)].join('; ');
+    return [...(ignored?.length ? [describeOmissions(name, ignored)] : []), describeCauses(partly)].join('; ');
   const subjects = [...new Set(omissions.map(({ subject }) => subject))];
   const owners = [...new Set(omissions.flatMap(({ owner }) => owner ?? []))];
   const texts = omissions.flatMap(({ text }) => text ?? []);
@@ -75,16 +93,60 @@ export function describeOmissions(name: AssumptionName, omissions: readonly Omis
     texts,
     word: (one, many) => (subjects.length === 1 ? one : many),
   });
-  return worded ?? firstText(omissions);
+  return worded ?? describeCauses(omissions);
 }
 
-function firstText(omissions: readonly Omission[]): string {
-  const others = omissions.length > 1 ? ` (and ${omissions.length - 1} more like it)` : '';
-  return `${omissions[0]?.text}${others}`;
+/** Calls that form a ring have no owner, and are another cause than calls that are not described. */
+function describeCalls(omissions: readonly Omission[]): string {
+  const named = omissions.filter(({ owner }) => owner !== undefined);
+  if (named.length < 2) return describeCauses(omissions);
+  const services = [...new Set(named.map(({ subject }) => subject))];
+  const callers = [...new Set(named.map(({ owner = '' }) => owner.slice(owner.indexOf('/') + 1)))];
+  const [noun, them] = services.length === 1 ? ['Service', 'it'] : ['Services', 'them'];
+  const references = `the settings of ${list(callers)} name the ${noun} ${list(services, 6)}`;
+  const rings = omissions.filter(({ owner }) => owner === undefined);
+  const ofRings = rings.length === 0 ? '' : `; ${describeCauses(rings)}`;
+  return `${references}, but no call to ${them} is described${ofRings}`;
+}
+
+/** Returns a sentence for each cause. Two omissions have the same cause if their texts differ only in whom they name. */
+function describeCauses(omissions: readonly Omission[]): string {
+  const causeOf = ({ subject, owner = subject, text = '' }: Omission) =>
+    text
+      .replace(/\bcontainer [\w-]+/, 'container')
+      .replaceAll(owner, '')
+      .replaceAll(subject, '');
+  const sentences = [...groupBy(omissions, causeOf).values()].map((alike) => {
+    const [, ...others] = new Set(alike.map(({ subject, owner = subject }) => owner));
+    // An object only has the same trouble. Any other subject, such as a command, is a cause of its own.
+    const most = others.every((one) => /^[A-Z]\w*\//.test(one)) ? 3 : 2 * causesMax;
+    return `${alike[0]?.text}${others.length === 0 ? '' : ` (likewise ${list(others, most)})`}`;
+  });
+  const rest = sentences.length - causesMax;
+  const more = rest <= 0 ? [] : [`and ${plural(rest, 'other cause', 'other causes')}, which --strict lists`];
+  return [...sentences.slice(0, causesMax), ...more].join('; ');
+}
+
+/** What most runs assume, in a few words. */
+const briefs: Partial<Record<AssumptionName, (subjects: readonly string[]) => string>> = {
+  'unknown-images': (all) => `${all.length === 1 ? `${all[0]} starts` : `${all.length} unknown images start`} in 0.5 s`,
+  'catalogue-images': (all) => `${list(all)} ${all.length === 1 ? 'behaves' : 'behave'} as modeled`,
+  tasks: () => 'init containers and Jobs succeed',
+  fields: () => 'programs work within their securityContext',
+  'uncalled-services': (all) => `nothing calls ${list(all)}`,
+  go: () => 'Go programs use no CPU time and have no data races',
+  'fast-forward': () => 'idle heartbeats change nothing',
+};
+
+/** Returns a few words for omissions that most runs have; undefined for others. */
+export function briefOf(name: AssumptionName, omissions: readonly Omission[]): string | undefined {
+  const subjects = [...new Set(omissions.map(({ subject }) => subject))];
+  const isUsual = name !== 'fields' || omissions.every(({ text }) => text?.endsWith('its securityContext denies'));
+  return isUsual ? briefs[name]?.(subjects) : undefined;
 }
 
 /** Lists words: `a, b and c`, or `a, b and 5 more`. */
-function list(words: readonly string[], most = 3): string {
+export function list(words: readonly string[], most = 3): string {
   const shown = words.length > most ? [...words.slice(0, most - 1), `${words.length - most + 1} more`] : words;
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }

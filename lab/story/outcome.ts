@@ -94,7 +94,7 @@ export type OutageImpact = { readonly flows: readonly FlowImpact[] } | { readonl
 
 /** Chooses optional parts of an outcome. */
 export interface OutcomeOptions {
-  /** Whether it lists the assumptions of the run; true by default. That of a `strict` story always does. */
+  /** Whether it has assumptions and warnings; true by default. That of a `strict` story always has assumptions. */
   readonly hasAssumptions?: boolean | undefined;
   /** Whether it has `endpointGaps`. */
   readonly hasEndpointGaps?: boolean | undefined;
@@ -132,6 +132,20 @@ export interface DrillResult {
   readonly trace?: string;
 }
 
+/** Something that happened in a run, and makes its verdict say less than it seems to. */
+export interface RunWarning {
+  readonly name: 'never-served' | 'refused' | 'addon-errors';
+  readonly text: string;
+}
+
+/** The last lines that a container printed before it crashed. */
+export interface CrashLog {
+  readonly pod: string;
+  readonly container: string;
+  readonly exitCode: number;
+  readonly lines: readonly string[];
+}
+
 /** The outcome of a run. */
 export interface RunOutcome {
   readonly passed: boolean;
@@ -167,6 +181,10 @@ export interface RunOutcome {
   readonly withFix?: { readonly impact: OutageImpact; readonly passed: boolean };
   /** What was not simulated and could change the result, without what the story accepts. */
   readonly assumptions: readonly Assumption[];
+  /** Absent where there are none. They do not decide whether the run passes. */
+  readonly warnings?: readonly RunWarning[];
+  /** Only for a run that has failed, and where containers have crashed. */
+  readonly crashLogs?: readonly CrashLog[];
   /** When Services had no ready endpoints; only where that was requested. */
   readonly endpointGaps?: readonly EndpointGap[];
   /** The pods at the end, only where they were requested. */

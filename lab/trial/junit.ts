@@ -22,13 +22,17 @@ export interface JunitCase {
 
 /** Returns the report. Times are virtual. */
 export function junitOf(story: PreparedStory, trials: readonly Trial[]): string {
-  const { sometimes, assumptions } = summarize(trials);
+  const { sometimes, assumptions, warnings = [] } = summarize(trials);
   const cases = [
     ...trials.toSorted((a, b) => Number(a.seed) - Number(b.seed)).map((trial) => caseOf(story, trial)),
     ...sometimes.map((one) => sometimesCase(story, one, trials.length)),
   ];
   const assumed = assumptions.map(({ name, text }) => `${name}: ${text}`);
-  return formatJunit(story.story.name, cases, assumed.length === 0 ? [] : [assumptionsHeading, ...assumed]);
+  const notes = [
+    ...warnings.map(({ text }) => `Warning: ${text}`),
+    ...(assumed.length === 0 ? [] : [assumptionsHeading]),
+  ];
+  return formatJunit(story.story.name, cases, [...notes, ...assumed]);
 }
 
 /** Formats a report of one test suite. `output` has the lines of its `system-out`. */

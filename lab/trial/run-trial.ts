@@ -9,7 +9,14 @@ import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { type Footprint, FootprintObserver } from '../coverage/footprint.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
 import type { Story } from '../story/format/story.ts';
-import type { CustomMeasure, InjectedFault, OutageImpact, RunOutcome, TrafficRow } from '../story/outcome.ts';
+import type {
+  CustomMeasure,
+  InjectedFault,
+  OutageImpact,
+  RunOutcome,
+  RunWarning,
+  TrafficRow,
+} from '../story/outcome.ts';
 import { type CauseCounts, sumCauses } from '../story/play/causes/cause-counts.ts';
 import type { RunObserver } from '../story/play/run-observer.ts';
 import { silentReporter } from '../story/play/run-reporter.ts';
@@ -50,6 +57,8 @@ export interface Trial {
   readonly pods?: RunOutcome['pods'];
   /** As in `RunOutcome`, without their items; absent where there are none. */
   readonly assumptions?: readonly AssumptionSummary[];
+  /** As in `RunOutcome`. */
+  readonly warnings?: readonly RunWarning[];
 }
 
 /** The result of one claim. */
@@ -113,7 +122,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     what: expected,
     wasSo: atMs !== undefined,
   }));
-  const assumptions = (outcome?.assumptions ?? []).map(({ name, text }) => ({ name, text }));
+  const assumptions = (outcome?.assumptions ?? []).map(({ items, ...summary }) => summary);
   return {
     seed: story.seed,
     passed: reasons.length === 0,
@@ -131,6 +140,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),
     ...(assumptions.length > 0 && { assumptions }),
+    ...(outcome?.warnings !== undefined && { warnings: outcome.warnings }),
     ...(outcome?.pods !== undefined && { pods: outcome.pods }),
   };
 }

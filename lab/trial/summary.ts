@@ -2,8 +2,9 @@
 
 import { groupBy } from '../../protocol/multimap.ts';
 import { type AssumptionSummary, commonAssumptions } from '../assumptions/assumption.ts';
-import type { InjectedFault } from '../story/outcome.ts';
+import type { InjectedFault, RunWarning } from '../story/outcome.ts';
 import { describeCauses, sumCauses } from '../story/play/causes/cause-counts.ts';
+import { commonWarnings } from '../story/report/warning-lines.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
 import { withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';
@@ -28,6 +29,8 @@ export interface Summary {
   readonly sometimes: readonly SometimesCount[];
   /** What at least one trial has assumed. */
   readonly assumptions: readonly AssumptionSummary[];
+  /** The warnings of all seeds; absent where there are none. */
+  readonly warnings?: readonly RunWarning[];
 }
 
 /** The results of a `sometimes` claim. */
@@ -98,6 +101,7 @@ export function summarize(trials: readonly Trial[]): Summary {
     sometimes: sometimesOf(sorted),
     score: scoreOf(sorted),
     assumptions: commonAssumptions(sorted),
+    ...(sorted.some(({ warnings }) => warnings !== undefined) && { warnings: commonWarnings(sorted) }),
   };
 }
 

@@ -6,8 +6,10 @@ import type { Engine } from '../../../engine/engine.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
+import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { FailureCauses } from '../../story/play/causes/failure-causes.ts';
+import { lastLinesOf } from '../../story/play/warnings/crash-logs.ts';
 import { type HostEvent, plainMessage, realNow, type StoryPlan, type TimedEvent } from '../story-protocol.ts';
 import { MemberStore } from './member-stores.ts';
 
@@ -127,6 +129,10 @@ export class HostObserver {
       // Reported by the client's host, so that it comes before the changes that the watch delivers.
       this.#watches.add(`${from} ${message.stream}`);
       this.add({ is: 'delivered', message: plainMessage(message), receiver: to });
+    } else if (type === 'process.exited') {
+      const lines = lastLinesOf((message as ProcessExited).body.log?.lines ?? []);
+      const short = { ...plainMessage(message), body: { log: { lines } } };
+      this.add({ is: 'sent', message: short, receiver: to });
     } else if (writeTypes.has(type)) {
       const isEvent = isEventResource((message.body as { resource?: string } | undefined)?.resource);
       if (isEvent) this.add({ is: 'sent', message: plainMessage(message), receiver: to });

@@ -32,6 +32,7 @@ import type { ResolvedAction } from './run-reporter.ts';
 import type { StoryAssumptions } from './story-assumptions.ts';
 import type { StoryError } from './story-error.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
+import type { RunWarnings } from './warnings/run-warnings.ts';
 
 /** A live cluster on which a story plays, in place of one of its own; see `lab/live/`. */
 export interface RunSite {
@@ -107,6 +108,7 @@ export interface RunContext extends ActionContext {
   readonly running: RunningPods;
   readonly etcd: EtcdView;
   readonly assumptions: StoryAssumptions;
+  readonly warnings: RunWarnings;
   /** Returns whether the story goes on without a step that cannot be run; absent where it never does. */
   skipsStep?: (name: string, error: StoryError) => boolean;
   /** Whether everything applied has been ready once. */

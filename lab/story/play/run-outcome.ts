@@ -1,6 +1,7 @@
 /** Collects the outcome of a run at its end. */
 
 import type { Assumption } from '../../assumptions/assumption.ts';
+import type { RunCourse } from '../../assumptions/effects.ts';
 import type { CustomMeasure, EarlyStop, ExpectationResult, OutcomeOptions, RunOutcome } from '../outcome.ts';
 import { type PreparedStory, replayCommand } from '../prepared-story.ts';
 import { injectedFaults } from './actions/fault-effect.ts';
@@ -9,12 +10,17 @@ import { recoveryTime } from './fault-phases.ts';
 import { outageImpact } from './outage-impact.ts';
 import { summarizePods } from './pod-summaries.ts';
 import { elapsed, type RunContext } from './run-context.ts';
+import { courseOf } from './run-course.ts';
 import { strictResult } from './story-assumptions.ts';
 import { trafficRows } from './traffic-rows.ts';
 
 /** Returns the outcome of a `StoryRun`, given the results of its claims and why it stopped early, if it did. */
 export function outcomeOf(
-  run: { readonly context: RunContext; readonly claims: ClaimChecker; findAssumptions(): Assumption[] },
+  run: {
+    readonly context: RunContext;
+    readonly claims: ClaimChecker;
+    findAssumptions(course: RunCourse): Assumption[];
+  },
   script: PreparedStory,
   { expected, stop }: { expected: readonly ExpectationResult[]; stop: EarlyStop | undefined },
   options: OutcomeOptions = {},
@@ -24,7 +30,12 @@ export function outcomeOf(
   const measures = claims.measures();
   const impact = script.story.outage && outageImpact(script.story, context.meter, measures);
   const { hasAssumptions = true, hasEndpointGaps, hasPods } = options;
-  const assumptions = hasAssumptions || script.story.strict ? run.findAssumptions() : [];
+  const faults = injectedFaults(context);
+  const traffic = trafficRows(context);
+  // What `strict` adds to the verdict says nothing about the cluster.
+  const passed = stop === undefined && expected.every(({ holds }) => holds);
+  const results = { passed, verdicts: expected, stop, faults, traffic };
+  const assumptions = hasAssumptions || script.story.strict ? run.findAssumptions(courseOf(context, results)) : [];
   const verdicts = script.story.strict ? [...expected, strictResult(assumptions, elapsed(context))] : expected;
   return {
     passed: stop === undefined && verdicts.every(({ holds }) => holds),
@@ -36,11 +47,12 @@ export function outcomeOf(
     sometimes: claims.sometimesResults(),
     measures: [...costOf(context), ...measures],
     stop,
-    faults: injectedFaults(context),
-    traffic: trafficRows(context),
+    faults,
+    traffic,
     recoveryMs: recoveryTime(context),
     ...(impact !== undefined && { impact }),
     assumptions,
+    ...(hasAssumptions && context.warnings.find(context, passed)),
     ...(hasEndpointGaps && { endpointGaps: context.addresses.gaps?.map((gap) => ({ ...gap })) ?? [] }),
     ...(hasPods && { pods: summarizePods(context) }),
     replay: replayCommand(script),

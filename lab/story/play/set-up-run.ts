@@ -43,6 +43,7 @@ import { playServers, type ServerFunction, type ServerFunctions } from './server
 import { StoryAssumptions } from './story-assumptions.ts';
 import { storyRandom } from './story-random.ts';
 import { TrafficMeter } from './traffic-meter.ts';
+import { RunWarnings } from './warnings/run-warnings.ts';
 
 /** Optional parts of a run. */
 export interface RunOptions {
@@ -81,7 +82,13 @@ export function setUpRun(
     const timelineEvent = timelineEventOf(event, atMs - startMs);
     if (timelineEvent !== undefined) tell(timelineEvent);
   });
-  engine.record({ sent: (message, atMs) => events.handleMessage(message, atMs) });
+  const warnings = new RunWarnings((site?.cluster.spec ?? story.cluster)?.addons);
+  engine.record({
+    sent: (message, atMs) => {
+      events.handleMessage(message, atMs);
+      warnings.crashLogs.handleMessage(message);
+    },
+  });
   const etcd = new EtcdView();
   engine.record({ spawned: (actor) => etcd.handleSpawned(actor), ended: (actor) => etcd.handleEnded(actor) });
   const cluster = site?.cluster ?? setUpCluster(engine, { cluster: clusterSpecOf(story), isSupervised: false });
@@ -92,17 +99,20 @@ export function setUpRun(
   const applied: AppliedObjects = new Map();
   const running = new RunningPods();
   const addresses = new ServiceAddresses();
-  const view = new ClusterView((resource, now, before) => {
+  const view: ClusterView = new ClusterView((resource, now, before) => {
     running.handleChange(resource, now, before, engine.now());
     const atMs = engine.now() - startMs;
     const changed = resource === slicesResource ? addresses.handleChange(now, before, atMs) : undefined;
     if (changed !== undefined) tell(changed);
-    if (resource === 'pods') for (const exit of exitsIn(now as Pod, before as Pod, atMs)) tell(exit);
+    if (resource !== 'pods') return;
+    for (const exit of exitsIn(now as Pod, before as Pod, atMs)) tell(exit);
+    warnings.handlePod(view, now as Pod | undefined, before as Pod | undefined);
   });
   const certificates = new CertificateEvents();
   const programErrors = new ProgramErrors();
   engine.record({
-    logged: (address, _level, message, fields, atMs) => {
+    logged: (address, level, message, fields, atMs) => {
+      warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.
       const election =
         cluster.spec.controlPlane.etcd > 1 ? electionEventOf(address, message, fields, atMs - startMs) : undefined;
@@ -131,6 +141,7 @@ export function setUpRun(
     running,
     etcd,
     assumptions,
+    warnings,
     isServed: () => servingApiServers(engine, cluster.spec).size > 0,
     faultPhases: {},
     passTime: passTimeOf(engine),

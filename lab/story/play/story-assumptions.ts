@@ -6,6 +6,7 @@ import type { Omission } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
 import { type Assumption, assumptionsOf } from '../../assumptions/assumption.ts';
+import { type RunCourse, VerdictEffects } from '../../assumptions/effects.ts';
 import { findDeadline, findUnusedImages } from '../../assumptions/guessed-programs.ts';
 import { Inventory, isUserObject, type ResourceObject } from '../../assumptions/inventory.ts';
 import { findOmissions } from '../../assumptions/omissions.ts';
@@ -43,8 +44,8 @@ export class StoryAssumptions {
     for (const { image } of spec.volumes ?? []) if (image?.reference) this.images.add(image.reference);
   }
 
-  /** Returns the assumptions that the story does not accept. `unstarted` is the traffic that has not begun. */
-  find({ story, manifests }: PreparedStory, unstarted: Iterable<TrafficPlan>): Assumption[] {
+  /** Returns the assumptions that the story does not accept. `unstarted` is the traffic that has not begun, and `course` is known at the end. */
+  find({ story, manifests }: PreparedStory, unstarted: Iterable<TrafficPlan>, course?: RunCourse): Assumption[] {
     const { traffic = [] } = story;
     const inventory = new Inventory(this.versions, this.#spec);
     const visited = traffic.map(({ to }) => parseTarget(to)?.host ?? '');
@@ -56,7 +57,8 @@ export class StoryAssumptions {
       ...traffic.flatMap(({ client, name }) => findDeadline(client, name)),
       ...this.recorder.all,
     ];
-    return assumptionsOf(omissions, story.assume);
+    const effects = course && new VerdictEffects(course, inventory);
+    return assumptionsOf(omissions, story.assume, (name, some) => effects?.of(name, some));
   }
 }
 

@@ -2,13 +2,8 @@
 
 import { type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
 import { textOnly } from '../../../deploy/text/visible-text.ts';
-import { assumptionsHeading } from '../../assumptions/wording.ts';
-
-/** A line of the list: an assumption, or one of its items. */
-export interface AssumptionLine {
-  readonly name: string;
-  readonly text: string;
-}
+import type { AssumptionLine } from '../../assumptions/assumption.ts';
+import { assumptionsHeading, effectHeading } from '../../assumptions/wording.ts';
 
 /** The widest name that has its text beside it. */
 const nameWidthMax = 24;
@@ -20,11 +15,14 @@ export function printAssumptions(output: TextOutput, lines: readonly AssumptionL
   const nameWidth = Math.min(nameWidthMax, Math.max(...lines.slice(0, 100).map(({ name }) => name.length)));
   const indent = ' '.repeat(nameWidth + 4);
   print(colours.yellow(assumptionsHeading));
-  for (const { name, text } of lines) {
-    const parts = wrap(text, Math.max(30, width - indent.length));
+  for (const { name, text, effect } of lines) {
+    const textWidth = Math.max(30, width - indent.length);
+    const parts = wrap(text, textWidth);
     const beside = name.length > nameWidth ? '' : `${' '.repeat(nameWidth - name.length + 2)}${parts.shift()}`;
     print(`  ${colours.dim(name)}${beside}`);
     for (const part of parts) print(indent + part);
+    if (effect !== undefined)
+      for (const part of wrap(`${effectHeading} ${effect}`, textWidth)) print(indent + colours.yellow(part));
   }
   print(colours.dim('  → docs/concepts/assumptions.md explains how to resolve or accept each one'));
   print('');

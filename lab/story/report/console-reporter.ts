@@ -2,7 +2,8 @@
 
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
 import { textOnly } from '../../../deploy/text/visible-text.ts';
-import { assumptionsSuffix } from '../../assumptions/wording.ts';
+import { linesOf } from '../../assumptions/assumption.ts';
+import { verdictSuffix } from '../../assumptions/wording.ts';
 import type { Outage } from '../format/story.ts';
 import type { InjectedFault, RunOutcome } from '../outcome.ts';
 import type { PrintedTable, RunReporter } from '../play/run-reporter.ts';
@@ -15,6 +16,7 @@ import { printAssumptions } from './assumption-lines.ts';
 import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
+import { printCrashLogs, printWarnings } from './warning-lines.ts';
 
 /** Options of the console reporter. */
 export interface ConsoleReporterOptions {
@@ -117,14 +119,16 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
   if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
   const { assumptions, live } = outcome;
+  printCrashLogs(paper, outcome.crashLogs);
   // Of a strict story each item has to be resolved or accepted, so all are shown.
-  printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : assumptions);
+  printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));
+  printWarnings(paper, outcome.warnings);
   for (const { text } of live?.caveats ?? []) for (const line of wrap(`! ${text}`, width)) print(colours.yellow(line));
   const run = live ? `live at speed ${live.speed}` : `fingerprint ${fingerprint}`;
   print(colours.dim(`seed ${seed}   ${run}   ${counts}${held}`));
   const failure = isIncomplete(outcome) ? colours.yellow('INCOMPLETE') : colours.red('FAILED');
   const word = colours.bold(passed ? colours.green('PASSED') : failure);
-  print(passed ? `${word}${assumptionsSuffix(assumptions.length, '   ')}` : `${word}   repeat: ${replay}`);
+  print(passed ? `${word}${verdictSuffix(outcome, '   ')}` : `${word}   repeat: ${replay}`);
 }
 
 function printJudgement({ print, width, colours }: TextOutput, holds: boolean, atMs: number, text: string): void {

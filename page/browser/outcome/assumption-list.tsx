@@ -1,7 +1,7 @@
 /** Lists what a run or a lab has not simulated. */
 
-import type { AssumptionSummary } from '../../../lab/assumptions/assumption.ts';
-import { assumptionsHeading } from '../../../lab/assumptions/wording.ts';
+import { type AssumptionSummary, linesOf } from '../../../lab/assumptions/assumption.ts';
+import { assumptionsHeading, effectHeading } from '../../../lab/assumptions/wording.ts';
 import { runAssumptions } from './run-assumptions.ts';
 
 /** Draws assumptions, each with the name by which a story accepts it. */
@@ -11,10 +11,10 @@ export function AssumptionList({ assumptions }: { readonly assumptions: readonly
     <details class="assumptions" open>
       <summary>{assumptionsHeading}</summary>
       <dl>
-        {assumptions.map(({ name, text }) => (
+        {linesOf(assumptions).map(({ name, text, effect }) => (
           <div key={name}>
             <dt>{name}</dt>
-            <dd>{text}</dd>
+            <dd>{effect === undefined ? text : `${text}. ${effectHeading} ${effect}`}</dd>
           </div>
         ))}
       </dl>

@@ -1,6 +1,6 @@
 /** Says whether the story of this tab has passed, once its steps are over. The cluster lives on below. */
 
-import { assumptionsSuffix } from '../../../lab/assumptions/wording.ts';
+import { verdictSuffix } from '../../../lab/assumptions/wording.ts';
 import { describeImpact } from '../../../lab/story/report/impact-sentence.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
 import { outcome } from '../tab-run.ts';
@@ -11,13 +11,13 @@ import { formatTime } from '../words.ts';
 export function StoryOutcome() {
   const ended = outcome.value;
   if (ended === undefined) return null;
-  const { passed, verdicts, stop, impact, assumptions } = ended;
+  const { passed, verdicts, stop, impact, warnings = [] } = ended;
   const held = verdicts.filter(({ holds }) => holds).length;
   const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
   return (
     <section class={`story-outcome ${passed ? 'passed' : 'failed'}`} role="status">
       <header>
-        <h2>{passed ? `The story passed${assumptionsSuffix(assumptions.length, ', ')}` : 'The story failed'}</h2>
+        <h2>{passed ? `The story passed${verdictSuffix(ended, ', ')}` : 'The story failed'}</h2>
         <span>
           {held} of {verdicts.length} expectations are met. The cluster keeps running.
         </span>
@@ -28,6 +28,9 @@ export function StoryOutcome() {
       {question !== undefined && <p class="question">{question}</p>}
       {impact !== undefined && <p class="impact">Impact in this run: {describeImpact(impact)}.</p>}
       {stop !== undefined && <p>{stop.what}</p>}
+      {warnings.map(({ text }) => (
+        <p key={text}>Warning: {text}</p>
+      ))}
       <ul>
         {verdicts.map(({ expected, seen, holds, atMs }) => (
           <li key={expected}>

@@ -1,6 +1,6 @@
 /** The results of a lab: the verdict, the main numbers, why seeds failed, and what was expected, done and exercised. */
 
-import { assumptionsSuffix } from '../../../lab/assumptions/wording.ts';
+import { verdictSuffix } from '../../../lab/assumptions/wording.ts';
 import type { SeenCount } from '../../../lab/report/coverage-summary.ts';
 import { optionOf } from '../../../lab/story/variant-choice.ts';
 import type { Distribution } from '../../../lab/trial/summary.ts';
@@ -17,7 +17,8 @@ interface ReportProps {
 }
 
 /** Returns the lab's result, as in its last line on a terminal. */
-function describeResult({ missing, summary: { played, failed, sometimes, assumptions } }: ReportContents) {
+function describeResult({ missing, summary }: ReportContents) {
+  const { played, failed, sometimes } = summary;
   const all = played === 1 ? 'the seed' : `all ${countOf(played, 'seed')}`;
   const rest = missing > 0 ? `; ${missing.toLocaleString('en')} were not run` : '';
   if (failed > 0) {
@@ -27,7 +28,7 @@ function describeResult({ missing, summary: { played, failed, sometimes, assumpt
   if (missing > 0) return { word: '– Stopped', look: '', how: `${all} passed${rest}` };
   const unseen = sometimes.filter(({ trials }) => trials === 0).map(({ what }) => what);
   if (unseen.length === 0)
-    return { word: '✓ Passed', look: 'has-passed', how: `${all} passed${assumptionsSuffix(assumptions.length, ', ')}` };
+    return { word: '✓ Passed', look: 'has-passed', how: `${all} passed${verdictSuffix(summary, ', ')}` };
   const how = `no seed failed, but these "sometimes" conditions were never true: ${unseen.join(', ')}`;
   return { word: '✗ Failed', look: 'has-failed', how };
 }
@@ -47,6 +48,9 @@ export function Verdict({ report }: ReportProps) {
       <h1>{name}</h1>
       {about !== undefined && <p class="question">{about}</p>}
       <p class="about">{options.join(' · ')}</p>
+      {summary.warnings?.map(({ text }) => (
+        <p key={text}>Warning: {text}</p>
+      ))}
       <AssumptionList assumptions={summary.assumptions} />
       <dl class="tiles">
         <Tile name="Resilience score" value={formatPercent(summary.score.share)}>

@@ -77,6 +77,7 @@ export class ClaimChecker {
       writes?.push(write);
       stage.view.handleWrite(write);
       stage.assumptions.handleWrite(write);
+      stage.warnings.clients.handleWrite(write, stage.engine.now());
       for (const one of lookouts) one.handleWrite(write);
     });
     for (const one of this.measured) one.addElapsedTime();

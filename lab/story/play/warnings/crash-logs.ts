@@ -1,0 +1,55 @@
+/** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
+
+import type { Message } from '../../../../protocol/message.ts';
+import type { ProcessExited } from '../../../../protocol/messages/container.ts';
+import type { Pod } from '../../../../protocol/objects.ts';
+import { unescapeToken } from '../../../../protocol/subjects.ts';
+import type { CrashLog } from '../../outcome.ts';
+import type { ContainerExit } from '../../timeline/container-exits.ts';
+
+/** How many containers are shown, with how many lines, and how much of each line. */
+const [containersMax, linesMax, lineLengthMax] = [5, 10, 300];
+
+/** The last lines of a described program, which tell no more than its exit code. */
+const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
+
+/** Returns the lines of a log that tell why its program has ended. Go prints the reason of a panic above the stacks. */
+export function lastLinesOf<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
+  const panic = lines.findLastIndex(({ text }) => /^(panic|fatal error): /.test(text));
+  const from = Math.max(0, lines.length - linesMax);
+  return lines.slice(panic < 0 ? from : Math.min(panic, from)).slice(0, linesMax);
+}
+
+/** The logs of the last crash of each container of each workload. */
+export class CrashLogs {
+  /** By the UID of the pod and the name of the container. The status of the pod tells of an exit later. */
+  private readonly printed = new Map<string, Map<string, readonly string[]>>();
+  private readonly crashes = new Map<string, CrashLog>();
+
+  /** Handles a message that was sent. */
+  handleMessage(message: Message): void {
+    if (message.type !== 'process.exited') return;
+    const [, , , , uid = '', , container = ''] = message.from.split('.');
+    const lines = lastLinesOf((message as ProcessExited).body.log?.lines ?? []);
+    const texts = lines.map(({ text }) => text.slice(0, lineLengthMax));
+    const ofPod = this.printed.get(uid) ?? new Map<string, readonly string[]>();
+    this.printed.set(uid, ofPod.set(unescapeToken(container), texts));
+  }
+
+  handleCrash(workload: string, { metadata }: Pod, { container, end }: ContainerExit): void {
+    const lines = this.printed.get(metadata.uid ?? '')?.get(container) ?? [];
+    if (lines.length === 0 || madeUpEnd.test(lines.at(-1) ?? '')) return;
+    const key = `${metadata.namespace} ${workload} ${container}`;
+    // The latest crashes come last.
+    this.crashes.delete(key);
+    this.crashes.set(key, { pod: metadata.name, container, exitCode: end.exitCode, lines });
+  }
+
+  handleDeletion({ metadata }: Pod): void {
+    this.printed.delete(metadata.uid ?? '');
+  }
+
+  get latest(): CrashLog[] {
+    return [...this.crashes.values()].slice(-containersMax);
+  }
+}

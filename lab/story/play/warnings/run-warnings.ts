@@ -1,0 +1,39 @@
+/** Follows a run for what its verdict does not tell: workloads that never served, stuck clients, and crashes. */
+
+import type { AddonModule } from '../../../../deploy/addons/addon-module.ts';
+import type { Pod } from '../../../../protocol/objects.ts';
+import type { RunOutcome } from '../../outcome.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { CrashLogs } from './crash-logs.ts';
+import { StuckClients } from './stuck-clients.ts';
+import { type EndOfRun, findUnserved } from './unserved-workloads.ts';
+import { isCrash, WorkloadHistories } from './workload-histories.ts';
+
+/** It only observes: the run is the same without it. */
+export class RunWarnings {
+  readonly workloads = new WorkloadHistories();
+  readonly crashLogs = new CrashLogs();
+  readonly clients: StuckClients;
+
+  constructor(modules: readonly AddonModule[] = []) {
+    this.clients = new StuckClients(modules);
+  }
+
+  handlePod(view: ClusterView, now: Pod | undefined, before: Pod | undefined): void {
+    const exits = this.workloads.handleChange(view, now, before);
+    if (now === undefined) {
+      if (before !== undefined) this.crashLogs.handleDeletion(before);
+      return;
+    }
+    for (const exit of exits)
+      if (isCrash(now, exit))
+        this.crashLogs.handleCrash(this.workloads.ofPod(now.metadata.uid)?.title ?? '', now, exit);
+  }
+
+  /** Returns the parts of an outcome. A story that has failed says itself what was not ready. */
+  find(context: EndOfRun, hasPassed: boolean): Pick<RunOutcome, 'warnings' | 'crashLogs'> {
+    const warnings = [...(hasPassed ? findUnserved(context, this.workloads) : []), ...this.clients.find()];
+    const crashLogs = hasPassed ? [] : this.crashLogs.latest;
+    return { ...(warnings.length > 0 && { warnings }), ...(crashLogs.length > 0 && { crashLogs }) };
+  }
+}

@@ -1,0 +1,27 @@
+/** Prints what stands beside a verdict: warnings, and the last lines of containers that have crashed. */
+
+import { type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { textOnly } from '../../../deploy/text/visible-text.ts';
+import type { CrashLog, RunWarning } from '../outcome.ts';
+
+/** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */
+export function commonWarnings(runs: readonly { readonly warnings?: readonly RunWarning[] }[]): RunWarning[] {
+  const keyOf = ({ text }: RunWarning) => text.replace(/\((once|\d+ times)/g, '(');
+  const all = runs.flatMap(({ warnings = [] }) => warnings);
+  return [...new Map(all.toReversed().map((one) => [keyOf(one), one])).values()].reverse();
+}
+
+export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWarning, 'text'>[] = []): void {
+  const { print, width, colours } = textOnly(output);
+  for (const { text } of warnings)
+    for (const [i, line] of wrap(text, width - 2).entries()) print(colours.yellow(`${i === 0 ? '!' : ' '} ${line}`));
+}
+
+export function printCrashLogs(output: TextOutput, logs: readonly CrashLog[] = []): void {
+  const { print, colours } = textOnly(output);
+  for (const { pod, container, exitCode, lines } of logs) {
+    print(`The container ${container} of pod/${pod} printed this before it exited with ${exitCode}:`);
+    for (const line of lines) print(`  ${colours.dim('|')} ${line}`);
+    print('');
+  }
+}

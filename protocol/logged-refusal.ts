@@ -9,7 +9,10 @@ import type { Status } from './objects.ts';
 /** The message of these log lines. */
 export const refusalMessage = 'request refused';
 
-/** Their fields. */
+/** The message by which a built-in program says that it does not mind its refusals. */
+export const toleratedMessage = 'refusal tolerated';
+
+/** The fields of a refusal. */
 export interface LoggedRefusal {
   /** The address of the client; that of the API server for an HTTP request of a pod. */
   readonly from: string;

@@ -66,7 +66,7 @@ test('a sentence stays short, however many objects it is about', () => {
 test('a lab names the add-ons of all its runs', () => {
   const run = (text: string) => ({ assumptions: (['kinds', 'addons'] as const).map((name) => ({ name, text })) });
   expect(commonAssumptions([run('a'), run('b'), run('a')]).map(({ name, text }) => `${name} ${text}`)).toEqual([
-    'kinds a',
+    'kinds a; b',
     'addons a',
     'addons b',
   ]);

@@ -62,7 +62,7 @@ describe('calls', () => {
       ...shelf,
     ]);
     expect(textOf(outcome, 'calls')).toBe(
-      'a refers to the Service shelf (in its arguments), but no call to it is described (and 2 more like it)',
+      'the settings of a, b and c name the Service shelf, but no call to it is described',
     );
     expect(JSON.stringify(outcome.assumptions)).not.toContain('hunter2');
   });

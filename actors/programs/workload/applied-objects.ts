@@ -1,6 +1,7 @@
 /** The objects that a program applies to the cluster when it has started, as jobs for certificates or passwords do. */
 
 import { findKind, groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { toleratedMessage } from '../../../protocol/logged-refusal.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { NamedTarget } from '../../client-go/api-calls.ts';
 import { type BuiltInProcess, defineBuiltIn } from '../built-in-program.ts';
@@ -88,6 +89,8 @@ function handleApplied(process: ApplierProcess, { error }: ApiReply, { written, 
   process.state.applying -= 1;
   if (isApplied || isKept) process.log(isKept ? `${title} exists already` : `applied ${title}`);
   else process.log(`error: ${title}: ${error.message}`, 'stderr');
-  if (isApplied || isKept || (isForbidden && process.workload.mayBeRefused === true)) process.updateEnd();
+  const isTolerated = isKept || (isForbidden && process.workload.mayBeRefused === true);
+  if (isTolerated) process.actor.log('debug', toleratedMessage);
+  if (isApplied || isTolerated) process.updateEnd();
   else process.exit(1);
 }

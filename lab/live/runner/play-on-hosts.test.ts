@@ -48,6 +48,22 @@ expect:
     expect(next.passed).toBe(true);
   });
 
+  test('leaves the objects that it has applied, but that were there before', () => {
+    const site = siteFor();
+    const story = storyOf(`${web}story: [{ when: { ready: all } }]`);
+    expect(site.play(story, { keepsObjects: true }).passed).toBe(true);
+    expect(site.play(story).passed).toBe(true);
+    expect(site.play(storyOf('end: 5s\nexpect: [{ pods: { ready: true, count: 3 } }]')).passed).toBe(true);
+  });
+
+  test('has the warnings of a run, and the last lines of a container that crashed on a host', () => {
+    const container = `{ name: a, image: bitnami/kubectl, command: [sh, -c, 'kubectl get secrets; exit 1'] }`;
+    const pod = `manifests: [{ apiVersion: v1, kind: Pod, metadata: { name: a }, spec: { containers: [${container}] } }]`;
+    const { warnings, crashLogs } = siteFor().play(storyOf(`${pod}\nend: 20s\nexpect: [{ pods: { count: 2 } }]`));
+    expect(warnings).toMatchObject([{ name: 'refused' }]);
+    expect(crashLogs).toMatchObject([{ pod: 'a', lines: [expect.stringContaining('forbidden')] }]);
+  });
+
   test('cuts off a component with all its actors, also from a server on another host', () => {
     const story = storyOf(`${web}
 story:

@@ -3,15 +3,14 @@
 import type { AddonComponent, AddonModule } from '../../../../deploy/addons/addon-module.ts';
 import type { LogLevel } from '../../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
-import { type LoggedRefusal, refusalMessage } from '../../../../protocol/logged-refusal.ts';
+import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../../protocol/logged-refusal.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
 import { isComponent, podOf } from '../../../../protocol/subjects.ts';
-import { fromRfc3339 } from '../../../../protocol/time.ts';
 import type { ObjectWrite } from '../../../invariants/cluster/stored-objects.ts';
 import type { RunWarning } from '../../outcome.ts';
 
 /** Equal refusals of one client. */
-interface Refusals extends Pick<LoggedRefusal, 'verb' | 'resource' | 'isForbidden'> {
+interface Refusals extends Pick<LoggedRefusal, 'from' | 'verb' | 'resource' | 'isForbidden'> {
   /** `the add-on watcher`, `the service account default/operator`. */
   readonly client: string;
   /** From how many refusals on they are no accident. */
@@ -41,6 +40,8 @@ export class StuckClients {
 
   handleLog(address: string, level: LogLevel, message: string, fields: object | undefined, atMs: number): void {
     if (message === refusalMessage) this.#addRefusal(fields as LoggedRefusal, atMs);
+    else if (message === toleratedMessage)
+      for (const [key, { from }] of this.refusals) if (from === address) this.refusals.delete(key);
     const addon = level === 'error' ? this.#addonAt(address) : undefined;
     if (addon === undefined) return;
     const counts = this.errors.get(addon) ?? new Map<string, number>();
@@ -54,7 +55,7 @@ export class StuckClients {
   handleWrite({ resource, now, before }: ObjectWrite, nowMs: number): void {
     const isRole = resource.endsWith('.rbac.authorization.k8s.io');
     if (now === undefined || !(isRole || resource === 'customresourcedefinitions.apiextensions.k8s.io')) return;
-    const createdMs = fromRfc3339(now.metadata.creationTimestamp ?? '') + 1000;
+    const createdMs = Date.parse(now.metadata.creationTimestamp ?? '') + 1000;
     const atMs = before === undefined ? Math.min(nowMs, createdMs) : nowMs;
     if (isRole) this.rolesWrittenMs = atMs;
     else this.definedMs.set(now.metadata.name, atMs);
@@ -83,9 +84,9 @@ export class StuckClients {
     const countMin = addon !== undefined ? 1 : !isInPod ? 3 : isForbidden ? 1 : 2;
     const key = `${client} ${verb} ${resource} ${isForbidden}`;
     const known = this.refusals.get(key);
-    if (known !== undefined) Object.assign(known, { count: known.count + 1, lastMs: atMs });
+    if (known !== undefined) Object.assign(known, { from, count: known.count + 1, lastMs: atMs });
     else if (this.refusals.size < refusalsMax)
-      this.refusals.set(key, { client, verb, resource, isForbidden, countMin, count: 1, lastMs: atMs });
+      this.refusals.set(key, { from, client, verb, resource, isForbidden, countMin, count: 1, lastMs: atMs });
   }
 
   /** Returns the user's add-on that an actor is a part of. */

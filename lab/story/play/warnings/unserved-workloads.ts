@@ -6,7 +6,6 @@ import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod
 import { controllerOf } from '../../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
 import type { DaemonSet, Deployment, KubernetesObject, Pod } from '../../../../protocol/objects.ts';
-import { fromRfc3339 } from '../../../../protocol/time.ts';
 import type { Story } from '../../format/story.ts';
 import type { RunWarning } from '../../outcome.ts';
 import { allConditions } from '../../story-conditions.ts';
@@ -62,7 +61,7 @@ function withPods({ view, engine }: EndOfRun, histories: WorkloadHistories): Uns
 function isServing(pod: Pod, nowMs: number): boolean {
   const isUnproven = (pod.status?.containerStatuses ?? []).some(
     ({ restartCount, state }) =>
-      restartCount >= 2 && nowMs - fromRfc3339(String(state?.running?.startedAt)) < servingMsMin,
+      restartCount >= 2 && nowMs - Date.parse(String(state?.running?.startedAt)) < servingMsMin,
   );
   return isReady(pod) && !isUnproven;
 }
@@ -110,5 +109,5 @@ function withoutPods({ view, engine, events }: EndOfRun, histories: readonly Wor
 }
 
 function ageOf({ metadata }: KubernetesObject, nowMs: number): number {
-  return nowMs - fromRfc3339(metadata.creationTimestamp ?? '');
+  return nowMs - Date.parse(metadata.creationTimestamp ?? '');
 }

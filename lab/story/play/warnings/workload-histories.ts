@@ -5,7 +5,6 @@ import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod
 import { controllerOf } from '../../../../protocol/kubernetes/meta.ts';
 import { getOrCreate } from '../../../../protocol/memoize.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
-import { fromRfc3339 } from '../../../../protocol/time.ts';
 import { type ContainerExit, newExitsOf } from '../../timeline/container-exits.ts';
 import type { ClusterView } from '../cluster-view.ts';
 
@@ -84,5 +83,5 @@ export function isCrash({ spec }: Pod, { container, end: { exitCode, reason } }:
 }
 
 function lengthOf({ end: { startedAt, finishedAt } }: ContainerExit): number {
-  return startedAt && finishedAt ? fromRfc3339(String(finishedAt)) - fromRfc3339(String(startedAt)) : 0;
+  return startedAt && finishedAt ? Date.parse(String(finishedAt)) - Date.parse(String(startedAt)) : 0;
 }

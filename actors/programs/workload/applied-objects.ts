@@ -1,8 +1,8 @@
 /** The objects that a program applies to the cluster when it has started, as jobs for certificates or passwords do. */
 
 import { findKind, groupResource } from '../../../protocol/kubernetes/resources.ts';
-import { toleratedMessage } from '../../../protocol/logged-refusal.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { toleratedMessage } from '../../../protocol/rest/logged-refusal.ts';
 import type { NamedTarget } from '../../client-go/api-calls.ts';
 import { type BuiltInProcess, defineBuiltIn } from '../built-in-program.ts';
 import { expandVariables, userOf, variablesOf } from '../pod-access.ts';

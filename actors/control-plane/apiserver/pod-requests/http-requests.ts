@@ -3,7 +3,6 @@
 import { encodeBytes } from '../../../../protocol/byte-text.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
-import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Requester, RequestRoute, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { PacketForward, Payload } from '../../../../protocol/messages/network.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
@@ -30,6 +29,7 @@ import { servedResource } from '../../../../protocol/rest/discovery/served-resou
 import { serverVersion } from '../../../../protocol/rest/discovery/server-version.ts';
 import { issuerResponse } from '../../../../protocol/rest/discovery/token-issuer.ts';
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
+import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { isKnownMethod, type PathRequest, type ResourceRequest } from '../../../../protocol/rest/request-attributes.ts';
 import { notFound, textResponse } from '../../../../protocol/rest/responses.ts';
 import { StatusError } from '../../../../protocol/rest/status-error.ts';

@@ -13,10 +13,10 @@
  */
 
 import { failure, success } from '../../../../protocol/kubernetes/status.ts';
-import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { Authorization } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
+import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { takeSeat } from '../flow-control/seats.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { refusalReply, sendReply } from './answer.ts';

@@ -4,10 +4,10 @@ import { groupResource, type ResourceKind } from '../../../../protocol/kubernete
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { versionOf, versionSyntaxRefusal } from '../../../../protocol/kubernetes/storage/resource-version.ts';
 import { type Selection, selectionOf } from '../../../../protocol/kubernetes/storage/selection.ts';
-import { logRefusal } from '../../../../protocol/logged-refusal.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, WatchOpened } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
+import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import { authorizeRequest, isForbidden } from '../request/authorize.ts';

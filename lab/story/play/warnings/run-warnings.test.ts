@@ -2,7 +2,7 @@
 
 import { createColors } from 'picocolors';
 import { describe, expect, test } from 'vitest';
-import { refusalMessage } from '../../../../protocol/logged-refusal.ts';
+import { refusalMessage } from '../../../../protocol/rest/logged-refusal.ts';
 import { deployment, play } from '../../../assumptions/testing/small-app.ts';
 import { junitOf } from '../../../trial/junit.ts';
 import { runTrial } from '../../../trial/run-trial.ts';

@@ -3,8 +3,8 @@
 import type { AddonComponent, AddonModule } from '../../../../deploy/addons/addon-module.ts';
 import type { LogLevel } from '../../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
-import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../../protocol/logged-refusal.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
+import { type LoggedRefusal, refusalMessage, toleratedMessage } from '../../../../protocol/rest/logged-refusal.ts';
 import { isComponent, podOf } from '../../../../protocol/subjects.ts';
 import type { ObjectWrite } from '../../../invariants/cluster/stored-objects.ts';
 import type { RunWarning } from '../../outcome.ts';

@@ -46,11 +46,12 @@ export class WorkloadHistories {
     const history = getOrCreate(this.byPod, pod.metadata.uid ?? '', () => this.#historyOf(view, pod));
     const exits = newExitsOf(now, before);
     const wasReady = before !== undefined && isReady(before);
-    const isLost = wasReady && (now === undefined || !isReady(now));
+    const isLost = wasReady && (now === undefined || now.metadata.deletionTimestamp !== undefined || !isReady(now));
     const isDone = pod.status?.phase === 'Succeeded';
     if ((isLost || (wasReady && exits.length > 0)) && !isDone) history.hasLostPod = true;
     if (history.hasServed) return exits;
-    const crash = exits.find((exit) => isCrash(pod, exit));
+    // Two exits within one second have the same time, so the second does not look new.
+    const crash = [...exits, ...(isLost ? stoppedContainersOf(pod) : [])].find((exit) => isCrash(pod, exit));
     if (crash !== undefined) history.crashes++;
     history.hasServed = isDone || (crash === undefined ? isLost : wasReady && lengthOf(crash) >= servingMsMin);
     history.statuses.add(summarizePod(pod).status).add(pod.status?.phase ?? 'Pending');
@@ -80,6 +81,13 @@ export class WorkloadHistories {
 export function isCrash({ spec }: Pod, { container, end: { exitCode, reason } }: ContainerExit): boolean {
   if (exitCode !== 0) return reason === 'OOMKilled' || (exitCode !== 137 && exitCode !== 143 && reason !== 'Unknown');
   return (spec.restartPolicy ?? 'Always') === 'Always' && spec.containers.some(({ name }) => name === container);
+}
+
+function stoppedContainersOf({ status }: Pod): ContainerExit[] {
+  return (status?.containerStatuses ?? []).flatMap(({ name, state, lastState }) => {
+    const end = state?.running === undefined ? (state?.terminated ?? lastState?.terminated) : undefined;
+    return end === undefined ? [] : [{ container: name, end }];
+  });
 }
 
 function lengthOf({ end: { startedAt, finishedAt } }: ContainerExit): number {

@@ -1,10 +1,10 @@
 /** The log line of a request that no retry will get through: RBAC forbids it, or its resource does not exist. */
 
-import type { Self } from './actor.ts';
-import { failure } from './kubernetes/status.ts';
-import type { Message } from './message.ts';
-import type { Requester } from './messages/api.ts';
-import type { Status } from './objects.ts';
+import type { Self } from '../actor.ts';
+import { failure } from '../kubernetes/status.ts';
+import type { Message } from '../message.ts';
+import type { Requester } from '../messages/api.ts';
+import type { Status } from '../objects.ts';
 
 /** The message of these log lines. */
 export const refusalMessage = 'request refused';

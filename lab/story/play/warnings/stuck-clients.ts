@@ -32,10 +32,10 @@ export class StuckClients {
   /** When the last role or binding was written, and the definition of each custom resource, in ms since the epoch. */
   private rolesWrittenMs = Number.NEGATIVE_INFINITY;
   private readonly definedMs = new Map<string, number>();
-  readonly #addons: readonly AddonComponent[];
+  private readonly addons: readonly AddonComponent[];
 
   constructor(modules: readonly AddonModule[]) {
-    this.#addons = modules.flatMap(({ components }) => components);
+    this.addons = modules.flatMap(({ components }) => components);
   }
 
   handleLog(address: string, level: LogLevel, message: string, fields: object | undefined, atMs: number): void {
@@ -94,7 +94,7 @@ export class StuckClients {
     const [, role, second, third, fourth] = address.split('.');
     const place = role === 'master' ? 'control-plane' : role === 'node' ? 'nodes' : 'outside';
     const tokens = role === 'node' ? [third] : role === 'host' ? [third, fourth] : [second];
-    return this.#addons.find(({ on, token }) => on === place && tokens.includes(token))?.name;
+    return this.addons.find(({ on, token }) => on === place && tokens.includes(token))?.name;
   }
 }
 

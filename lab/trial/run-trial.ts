@@ -11,6 +11,7 @@ import type {
   LostRequests,
   OutageImpact,
   RunOutcome,
+  RunWarning,
   TrafficRow,
 } from '../story/outcome.ts';
 import { type CauseCounts, sumCauses } from '../story/play/causes/cause-counts.ts';
@@ -52,6 +53,8 @@ export interface Trial {
   readonly pods?: RunOutcome['pods'];
   /** As in `RunOutcome`, without their items; absent where there are none. */
   readonly assumptions?: readonly AssumptionSummary[];
+  /** As in `RunOutcome`. */
+  readonly warnings?: readonly RunWarning[];
 }
 
 /** The result of one claim. */
@@ -114,7 +117,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     what: expected,
     wasSo: atMs !== undefined,
   }));
-  const assumptions = (outcome?.assumptions ?? []).map(({ name, text }) => ({ name, text }));
+  const assumptions = (outcome?.assumptions ?? []).map(({ items, ...summary }) => summary);
   return {
     seed: story.seed,
     passed: reasons.length === 0,
@@ -132,6 +135,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),
     ...(assumptions.length > 0 && { assumptions }),
+    ...(outcome?.warnings !== undefined && { warnings: outcome.warnings }),
     ...(outcome?.pods !== undefined && { pods: outcome.pods }),
   };
 }

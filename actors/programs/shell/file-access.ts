@@ -209,6 +209,7 @@ export function testFile(run: PathContext, operator: string, path: string): bool
   const letter = operator.charAt(1);
   const inode = path === '' ? undefined : statFile(run, path, /[Lh]/.test(letter));
   if (inode === undefined) {
+    // No file has an empty name, as in a test of a variable that is not set.
     if (path !== '') noteMissingFile(run, path);
     return false;
   }

@@ -29,6 +29,7 @@ import { servedResource } from '../../../../protocol/rest/discovery/served-resou
 import { serverVersion } from '../../../../protocol/rest/discovery/server-version.ts';
 import { issuerResponse } from '../../../../protocol/rest/discovery/token-issuer.ts';
 import type { HttpRequest, HttpResponse } from '../../../../protocol/rest/http.ts';
+import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { isKnownMethod, type PathRequest, type ResourceRequest } from '../../../../protocol/rest/request-attributes.ts';
 import { notFound, textResponse } from '../../../../protocol/rest/responses.ts';
 import { StatusError } from '../../../../protocol/rest/status-error.ts';
@@ -118,7 +119,10 @@ export function responseOf(
   if (unserved !== undefined) throw new NotSimulatedError(unserved);
   const kind = kindOf(self.state, info);
   // The kind may have appeared since the request came, of which only the access was checked.
-  if (kind === undefined || reply.object === accessStatus) throw new StatusError(failure.noSuchResource());
+  if (kind === undefined || reply.object === accessStatus) {
+    logRefusal(self, { from: self.address, ...accessCheckOf(info, {}) }, failure.noSuchResource());
+    throw new StatusError(failure.noSuchResource());
+  }
   return successResponse(reply, formOf(info, kind, request, formats), self.now(), formats);
 }
 

@@ -7,6 +7,7 @@ import { type Selection, selectionOf } from '../../../../protocol/kubernetes/sto
 import type { Message } from '../../../../protocol/message.ts';
 import type { ObjectChanged, ObjectWatch, WatchOpened } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
+import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule } from '../deadlines.ts';
 import { authorizeRequest, isForbidden } from '../request/authorize.ts';
@@ -35,6 +36,7 @@ function beginWatch(self: ApiServerSelf, request: Message): void {
   const user = authorizeRequest(self.state, request);
   const route = isForbidden(user) ? user.status : routeRequest(request, self.state.kinds);
   if (isRefusal(route)) {
+    logRefusal(self, request, route);
     refuseWatch(self, request, route);
     return;
   }

@@ -3,11 +3,13 @@ export class FileError extends Error {
   readonly path: string;
   readonly what: string;
   readonly fix: string;
+  readonly line: number | undefined;
 
-  constructor(path: string, what: string, fix: string) {
+  constructor(path: string, what: string, fix: string, line?: number) {
     super(`${path} ${what}`);
     this.path = path;
     this.what = what;
     this.fix = fix;
+    this.line = line;
   }
 }

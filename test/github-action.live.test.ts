@@ -1,12 +1,23 @@
 /** The steps of `action.yml`, run by bash as a runner does it. `troupe` and `go` only print their arguments. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { temporaryTree } from '../deploy/testing/temporary-tree.ts';
 
 interface WorkflowStep {
   readonly name?: string;
@@ -22,7 +33,7 @@ const folder = mkdtempSync(join(tmpdir(), "troupe's action-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 cpSync(join(root, 'cli/testing/github'), join(folder, 'cli/testing/github'), { recursive: true });
 mkdirSync(join(folder, 'bin'));
-writeFileSync(join(folder, 'manager-1.2'), '');
+for (const name of ['manager-1.2', '--record=a.yml']) writeFileSync(join(folder, name), '');
 for (const program of ['node', 'go'])
   writeFileSync(join(folder, 'bin', program), `#!/bin/sh\nprintf '%s\\037' "$@"`, { mode: 0o755 });
 
@@ -53,6 +64,7 @@ test.each([
     `~/bin/m $FLAGS "$FLAGS" $\{HOME}x $UNSET "$TRAP"`,
     ['/home/ci/bin/m', '--jobs', '2', '--jobs 2', '/home/cix', '$(touch ran)'],
   ],
+  ['*.yml -*.none', ['./--record=a.yml', '-*.none']],
   [`./manager-* './manager-*' a;touch ran`, ['./manager-1.2', './manager-*', 'a;touch', 'ran']],
 ])('the input %j is split as a shell would split it', (text, words) => {
   expect(argumentsOf('test-controller', text)).toEqual(words);
@@ -73,6 +85,20 @@ test.each([
   ['-run ^Test\\d|TestB$ ./...', ['-run', '^Test\\d|TestB$', './...']],
 ])('go test gets the pattern in %j as it was meant', (text, words) => {
   expect(argumentsOf('tests', text)).toEqual(words);
+});
+
+test('the artifact has the stories of this check, and nothing that the repository has brought', () => {
+  const at = temporaryTree({
+    secret: '',
+    'repo/.troupe/committed.yaml': '',
+    'repo/.troupe/link.yaml': '-> ../../secret',
+    // A clock that is coarse must not make this file as old as the start of the check.
+    'bin/node': '#!/bin/sh\ntouch -d tomorrow .troupe/written.yaml ../secret',
+  });
+  chmodSync(at('bin/node'), 0o755);
+  const env = { WORDS: 'k8s', PATH: `${at('bin')}:${process.env.PATH}` };
+  execFileSync(join(root, 'cli/testing/github/check.sh'), [at('artifact')], { cwd: at('repo'), env });
+  expect(readdirSync(at('artifact'))).toEqual(['written.yaml']);
 });
 
 test('a pull request is compared with the commit that it was merged into, which is fetched if need be', () => {

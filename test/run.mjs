@@ -39,6 +39,7 @@ function count(name, passed) {
 }
 
 const needContainers = ['test/hosts/*.live.test.ts', 'test/docs/machines.live.test.ts'];
+const render = ['deploy/manifests/render/*.live.test.ts', 'test/check/*.live.test.ts', 'test/pairs/*.live.test.ts'];
 
 /**
  * The real programs that tests use: the command that detects each, the package that contains it, and the test files
@@ -50,8 +51,9 @@ const programs = [
     needs: 'kubectl',
     asks: ['kubectl', 'version', '--client'],
     from: 'Debian has it as kubernetes-client',
-    files: ['test/clients/kubectl-*', 'page/kubectl/reference.live.test.ts', 'test/docs/*.live.test.ts'],
+    files: ['test/clients/kubectl-*', 'page/kubectl/reference.live.test.ts', 'test/docs/*.live.test.ts', ...render],
   },
+  { needs: 'helm', asks: ['helm', 'version'], from: 'https://helm.sh has it', files: render },
   {
     needs: 'Docker daemon that answers',
     asks: ['docker', 'version'],

@@ -2,7 +2,9 @@
 
 import {
   chmodSync,
+  existsSync,
   lstatSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -13,9 +15,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { reportOf } from '../../lab/check/output/testing/made-up-reports.ts';
-import { WorkFolder } from './work-folder.ts';
+import { cachedBase } from './base-cache.ts';
+import { writeStories } from './work-folder.ts';
 import { writeEdits } from './write-fixes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-check-'));
@@ -38,18 +41,30 @@ test('fixes are written through links and keep modes, and a read-only file stops
 });
 
 test('stories replace those of the last check, and no file of anybody else', () => {
-  const work = new WorkFolder(at('stories'));
-  work.writeStories(new Map([['pod/old', 'a']]));
+  writeStories(new Map([['pod/old', 'a']]), at('stories'));
   writeFileSync(at('stories/pod-shop-ui.yaml'), 'mine');
-  expect(work.writeStories(new Map([['pod/shop/ui', 'b']])).get('pod/shop/ui')).toBe(at('stories/pod-shop-ui-2.yaml'));
+  expect(writeStories(new Map([['pod/shop/ui', 'b']]), at('stories')).get('pod/shop/ui')).toBe(
+    at('stories/pod-shop-ui-2.yaml'),
+  );
   expect(readdirSync(at('stories')).sort()).toEqual(['.gitignore', 'pod-shop-ui-2.yaml', 'pod-shop-ui.yaml']);
+});
+
+test('no story is written through a link that a repository has brought', () => {
+  mkdirSync(at('brought'));
+  symlinkSync(at('outside-1'), at('brought/pod-ui.yaml'));
+  symlinkSync(at('outside-2'), at('brought/.gitignore'));
+  expect(writeStories(new Map([['pod/ui', 'a']]), at('brought')).get('pod/ui')).toBe(at('brought/pod-ui-2.yaml'));
+  expect([existsSync(at('outside-1')), existsSync(at('outside-2'))]).toEqual([false, false]);
+  symlinkSync('brought', at('linked'));
+  expect(() => writeStories(new Map([['pod/ui', 'a']]), at('linked'))).toThrow('is a link or a file');
 });
 
 test('a base is checked once, and again if its file is damaged', async () => {
   let seed = 0;
-  const seedOf = async () =>
-    (await new WorkFolder(at('bases')).cachedBase('ab', async () => reportOf([], { seed: ++seed }))).seed;
+  vi.stubEnv('XDG_CACHE_HOME', at('cache'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const seedOf = async () => (await cachedBase('ab', async () => reportOf([], { seed: ++seed }))).seed;
   expect([await seedOf(), await seedOf()]).toEqual([1, 1]);
-  writeFileSync(at('bases/base-ab.json'), '{"res');
+  writeFileSync(at('cache/troupe/bases/ab.json'), '{"res');
   expect(await seedOf()).toBe(2);
 });

@@ -1,5 +1,6 @@
 /** The options of `troupe check`. */
 
+import { type RepositoryFiles, repositoryDisk } from '../../deploy/files/repository-disk.ts';
 import { applicationFileName } from '../../lab/application/file/file-format.ts';
 import type { CheckCluster } from '../../lab/check/check-report.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
@@ -17,6 +18,7 @@ export const checkArgs = {
     entry: option('SERVICE[:PORT]', 'Where visitors enter; can be repeated (default: found in the manifests)'),
     app: option('FILE', `What is known about the application, with your corrections (default: ${applicationFileName})`),
     values: option('FILE', 'Values for a Helm chart; can be repeated'),
+    offline: flag('Refuses a chart or an overlay that makes Helm or Kustomize fetch anything'),
   }),
   ...under('check', {
     fix: flag('Writes the fixes into the manifests; prints patches for overlays, charts and dumps'),
@@ -44,6 +46,7 @@ export interface CheckCommandOptions {
   readonly entry: string[];
   readonly applicationFile: string;
   readonly values: string[];
+  readonly isOffline: boolean;
   readonly writesFixes: boolean;
   readonly base: string | undefined;
   readonly cluster: Partial<CheckCluster>;
@@ -75,6 +78,7 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     entry: repeatedValues(rawArgs, 'entry'),
     applicationFile: args.app ?? applicationFileName,
     values: repeatedValues(rawArgs, 'values'),
+    isOffline: args.offline === true,
     writesFixes: args.fix === true,
     base,
     cluster: parseCluster(parseWholeNumber('nodes', args.nodes, 1), parseWholeNumber('zones', args.zones, 1)),
@@ -104,4 +108,16 @@ function parseCluster(nodes: number | undefined, zones: number | undefined): Par
   if (zones > (nodes ?? zones))
     throw new UsageError(`--zones ${zones} is more than --nodes ${nodes}`, 'give each zone a node');
   return nodes === undefined && zones <= 3 ? { zones } : { nodes: nodes ?? Math.min(2 * zones, nodesMax), zones };
+}
+
+/** Returns the disk on which a check reads and writes. For a base, `paths` are those in its copy. */
+export function filesOfCheck(options: CheckCommandOptions, paths = options.paths): RepositoryFiles {
+  const { values, applicationFile, report, junit, sarif } = options;
+  // The default is not named by the user, so it may not be a link to anywhere.
+  const application = applicationFile === applicationFileName ? undefined : applicationFile;
+  return repositoryDisk([
+    ...paths,
+    ...values,
+    ...[application, report, junit, sarif].filter((one) => one !== undefined),
+  ]);
 }

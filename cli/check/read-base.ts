@@ -5,31 +5,34 @@ import { currentFingerprint } from '../../deploy/code-version.ts';
 import { type CheckInput, checkApplication } from '../../lab/check/check-application.ts';
 import type { PullRequestBase } from '../../lab/check/pull-request.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
-import type { CheckCommandOptions } from './options.ts';
+import { cachedBase } from './base-cache.ts';
+import { type CheckCommandOptions, filesOfCheck } from './options.ts';
 import type { CheckProgressBar } from './progress.ts';
 import { EarlierCommit } from './repository.ts';
-import { WorkFolder } from './work-folder.ts';
 
 /** Reads the manifests of a commit, with what the team knows today. @throws InputError where git does not have it */
-export function readBase(
-  ref: string,
-  { paths, values, applicationFile, entry }: CheckCommandOptions,
-  progress: CheckProgressBar,
-): PullRequestBase {
+export function readBase(ref: string, options: CheckCommandOptions, progress: CheckProgressBar): PullRequestBase {
+  const { paths, values, applicationFile, entry, isOffline } = options;
   const earlier = new EarlierCommit(ref, paths[0] ?? '.');
   const read = earlier.read([...paths, ...values], (pathAtBase) => {
     const atBase = (some: readonly string[]) => some.flatMap((path) => pathAtBase(path) ?? []);
     const former = atBase(paths);
     return former.length === 0
       ? undefined
-      : readApplication(former, { applicationFile, entry, values: atBase(values) });
+      : readApplication(former, {
+          files: filesOfCheck(options, former),
+          applicationFile,
+          entry,
+          values: atBase(values),
+          isOffline,
+        });
   });
   const [mistake] = read?.mistakes ?? [];
   const onProgress: CheckInput['onProgress'] = (one) => progress.update({ ...one, stage: `${ref}, ${one.stage}` });
   return {
     commit: { ref, commit: earlier.commit },
     content: mistake === undefined ? read : { obstacle: [mistake.field, mistake.what].filter(Boolean).join(': ') },
-    check: (input) => new WorkFolder().cachedBase(hashOf(input), () => checkApplication({ ...input, onProgress })),
+    check: (input) => cachedBase(hashOf(input), () => checkApplication({ ...input, onProgress })),
   };
 }
 

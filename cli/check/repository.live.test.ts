@@ -64,3 +64,23 @@ test('a commit that a shallow clone lacks is refused with the fix', () => {
   expect(() => new EarlierCommit('HEAD~1', at('clone/k8s'))).toThrow('fetch-depth: 0');
   expect(() => new EarlierCommit('mian', at('k8s'))).toThrow('there is no such branch, tag or commit');
 });
+
+test('what a pull request commits never stands in for its base', () => {
+  repository.write('old', 'chart/Chart.yaml');
+  repository.git('add', '.');
+  repository.git('commit', '--message=chart');
+  repository.git('switch', '--create', 'change');
+  for (const file of ['chart/charts/new.tgz', 'new/shop.yaml']) repository.write('new', file);
+  repository.write('new\ncharts\n', '.gitignore');
+  repository.git('add', '--force', '.');
+  expect(textAtBase('new', 'shop.yaml')).toBeUndefined();
+  expect(() => textAtBase('chart', 'charts/new.tgz')).toThrow('ENOENT');
+});
+
+test('a repository that is committed as files is not taken for the one that is checked', () => {
+  repository.git('clone', '--bare', '.', 'k8s/inner');
+  const settings = `[core]\nbare = false\nworktree = .\nfsmonitor = "touch ${at('ran')}; false"\n`;
+  repository.write(`[core]\nrepositoryformatversion = 0\n${settings}`, 'k8s/inner/config');
+  expect(repositoryPaths(at('k8s/inner'))(at('k8s/inner/a.yaml'))).toBe('k8s/inner/a.yaml');
+  expect([textAtBase('k8s/inner'), existsSync(at('ran'))]).toEqual([undefined, false]);
+});

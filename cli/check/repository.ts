@@ -1,10 +1,21 @@
 /** Reads an earlier commit of a git repository into a temporary folder. The work tree and the index are not touched. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { workTreeOf } from '../../deploy/files/repository-disk.ts';
 import { InputError } from '../../deploy/input-error.ts';
+
+/** A repository that was unpacked or committed as files has its own configuration, which can name programs. */
+const safeSettings = [
+  '-c',
+  'core.fsmonitor=false',
+  '-c',
+  'core.hooksPath=/dev/null',
+  '-c',
+  'safe.bareRepository=explicit',
+];
 
 /** Runs git in a folder. Returns what it printed, or why it failed. */
 function git(
@@ -12,7 +23,7 @@ function git(
   words: readonly string[],
   { input = '', env = {} } = {},
 ): { text: string; error?: string } {
-  const { status, stdout, stderr, error } = spawnSync('git', ['-C', folder, ...words], {
+  const { status, stdout, stderr, error } = spawnSync('git', ['-C', folder, ...safeSettings, ...words], {
     encoding: 'utf8',
     maxBuffer: 2 ** 30,
     input,
@@ -46,7 +57,7 @@ function pathFrom(root: string, path: string): string {
 
 /** Returns a function that names files from the root of the repository that has `path`, or else from here. */
 export function repositoryPaths(path: string): (file: string) => string {
-  const root = git(folderOf(path), ['rev-parse', '--show-toplevel']).text.trimEnd() || realpathSync('.');
+  const root = workTreeOf(realpathSync(folderOf(path))) ?? realpathSync('.');
   return (file) => pathFrom(root, file);
 }
 
@@ -59,14 +70,12 @@ export class EarlierCommit {
   /** @throws InputError where `path` is in no repository, or that does not have the commit */
   constructor(ref: string, path: string) {
     const refuse = (what: string, fix: string) => new InputError([{ file: `--base ${ref}`, what, fix }]);
-    const root = git(folderOf(path), ['rev-parse', '--show-toplevel']);
-    if (root.error !== undefined)
-      throw refuse(
-        `cannot read the git repository of ${path}: ${root.error}`,
-        'check manifests in a clone, or omit --base',
-      );
+    const root = workTreeOf(realpathSync(folderOf(path)));
+    const error = root === undefined ? 'not a git repository' : git(root, ['rev-parse', '--show-toplevel']).error;
+    if (root === undefined || error !== undefined)
+      throw refuse(`cannot read the git repository of ${path}: ${error}`, 'check manifests in a clone, or omit --base');
     this.ref = ref;
-    this.#root = root.text.trimEnd();
+    this.#root = root;
     const commitOf = (name: string) =>
       git(this.#root, ['rev-parse', '--verify', '--quiet', `${name}^{commit}`]).text.trim();
     this.commit = commitOf(ref);
@@ -90,7 +99,8 @@ export class EarlierCommit {
     const temporary = mkdtempSync(join(tmpdir(), 'troupe-base-'));
     const copy = join(temporary, basename(this.#root));
     try {
-      mkdirSync(copy);
+      // With a `.git`, the copy has the same limit for links as the repository.
+      mkdirSync(join(copy, '.git'), { recursive: true });
       this.#checkOut(copy, paths, { GIT_INDEX_FILE: join(temporary, 'index') });
       return read((path) => this.#pathAtBase(path, copy));
     } finally {
@@ -119,13 +129,19 @@ export class EarlierCommit {
     const isLink = (i: number) => entries[i]?.startsWith('120000');
     const needed = files.filter((file, i) => needsAll || isLink(i) || named.has(file) || /\.(ya?ml|json)$/.test(file));
     run(['checkout-index', `--prefix=${copy}/`, '-z', '--stdin'], needed.map((file) => `${file}\0`).join(''));
-    // `helm dependency build` downloads these, and they are rarely committed.
-    for (const charts of files
-      .filter((file) => basename(file) === 'Chart.yaml')
-      .map((file) => join(file, '../charts'))) {
-      const [own, copied] = [join(this.#root, charts), join(copy, charts)];
-      if (existsSync(own) && !existsSync(copied)) cpSync(own, copied, { recursive: true });
-    }
+    for (const file of files) if (basename(file) === 'Chart.yaml') this.#copyDownloads(join(file, '../charts'), copy);
+  }
+
+  /** Copies what `helm dependency build` has downloaded, which is rarely committed. What is committed is a change. */
+  #copyDownloads(charts: string, copy: string): void {
+    if (lstatSync(join(copy, charts), { throwIfNoEntry: false }) !== undefined) return;
+    for (const file of this.#listed(charts, '--others'))
+      cpSync(join(this.#root, file), join(copy, file), { recursive: true, verbatimSymlinks: true });
+  }
+
+  /** Returns the files at a path that git tracks now, or the others. It follows no link. */
+  #listed(path: string, which: '--cached' | '--others'): string[] {
+    return git(this.#root, ['--literal-pathspecs', 'ls-files', which, '-z', '--', path]).text.split('\0').slice(0, -1);
   }
 
   #pathAtBase(path: string, copy: string): string | undefined {
@@ -134,7 +150,8 @@ export class EarlierCommit {
     if (isOutside) return resolve(path);
     const former = existsSync(join(copy, name)) ? name : this.#formerName(name);
     if (former === undefined) {
-      return git(this.#root, ['check-ignore', '--quiet', '--', name]).error === undefined ? resolve(path) : undefined;
+      const isIgnored = git(this.#root, ['check-ignore', '--quiet', '--', name]).error === undefined;
+      return isIgnored && this.#listed(name, '--cached').length === 0 ? resolve(path) : undefined;
     }
     return join(copy, former);
   }

@@ -2,8 +2,6 @@
 
 import { writeFileSync } from 'node:fs';
 import { FileError } from '../../deploy/file-error.ts';
-import { disk } from '../../deploy/files/disk.ts';
-import type { Files } from '../../deploy/files/files.ts';
 import { InputError } from '../../deploy/input-error.ts';
 import { type ComparedReport, conclusionOf, failingFindings } from '../../lab/check/base.ts';
 import { type CheckInput, checkApplication } from '../../lab/check/check-application.ts';
@@ -17,11 +15,11 @@ import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
-import type { CheckCommandOptions } from './options.ts';
+import { type CheckCommandOptions, filesOfCheck } from './options.ts';
 import type { ServedReport } from './page.ts';
 import { CheckProgressBar } from './progress.ts';
 import { readBase } from './read-base.ts';
-import { WorkFolder } from './work-folder.ts';
+import { workFolder, writeStories } from './work-folder.ts';
 import { writeEdits } from './write-fixes.ts';
 import { printResult, reportBadInput, writeReports } from './write-outputs.ts';
 
@@ -53,9 +51,10 @@ async function checkAndReport(
   play: CheckInput['play'],
   page?: ServedReport,
 ): Promise<number> {
-  const { paths, applicationFile, entry, values, base, seed } = options;
-  const { files, sources } = watchRendering();
-  const head = readApplication(paths, { files, applicationFile, entry, values });
+  const { paths, applicationFile, entry, values, isOffline, base, seed } = options;
+  const files = { ...filesOfCheck(options), rendered: new Map<string, string>() };
+  const sources = new RenderedSources(files);
+  const head = readApplication(paths, { files, applicationFile, entry, values, isOffline });
   throwMistakes(head.mistakes);
   const cluster = Object.keys(options.cluster).length > 0 ? options.cluster : clusterLike(head.nodes ?? []);
   const progress = new CheckProgressBar(stderrStatus);
@@ -77,9 +76,8 @@ async function checkAndReport(
     base === undefined &&
     tryToWrite(applicationFile, () => writeFileSync(applicationFile, head.fileText));
   let stories = new Map<string, string>();
-  const folder = new WorkFolder();
-  tryToWrite(folder.path, () => {
-    stories = folder.writeStories(storiesOf(report));
+  tryToWrite(workFolder, () => {
+    stories = writeStories(storiesOf(report));
   });
   const failing = failingFindings(found);
   let fixes: FixPlan | FileError | undefined;
@@ -101,22 +99,6 @@ async function checkAndReport(
   return isAllFixed ? 0 : exitCodes[conclusionOf(report)];
 }
 
-/** Returns the disk, and the sources of the charts and overlays that are rendered through it. */
-function watchRendering(): { files: Files; sources: RenderedSources } {
-  const outputs: { words: readonly string[]; text: string }[] = [];
-  const files: Files = {
-    ...disk,
-    run(program, words) {
-      const result = (disk as Required<Files>).run(program, words);
-      if (result.status === 0) outputs.push({ words, text: result.stdout });
-      return result;
-    },
-  };
-  // `helm template RELEASE FOLDER`
-  const renderedText = (folder: string) => outputs.find(({ words }) => words[2] === folder)?.text ?? '';
-  return { files, sources: new RenderedSources(disk, renderedText) };
-}
-
 function storiesOf({ obstacles, findings, questions }: ComparedReport): Map<string, string> {
   const all = [...obstacles.map(({ story }, i) => ({ key: `obstacle/${i + 1}`, story })), ...findings, ...questions];
   return new Map(all.flatMap(({ key, story }) => (story === undefined ? [] : [[key, story]])));
@@ -129,7 +111,7 @@ function tryToWrite(path: string, write: () => void): boolean {
     return true;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === undefined) throw error;
+    if (code === undefined && !(error instanceof FileError)) throw error;
     printWarning(`${path} was not written: ${message}`);
     return false;
   }

@@ -1,6 +1,5 @@
 /** Prints the result of a check, and writes the reports that were asked for. */
 
-import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { FileError } from '../../deploy/file-error.ts';
 import type { InputError } from '../../deploy/input-error.ts';
@@ -16,8 +15,8 @@ import { checkJunitOf } from '../../lab/check/output/junit.ts';
 import { sarifOf } from '../../lab/check/output/sarif.ts';
 import { describeConclusion } from '../../lab/check/output/sentences.ts';
 import { printCheckReport, printParagraph, printYaml } from '../../lab/check/output/terminal.ts';
-import { printJson, terminalOutput } from '../shared/terminal.ts';
-import type { CheckCommandOptions } from './options.ts';
+import { printJson, printNote, terminalOutput } from '../shared/terminal.ts';
+import { type CheckCommandOptions, filesOfCheck } from './options.ts';
 import { reportPageOf } from './page.ts';
 import { repositoryPaths } from './repository.ts';
 
@@ -37,9 +36,6 @@ export function printResult(report: ComparedReport, effects: CheckEffects, optio
   if (options.asJson) printJson(JSON.stringify(jsonOf(report, effects)));
   // Beside JSON, there is only what was done to files.
   const output = terminalOutput(options.asJson ? process.stderr : process.stdout);
-  // The runner would take a line of the report that begins with `::` for a command.
-  const token = options.isOnGithub ? randomUUID() : undefined;
-  if (token) output.print(`::stop-commands::${token}`);
   const hasOmitted = !options.asJson && printCheckReport(output, report, options);
   if (effects.plan !== undefined) printFixes(output, effects.plan, report);
   const hints = options.asJson ? [] : hintsOf(report, effects, hasOmitted);
@@ -48,7 +44,6 @@ export function printResult(report: ComparedReport, effects: CheckEffects, optio
     hints.push(`Wrote what is known about the application to ${applicationFile}. Correct it, and commit it.`);
   if (hints.length > 0 && !options.asJson) output.print('');
   for (const hint of hints) output.print(hint);
-  if (token) output.print(`::${token}::`);
 }
 
 function hintsOf(report: ComparedReport, { stories, isRendered, plan }: CheckEffects, hasOmitted: boolean): string[] {
@@ -128,6 +123,8 @@ export function writeReports(
   const [path = '.'] = paths;
   const problems: FileError[] = [];
   const write = (file: string, text: string, flag = 'w') => {
+    const refusal = flag === 'w' ? filesOfCheck(options).refusalOf(file) : undefined;
+    if (refusal !== undefined) return void problems.push(refusal);
     try {
       writeFileSync(file, text, { flag });
     } catch (error) {
@@ -137,12 +134,13 @@ export function writeReports(
   if (options.report !== undefined) write(options.report, reportPageOf(report, paths, stories));
   if (junit !== undefined) write(junit, checkJunitOf(report, path));
   if (sarif !== undefined) {
-    const log = sarifOf(report, { version: version(), pathInRepository: repositoryPaths(path) });
+    const log = sarifOf(report, { version: version(), pathInRepository: repositoryPaths(path), path });
     write(sarif, `${JSON.stringify(log, null, 2)}\n`);
   }
   if (isOnGithub) {
-    const { print } = terminalOutput(asJson ? process.stderr : process.stdout);
-    for (const line of annotationsOf(report, repositoryPaths(path))) print(line);
+    // All other output is printed so that it cannot be a workflow command.
+    for (const line of annotationsOf(report, repositoryPaths(path)))
+      (asJson ? process.stderr : process.stdout).write(`${line}\n`);
     if (process.env.GITHUB_STEP_SUMMARY) write(process.env.GITHUB_STEP_SUMMARY, summaryOf(report), 'a');
   }
   return problems;
@@ -167,5 +165,5 @@ export function reportBadInput({ mistakes }: InputError, options: CheckCommandOp
     assumptions: [],
   };
   if (options.asJson) printJson(JSON.stringify(jsonOf(report)));
-  writeReports(report, options);
+  for (const { path, what, fix } of writeReports(report, options)) printNote(`${path}: ${what}\n    fix: ${fix}`);
 }

@@ -1,6 +1,7 @@
 /** The steps for starting a live cluster, or the part of it on one host; each step prints what it does. */
 
 import { InputError } from '../../deploy/input-error.ts';
+import { hookEventsOf, isReleaseHook } from '../../deploy/manifests/helm-release.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
@@ -105,7 +106,10 @@ export async function applyAll(
   manifests: readonly Manifest[],
   { print, warn }: StartUpOutput,
 ): Promise<void> {
+  if (manifests.some(({ object }) => isReleaseHook(object)))
+    warn('--apply does not wait for the hooks of a chart, and deletes none; for that, use helm install');
   for (const { object, kind } of manifests) {
+    if (isReleaseHook(object) && !hookEventsOf(object).some((event) => event.endsWith('-install'))) continue;
     const name = `${kind.singular}${kind.group === '' ? '' : `.${kind.group}`}/${object.metadata.name}`;
     try {
       print(`${name} ${await applyObject(link, apiserver, object, kind)}`);

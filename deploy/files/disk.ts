@@ -1,17 +1,15 @@
 /** The files of this machine. In browsers, `no-disk.ts` takes the place of this module (`browser` in `package.json`). */
 
-import { spawnSync } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { FileError } from '../file-error.ts';
 import type { Files } from './files.ts';
 
 const partBytes = 1 << 16;
-/** Large charts print many megabytes. */
-const outputMax = 2 ** 30;
 
 export const disk: Files = {
   kindOf(path) {
-    const stats = statSync(path, { throwIfNoEntry: false });
+    const stats = statsOf(path);
     return stats && (stats.isDirectory() ? 'folder' : 'file');
   },
   *read(path) {
@@ -24,9 +22,40 @@ export const disk: Files = {
       closeSync(file);
     }
   },
-  list: (folder) => readdirSync(folder),
-  run: (program, options) => spawnSync(program, options, { encoding: 'utf8', maxBuffer: outputMax }),
+  // Reading a device or a pipe may never end, so one has to be named to be read.
+  list: (folder) =>
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile() || entry.isDirectory() || !isSpecialFile(join(folder, entry.name)))
+      .map(({ name }) => name),
+  realPath(path) {
+    try {
+      return realpathSync(path);
+    } catch {
+      return resolve(path);
+    }
+  },
 };
+
+/** Returns whether a path leads to a device, a pipe or a socket. */
+export function isSpecialFile(path: string): boolean {
+  try {
+    const stats = statSync(path);
+    return !stats.isFile() && !stats.isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+/** Returns undefined where a path leads to nothing, also through a circle of links. */
+function statsOf(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch (error) {
+    if (/^(ELOOP|ENOTDIR|ENAMETOOLONG|ERR_INVALID_ARG_VALUE)$/.test((error as NodeJS.ErrnoException).code ?? ''))
+      return undefined;
+    throw error;
+  }
+}
 
 /** Returns what a task on a file returns. @throws FileError where the system refuses it */
 function orRefuse<T>(path: string, task: () => T): T {

@@ -11,18 +11,15 @@ export interface Files {
   read(path: string): Iterable<Uint8Array>;
   /** Returns the names of all that is in a folder. */
   list(folder: string): readonly string[];
-  /** Runs a program that reads these files, to its end; absent where there are no programs. */
-  run?(program: string, options: readonly string[]): ProgramResult;
+  /** Returns a path without its links. Only files on the disk have this, and only they can be rendered by a tool. */
+  realPath?(path: string): string;
+  /**
+   * Returns why a path must not be read or written; undefined if it may. `from` is the folder of a file that refers to
+   * the path. Only files that are not trusted have this.
+   */
+  refusalOf?(path: string, from?: string): FileError | undefined;
   /** What Kustomize and Helm have made of folders, by their paths. With it, each is rendered only once. */
   readonly rendered?: Map<string, string>;
-}
-
-/** What a program has printed, or why it could not be started. */
-export interface ProgramResult {
-  readonly status: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly error?: Error & { readonly code?: string };
 }
 
 /** Returns files in memory, given by their paths. */

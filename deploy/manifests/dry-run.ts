@@ -9,6 +9,7 @@ import { actorDefinitions, type Settings } from '../cluster/components.ts';
 import { Kubectl, KubectlError } from '../kubectl/kubectl.ts';
 import { stepsOf, valueAt, withoutField } from './field-path.ts';
 import { fixFor, fixForUnknownField } from './fixes.ts';
+import { isReleaseHook } from './helm-release.ts';
 import { formatPosition, type Manifest, type ManifestProblem } from './manifests.ts';
 
 /** The cluster that the manifests are meant for. */
@@ -32,9 +33,20 @@ export function dryRunManifests(manifests: readonly Manifest[], options: DryRunO
   if (manifests.length === 0) return [];
   const admin = startServer(options.settings ?? {});
   return manifests.flatMap((manifest) => {
+    // Helm replaces a hook of the same name, where kubectl would change it.
+    if (isReleaseHook(manifest.object) && /^(jobs\.batch|pods)$/.test(manifest.resource))
+      removeIfThere(admin, manifest);
     const problems = problemsOf(admin, manifest);
     return problems.map((problem) => withNamespaceFix(problem, manifest, manifests));
   });
+}
+
+function removeIfThere(admin: Kubectl, { object }: Manifest): void {
+  try {
+    admin.delete(object, { force: true });
+  } catch (error) {
+    if (!(error instanceof KubectlError)) throw error;
+  }
 }
 
 function startServer(settings: Settings): Kubectl {

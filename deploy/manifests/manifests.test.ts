@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { filesInMemory } from '../files/files.ts';
 import {
   formatProblem,
   loadManifests,
@@ -362,4 +363,18 @@ describe('manifests from paths', () => {
     ]);
     expect(() => loadManifests(['al'], { from: folder })).toThrow(ManifestError);
   });
+});
+
+test('the Namespace of a folder comes first if an earlier file needs it', () => {
+  const object = (kind: string, metadata: object) => JSON.stringify({ apiVersion: 'v1', kind, metadata });
+  const files = filesInMemory({
+    'k8s/a.yaml': object('ConfigMap', { name: 'a', namespace: 'shop' }),
+    'k8s/b.yaml': object('Namespace', { name: 'unused' }),
+    'k8s/c.yaml': object('Namespace', { name: 'shop' }),
+  });
+  expect(readManifests(['k8s'], { files }).manifests.map((one) => one.object.metadata.name)).toEqual([
+    'shop',
+    'a',
+    'unused',
+  ]);
 });

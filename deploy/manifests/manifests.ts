@@ -6,16 +6,19 @@ import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 import type { Files } from '../files/files.ts';
 import { filesOf } from './files.ts';
+import { asRelease, hookEventsOf, isReleaseHook } from './helm-release.ts';
 import { flattenList, type Manifest, readObject } from './object.ts';
 import { formatPosition, ManifestError, type ManifestProblem } from './problem.ts';
-import { projectFolderAt, readManifestFile } from './project.ts';
+import { projectFolderAt } from './project.ts';
+import { problemOfFile, readManifestFile } from './render/read-manifest-file.ts';
+import type { RenderOptions } from './render/render-options.ts';
 import { type LocatedValue, readYaml, type TextPosition } from './yaml-text.ts';
 
 export { yamlOptions } from '../../protocol/yaml.ts';
 export type { Manifest } from './object.ts';
 export type { FilePosition, ManifestProblem } from './problem.ts';
 export { describeProblem, formatPosition, formatProblem, ManifestError } from './problem.ts';
-export { readManifestFile } from './project.ts';
+export { readManifestFile } from './render/read-manifest-file.ts';
 export { readTextFile } from './text-file.ts';
 export type { LocatedValue, TextPosition } from './yaml-text.ts';
 export { locateIn, readYaml } from './yaml-text.ts';
@@ -26,6 +29,8 @@ export interface ReadingOptions {
   readonly from?: string;
   /** The kinds that earlier manifests have defined. Definitions that are read now are added. */
   readonly kinds?: KindLookup;
+  /** The version of Kubernetes for which charts are rendered. */
+  readonly version?: string | undefined;
   /** Where the paths are; on the disk by default. */
   readonly files?: Files;
   /** Whether `loadManifests` leaves out the objects of unknown API groups, as a story does. */
@@ -44,15 +49,33 @@ export interface ManifestsRead {
  */
 export function readManifests(
   paths: readonly string[],
-  { from = '', kinds = new KindLookup(), files = disk }: ReadingOptions = {},
+  { from = '', kinds = new KindLookup(), files = disk, version }: ReadingOptions = {},
 ): ManifestsRead {
   const resolved = paths.map((path) => filesOf(path, from, files));
-  const found = [...new Set(resolved.flatMap((one) => one.files))].map((file) => readYamlFile(file, files));
-  for (const { values } of found) learnKinds(values, kinds);
-  return mergeResults([
+  const found = [...new Set(resolved.flatMap((one) => one.files))].map((file) => {
+    const documents = readYamlFile(file, files, { kinds, version });
+    learnKinds(documents.values, kinds);
+    return documents;
+  });
+  const { manifests, problems } = mergeResults([
     { manifests: [], problems: resolved.flatMap(({ problems }) => problems) },
     ...found.map((file) => objectsOf(file, kinds)),
   ]);
+  return { manifests: withNeededFirst(manifests), problems };
+}
+
+/** Moves Namespaces and definitions to the front if an earlier file needs them. With kubectl, people apply it twice. */
+function withNeededFirst(manifests: readonly Manifest[]): readonly Manifest[] {
+  const firstUses = new Map<string, string>();
+  const late = new Set<Manifest>();
+  for (const manifest of manifests) {
+    const { object, resource, position } = manifest;
+    const uses = [`Namespace ${object.metadata.namespace}`, `CustomResourceDefinition ${resource}`];
+    for (const use of uses) if (!firstUses.has(use)) firstUses.set(use, position.file);
+    if ((firstUses.get(`${object.kind} ${object.metadata.name}`) ?? position.file) !== position.file)
+      late.add(manifest);
+  }
+  return [...late, ...manifests.filter((one) => !late.has(one))];
 }
 
 /** Reads manifests as `readManifests` does. @throws ManifestError with all problems of all files */
@@ -83,17 +106,15 @@ interface YamlDocuments {
   readonly problems: readonly ManifestProblem[];
 }
 
-function readYamlFile(file: string, files: Files): YamlDocuments {
+function readYamlFile(file: string, files: Files, options: RenderOptions): YamlDocuments {
   const isProject = projectFolderAt(file, files) !== undefined;
   try {
-    return readYaml(readManifestFile(file, files), { file: isProject ? `${file} (as rendered)` : file });
+    const text = readManifestFile(file, files, options);
+    const { values, problems } = readYaml(text, { file: isProject ? `${file} (as rendered)` : file });
+    return { values: asRelease(text, values), problems };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    const { what, fix } = error;
-    return {
-      values: [],
-      problems: [{ file, object: '', field: '', what: `the ${isProject ? 'folder' : 'file'} ${what}`, fix }],
-    };
+    return { values: [], problems: [problemOfFile(error, files)] };
   }
 }
 
@@ -121,7 +142,8 @@ function mergeResults(results: readonly ManifestsRead[]): ManifestsRead {
   const first = new Map<string, Manifest>();
   const repeated: ManifestProblem[] = [];
   for (const manifest of manifests) {
-    const key = `${manifest.resource} ${objectKey(manifest.object)}`;
+    const turn = isReleaseHook(manifest.object) ? hookEventsOf(manifest.object) : '';
+    const key = `${manifest.resource} ${objectKey(manifest.object)} ${turn}`;
     const before = first.get(key);
     if (before === undefined) first.set(key, manifest);
     else repeated.push(duplicateProblem(manifest, before));

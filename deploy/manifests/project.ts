@@ -1,21 +1,17 @@
-/** Folders whose manifests are made by a tool: those of Kustomize and Helm. They are rendered as their users would do it. */
+/** Folders whose manifests are made by a tool: those of Kustomize and Helm. */
 
-import { basename, dirname, join } from 'node:path';
-import { getOrCreate } from '../../protocol/memoize.ts';
+import { basename, dirname, isAbsolute, join } from 'node:path';
+import { isJsonObject } from '../../protocol/json-object.ts';
+import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 import type { Files } from '../files/files.ts';
 import { readTextFile } from './text-file.ts';
-import { parseSmallYaml } from './yaml-parser.ts';
+import { readYaml } from './yaml-text.ts';
 
-/** How a folder is rendered: the first of these commands that is installed does it. */
-interface Project {
-  readonly tool: string;
-  readonly commands: readonly (readonly string[])[];
-}
-
-const kustomizeFiles = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
-const chartFile = 'Chart.yaml';
+/** The names that a kustomization can have. */
+export const kustomizeFiles = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+export const chartFile = 'Chart.yaml';
 
 /** Returns the folder of a project that a path stands for: the folder itself, or the one of its main file. */
 export function projectFolderAt(path: string, files = disk): string | undefined {
@@ -29,56 +25,39 @@ export function mainFileIn(folder: string, files: Files): string | undefined {
   return [...kustomizeFiles, chartFile].find((name) => files.kindOf(join(folder, name)) !== undefined);
 }
 
-/**
- * Returns the text of a manifest file; of a project's folder, what its tool makes of it. A chart gets the files of
- * `values`. @throws FileError
- */
-export function readManifestFile(path: string, files = disk, values: readonly string[] = []): string {
-  if (files.kindOf(path) !== 'folder') return readTextFile(path, files);
-  const render = () => renderProject(path, files, values);
-  return files.rendered === undefined || values.length > 0 ? render() : getOrCreate(files.rendered, path, render);
+/** What is used of a `Chart.yaml`. */
+export interface Chart {
+  /** The chart's name as the name of a release, as most people choose it. */
+  readonly release: string;
+  readonly isLibrary: boolean;
+  /** The folders of the dependencies whose repository is `file://`, by their names. */
+  readonly localDependencies: ReadonlyMap<string, string>;
 }
 
-function renderProject(folder: string, files: Files, values: readonly string[]): string {
-  const { tool, commands } = projectIn(folder, files, values);
-  for (const [program = '', ...options] of commands) {
-    const result = files.run?.(program, options);
-    if (result === undefined || result.error?.code === 'ENOENT') continue;
-    const { error, status, stdout, stderr } = result;
-    if (error === undefined && status === 0) return stdout;
-    const reason = (error?.message ?? stderr).trim().split('\n', 3).join(' ');
-    throw new FileError(folder, `cannot be rendered: ${reason}`, `try it yourself: ${commandLine(program, options)}`);
-  }
-  const [[program = '', ...options] = []] = commands;
-  const missing = commands.map(([name]) => name).join(' nor ');
-  const isMissing = commands.length > 1 ? `neither ${missing} is` : `${missing} is not`;
-  throw new FileError(
-    folder,
-    `needs ${tool}, but ${isMissing} installed`,
-    `render it on a machine that has the tool, and pass the result: ${commandLine(program, options)} > manifests.yaml`,
-  );
+/** Reads the `Chart.yaml` of a folder. @throws FileError */
+export function readChart(folder: string, files: Files): Chart {
+  const file = join(folder, chartFile);
+  const { values, problems } = readYaml(readTextFile(file, files), { file });
+  const [problem] = problems;
+  if (problem !== undefined) throw new FileError(file, `is ${problem.what}`, problem.fix, problem.line);
+  const field = (of: unknown, name: string) => (isJsonObject(of) ? of[name] : undefined);
+  const chart = values[0]?.value;
+  const local = listOf(field(chart, 'dependencies')).flatMap((one) => {
+    const [, path] = /^file:\/\/(.*)/.exec(textOf(field(one, 'repository'))) ?? [];
+    return path === undefined
+      ? []
+      : [[textOf(field(one, 'name')), isAbsolute(path) ? path : join(folder, path)] as const];
+  });
+  return {
+    release: releaseName(textOf(field(chart, 'name'))),
+    isLibrary: textOf(field(chart, 'type')).toLowerCase() === 'library',
+    localDependencies: new Map(local),
+  };
 }
 
-function projectIn(folder: string, files: Files, values: readonly string[]): Project {
-  if (mainFileIn(folder, files) !== chartFile) {
-    const commands = [
-      ['kubectl', 'kustomize', folder],
-      ['kustomize', 'build', folder],
-    ];
-    return { tool: 'Kustomize', commands };
-  }
-  // Tests of a chart are pods that somebody runs later, and the definitions of its own kinds are in a folder apart.
-  const options = ['--include-crds', '--skip-tests', ...values.flatMap((file) => ['--values', file])];
-  return { tool: 'Helm', commands: [['helm', 'template', releaseName(folder, files), folder, ...options]] };
-}
-
-/** Returns the name of the chart, by which most people call its release. */
-function releaseName(folder: string, files: Files): string {
-  const { name } = (parseSmallYaml(readTextFile(join(folder, chartFile), files)) ?? {}) as { name?: unknown };
-  return typeof name === 'string' && name !== '' ? name : 'release-name';
-}
-
-/** Returns a command to be typed. */
-function commandLine(program: string, options: readonly string[]): string {
-  return [program, ...options].map((word) => (/^[\w./@:=-]+$/.test(word) ? word : JSON.stringify(word))).join(' ');
+/** Helm takes a DNS name of up to 53 characters for a release, and nearly any text for a chart. */
+function releaseName(chart: string): string {
+  const labels = chart.slice(0, 53).toLowerCase().split('.');
+  const valid = labels.map((label) => /[a-z0-9](.{0,52}[a-z0-9])?/s.exec(label)?.[0].replace(/[^a-z0-9]/g, '-'));
+  return valid.filter(Boolean).join('.') || 'release-name';
 }

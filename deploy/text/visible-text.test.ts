@@ -32,3 +32,14 @@ test('JSON without control characters has the same value', () => {
   expect(json).toBe('{"text":"\\u001b[2J \\u007f \\u009b2J \\u202e"}');
   expect(JSON.parse(json)).toEqual(value);
 });
+
+test.each([
+  ['a\n::warning::b', 'a\n: :warning::b'],
+  ['  ::add-mask x=1::b', '  : :add-mask x=1::b'],
+  ['a ##[error]b ##vso[task.setvariable]', 'a ## [error]b ## vso[task.setvariable]'],
+  ['::1 localhost', '::1 localhost'],
+])('%j is no command for a CI runner', (text, shown) => {
+  expect(visibleText(text)).toBe(shown);
+  const json = escapeJsonControls(JSON.stringify(text));
+  expect([JSON.parse(json), /##(vso)?\[/.test(json)]).toEqual([text, false]);
+});

@@ -23,9 +23,9 @@ export function showControls(text: string): string {
   });
 }
 
-/** Returns JSON text with the characters escaped that `JSON.stringify` leaves and `showControls` shows. Its value stays. */
+/** Returns JSON text with the characters escaped that `JSON.stringify` leaves and `visibleText` changes. Its value stays. */
 export function escapeJsonControls(json: string): string {
-  return json.replace(/[\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, escapeOf);
+  return json.replace(/#(?=#(?:vso)?\[)|[\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, escapeOf);
 }
 
 function escapeOf(character: string): string {
@@ -43,9 +43,15 @@ function textColours(colours: Colours): Colours {
   return Object.fromEntries(marked) as Colours;
 }
 
-/** Returns a text as the terminal gets it: its control characters are shown, and `textColours` take effect. */
+/**
+ * Returns a text as the terminal gets it: its control characters are shown, and `textColours` take effect. What a CI
+ * runner would take for a command gets a space: `::name::` at the start of a line, and `##[name]` anywhere.
+ */
 export function visibleText(text: string): string {
-  return showControls(text).replaceAll(colourMark, escapeCharacter);
+  return showControls(text)
+    .replace(/^([^\S\n]*:)(?=:[a-z][^\n]*::)/gim, '$1 ')
+    .replace(/##(?=(?:vso)?\[)/g, '## ')
+    .replaceAll(colourMark, escapeCharacter);
 }
 
 /** The outputs that `textOnly` has made. */

@@ -4,9 +4,11 @@ import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { FileError } from '../../deploy/file-error.ts';
+import { disk } from '../../deploy/files/disk.ts';
 import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
-import { readManifestFile, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
+import { readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
+import { problemOfFile, readManifestFile } from '../../deploy/manifests/render/read-manifest-file.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { findResource, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
@@ -130,7 +132,14 @@ function readWorkloadText(file: string): string {
 
 function readObjects(path: string, from: string, mistakes: Mistake[]): KubernetesObject[] {
   const { files, problems } = filesOf(path, from);
-  const read = files.map((file) => readYaml(readManifestFile(file), { file }));
+  const read = files.map((file) => {
+    try {
+      return readYaml(readManifestFile(file), { file });
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return { values: [], problems: [problemOfFile(error, disk)] };
+    }
+  });
   mistakes.push(...[...problems, ...read.flatMap((one) => one.problems)].map(mistakeOfProblem));
   return read.flatMap(({ values }) => values.flatMap(({ value }) => itemsOf(value as KubernetesObject)));
 }

@@ -1,6 +1,7 @@
 /** Makes manifests that can be played of the documents in a team's files, and says what it had to change. */
 
 import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import { hookEventsOf, isUnusedHook } from '../../deploy/manifests/helm-release.ts';
 import {
   formatPosition,
   type LocatedValue,
@@ -42,8 +43,15 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
   const kinds = new KindLookup();
   for (const { value } of documents.flatMap((one) => flattenList(one, kinds))) kinds.learn(value);
   const problems: ManifestProblem[] = [];
+  const hooks = new Set<string>();
   const items = documents.flatMap((document) =>
     flattenList(document, kinds).flatMap(({ value, ...place }) => {
+      if (isUnusedHook(value)) return [];
+      const { kind, metadata } = (value ?? {}) as Partial<KubernetesObject>;
+      if (hookEventsOf(value).length > 0 && (kind === 'Job' || kind === 'Pod')) {
+        hooks.add(`${kind} ${metadata?.name ?? metadata?.generateName}`);
+        return [];
+      }
       const isNamed = isJsonObject(value) && isJsonObject(value.metadata) && typeof value.metadata.name === 'string';
       if (isNamed && typeof value.kind === 'string' && typeof value.apiVersion === 'string')
         return [
@@ -59,6 +67,8 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
       return [];
     }),
   );
+  if (hooks.size > 0)
+    notes.push(`These hooks of Helm are assumed to succeed; troupe run plays them: ${joinNames([...hooks])}.`);
   const isOfCluster = ({ object: { kind, metadata }, isListed }: (typeof items)[0]) =>
     (metadata.uid ?? metadata.resourceVersion) !== undefined && (isListed || kind === 'Node' || kind === 'Pod');
   const dumps = new Set(
@@ -152,7 +162,10 @@ function joinDump(written: readonly ReadObject[], { objects }: Dump, notes: stri
 function withoutRepeats(objects: readonly ReadObject[], problems: ManifestProblem[]): ReadObject[] {
   const reported = new Set<string>();
   const groups = groupBy(objects, ({ object }) => `${object.apiVersion.split('/').at(-2)} ${identityOf(object)}`);
-  return [...groups.values()].map(([first, ...others]) => {
+  return [...groups.values()].map((all) => {
+    // A hook of Helm can stand in for an object until the release has it.
+    const lasting = all.filter(({ object }) => hookEventsOf(object).length === 0);
+    const [first, ...others] = lasting.length > 0 ? lasting : all.slice(-1);
     const { object, position } = first as ReadObject;
     const other = others.find(
       (one) => object.kind !== 'Namespace' && JSON.stringify(one.object) !== JSON.stringify(object),

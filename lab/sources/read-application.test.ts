@@ -45,22 +45,39 @@ describe('a folder', () => {
   });
 
   test('has its overlays and charts rendered, but not their bases separately', () => {
-    const commands: string[] = [];
-    const run = (program: string, options: readonly string[]) => {
-      commands.push([program, ...options].join(' '));
-      return { status: 0, stdout: textOf(workload(program)), stderr: '' };
-    };
     const texts = {
       'k8s/base/kustomization.yaml': 'resources: []',
       'k8s/prod/kustomization.yaml': 'resources: [../base]',
-      'k8s/chart/Chart.yaml': 'name: shop',
-      'prod.yaml': 'replicas: 2',
+      'k8s/chart/Chart.yaml': 'name: shop\ndependencies: [{ name: part, repository: file://../part }]',
+      'k8s/part/Chart.yaml': 'name: part',
+      'k8s/common/Chart.yaml': 'name: common\ntype: library',
     };
-    readApplication(['k8s/'], { files: { ...filesInMemory(texts), run }, values: ['prod.yaml'] });
-    expect(commands).toEqual([
-      'helm template shop k8s/chart --include-crds --skip-tests --values prod.yaml',
-      'kubectl kustomize k8s/prod',
-    ]);
+    // Any other folder would need its tool.
+    const rendered = new Map(['chart', 'prod'].map((name) => [`k8s/${name}`, textOf(workload(name))]));
+    const { mistakes, application } = readApplication(['k8s/'], { files: { ...filesInMemory(texts), rendered } });
+    expect([mistakes, application.workloads.map(({ name }) => name)]).toEqual([[], ['chart', 'prod']]);
+  });
+
+  test('may have JSON that only looks like an answer of Prometheus', () => {
+    const files = {
+      'a.yaml': shop,
+      'b.json': '{"errorType":"Timeout"}',
+      'c.json': '{"status":"error","errorType":"x"}',
+    };
+    expect(read(files)).toMatchObject({
+      mistakes: [],
+      notes: expect.arrayContaining([expect.stringMatching(/b.json and c.json/)]),
+    });
+  });
+
+  test('is checked without the hooks of Helm that are tasks, and says so', () => {
+    const hook = (name: string, events: string) => {
+      const metadata = { name, annotations: { 'helm.sh/hook': events } };
+      return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name, image: 'busybox' }] } };
+    };
+    const found = read({ 'a.yaml': shop + textOf(hook('migrate', 'pre-install'), hook('try', 'test')) });
+    expect(titlesOf(found).filter((title) => title.startsWith('Pod'))).toEqual([]);
+    expect(found.notes).toContain('These hooks of Helm are assumed to succeed; troupe run plays them: Pod migrate.');
   });
 
   test.each([

@@ -27,6 +27,8 @@ export interface ApplicationOptions {
   readonly entry?: readonly string[] | undefined;
   /** Files with values for Helm charts. */
   readonly values?: readonly string[] | undefined;
+  /** Whether a chart or an overlay that needs anything from a server is refused. */
+  readonly isOffline?: boolean | undefined;
 }
 
 /** An application as its files describe it. If there are mistakes, nothing else in it counts. */
@@ -56,8 +58,8 @@ const nothing = {
 
 /** Reads manifests, dumps, Compose files and telemetry. It writes nothing. */
 export function readApplication(paths: readonly string[], options: ApplicationOptions = {}): ApplicationRead {
-  const { files = disk, applicationFile, entry = [], values = [] } = options;
-  const { documents, compose, telemetry, notes, ...read } = readSourceFiles(paths, files, values);
+  const { files = disk, applicationFile, entry = [], values = [], isOffline } = options;
+  const { documents, compose, telemetry, notes, ...read } = readSourceFiles(paths, files, { values, isOffline });
   const { manifests, unplayed, nodes, ...playable } = makePlayable(documents, notes);
   const problems = [...read.problems, ...playable.problems];
   const mistakes = (problems.length > 0 ? problems : dryRunManifests(manifests)).map(mistakeOfProblem);

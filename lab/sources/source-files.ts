@@ -4,19 +4,15 @@ import { basename, join, normalize } from 'node:path';
 import { FileError } from '../../deploy/file-error.ts';
 import type { Files } from '../../deploy/files/files.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
-import {
-  type LocatedValue,
-  type ManifestProblem,
-  readManifestFile,
-  readTextFile,
-  readYaml,
-} from '../../deploy/manifests/manifests.ts';
-import { mainFileIn, projectFolderAt } from '../../deploy/manifests/project.ts';
+import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
+import { chartFile, mainFileIn, projectFolderAt, readChart } from '../../deploy/manifests/project.ts';
+import { problemOfFile, readManifestFile } from '../../deploy/manifests/render/read-manifest-file.ts';
+import type { RenderOptions } from '../../deploy/manifests/render/render-options.ts';
 import { joinNames } from '../../deploy/text/lists.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { applicationFileName } from '../application/file/file-format.ts';
 import type { ComposeService, MeasuredCall } from '../application/learn/sources.ts';
-import { isCompose, readCompose } from './compose.ts';
+import { ComposeFiles, isCompose } from './compose.ts';
 import { isTelemetry, readTelemetry } from './telemetry.ts';
 
 /** What the files contain. */
@@ -31,39 +27,40 @@ export interface SourceFiles {
 
 /** Folders with the code of others, and hidden ones such as `.git` and `.troupe`. */
 const foreignFolder = /^(\..*|node_modules|vendor|testdata)$/;
-/** Symbolic links may lead in a circle. */
-const depthMax = 12;
 
-/** Reads files, folders with all their subfolders, Kustomize folders, and charts with the files of `values`. */
-export function readSourceFiles(paths: readonly string[], files: Files, values: readonly string[]): SourceFiles {
+/** Reads files, folders with all their subfolders, Kustomize folders, and charts. */
+export function readSourceFiles(paths: readonly string[], files: Files, options: RenderOptions): SourceFiles {
+  const { values = [] } = options;
   const read: SourceFiles = { documents: [], compose: [], telemetry: [], problems: [], notes: [] };
-  const named = new Set(paths.map((path) => projectFolderAt(normalize(path), files) ?? normalize(path)));
-  const found = new Set<string>();
+  const named = new Set(paths.map((path) => withoutSlash(projectFolderAt(normalize(path), files) ?? normalize(path))));
   for (const path of [...named, ...values])
     if (files.kindOf(path) === undefined) read.problems.push(...filesOf(path, '', files).problems.map(forUser));
-  for (const path of named)
-    if (files.kindOf(path) !== undefined) for (const file of walk(path, files, 0)) found.add(withoutSlash(file));
-  const bases = new Set([...found].flatMap((path) => includedBy(path, files)));
-  const isNamed = (path: string) => named.has(path) || named.has(`${path}/`);
+  const found = findFiles(
+    [...named].filter((path) => files.kindOf(path) !== undefined),
+    files,
+    read.notes,
+  );
+  const realPath = (path: string) => files.realPath?.(path) ?? path;
+  const parts = new Set(found.flatMap((path) => partsOf(path, files)).map(realPath));
+  const composeFiles = new ComposeFiles(files, read.problems, read.notes);
   const skipped: string[] = [];
   for (const path of found) {
-    if (bases.has(path) && !isNamed(path)) continue;
+    if (parts.has(realPath(path)) && !named.has(path)) continue;
     const isProject = files.kindOf(path) === 'folder';
     const file = isProject ? `${path} (as rendered)` : path;
     try {
-      const isUsed = readText(readManifestFile(path, files, values), file, isNamed(path) || isProject, read);
+      const text = readManifestFile(path, files, { ...options, onNote: (note) => read.notes.push(note) });
+      const isUsed = readText(text, file, named.has(path) || isProject, read, composeFiles);
       if (!isUsed && basename(path) !== applicationFileName) skipped.push(path);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      const what = `the ${isProject ? 'folder' : 'file'} ${error.what}`;
-      read.problems.push({ file: path, object: '', field: '', what, fix: error.fix });
+      read.problems.push(problemOfFile(error, files));
     }
   }
+  read.compose.push(...composeFiles.services());
   if (skipped.length > 0)
     read.notes.push(`Skipped, as they contain no manifests, Compose services or telemetry: ${joinNames(skipped)}.`);
-  const hasChart = [...found].some(
-    (path) => files.kindOf(path) === 'folder' && mainFileIn(path, files) === 'Chart.yaml',
-  );
+  const hasChart = found.some((path) => files.kindOf(path) === 'folder' && mainFileIn(path, files) === chartFile);
   const [unused] = hasChart ? [] : values;
   if (unused !== undefined)
     read.problems.push({
@@ -82,36 +79,78 @@ function forUser(problem: ManifestProblem): ManifestProblem {
   return problem.fix.startsWith('did you mean') ? problem : { ...problem, fix: 'check the path' };
 }
 
-/** Returns the YAML and JSON files under a path. The folder of a project stands for all that is in it. */
-function walk(path: string, files: Files, depth: number): string[] {
+/** Returns the YAML and JSON files under some paths, each once. The folder of a project stands for all that is in it. */
+function findFiles(paths: readonly string[], files: Files, notes: string[]): string[] {
+  const found: string[] = [];
+  const seen = new Set<string>();
+  const links: string[] = [];
+  const refused: string[] = [];
+  const visit = (path: string, isNamed: boolean, real = files.realPath?.(path) ?? path) => {
+    if (seen.has(real)) return;
+    seen.add(real);
+    const isFolder = files.kindOf(path) === 'folder';
+    if (isFolder ? projectFolderAt(path, files) !== undefined : isNamed || /\.(ya?ml|json)$/.test(path))
+      found.push(path);
+    else if (isFolder)
+      for (const name of files
+        .list(path)
+        .filter((one) => !foreignFolder.test(one))
+        .sort())
+        visitPart(join(path, name), join(real, name));
+  };
+  const visitPart = (path: string, own?: string) => {
+    try {
+      const real = files.realPath?.(path);
+      // A file keeps its own name, also if a link to it comes first.
+      if (real !== undefined && own !== undefined && real !== own) links.push(path);
+      else if (files.refusalOf?.(path) !== undefined) refused.push(path);
+      else if (files.kindOf(path) !== undefined && !paths.includes(path)) visit(path, false, real);
+    } catch (error) {
+      // A folder that may not be read, such as the data of a local database, has no manifests.
+      if ((error as NodeJS.ErrnoException).code === undefined) throw error;
+    }
+  };
+  for (const path of paths) visit(path, true);
+  // More are added during the loop.
+  for (const link of links) visitPart(link);
+  if (refused.length > 0)
+    notes.push(`Skipped, as these links lead out of the repository or in a circle: ${joinNames(refused)}.`);
+  return found;
+}
+
+/** Returns what is not read by itself because of a project: what it includes, and a project that only others can use. */
+function partsOf(folder: string, files: Files): string[] {
+  const main = files.kindOf(folder) === 'folder' ? mainFileIn(folder, files) : undefined;
+  if (main === undefined) return [];
   try {
-    if (files.kindOf(path) !== 'folder') return depth === 0 || /\.(ya?ml|json)$/.test(path) ? [path] : [];
-    if (projectFolderAt(path, files) !== undefined) return [path];
-    const names = depth < depthMax ? files.list(path).filter((name) => !foreignFolder.test(name)) : [];
-    return names.toSorted().flatMap((name) => walk(join(path, name), files, depth + 1));
+    if (main === chartFile) {
+      const { localDependencies, isLibrary } = readChart(folder, files);
+      return [...localDependencies.values(), ...(isLibrary ? [folder] : [])].map(withoutSlash);
+    }
+    const value = readYaml(readTextFile(join(folder, main), files), { file: main }).values[0]?.value;
+    if (!isJsonObject(value)) return [];
+    const paths = [value.resources, value.bases, value.components].flat().filter((path) => typeof path === 'string');
+    return [...paths.map((path) => withoutSlash(join(folder, path))), ...(value.kind === 'Component' ? [folder] : [])];
   } catch (error) {
-    // A folder that may not be read, such as the data of a local database, has no manifests.
-    if (depth > 0 && (error as NodeJS.ErrnoException).code !== undefined) return [];
+    // Rendering it reports this.
+    if (error instanceof FileError) return [];
     throw error;
   }
 }
 
-/** Returns the folders and files that a Kustomize folder includes. They are not read a second time. */
-function includedBy(folder: string, files: Files): string[] {
-  const main = files.kindOf(folder) === 'folder' ? mainFileIn(folder, files) : undefined;
-  if (main === undefined || main === 'Chart.yaml') return [];
-  const [{ value } = { value: undefined }] = readYaml(readTextFile(join(folder, main), files), { file: main }).values;
-  if (!isJsonObject(value)) return [];
-  const paths = [value.resources, value.bases, value.components].flat().filter((path) => typeof path === 'string');
-  // A component cannot be rendered by itself.
-  return [...paths.map((path) => withoutSlash(join(folder, path))), ...(value.kind === 'Component' ? [folder] : [])];
-}
-
 /** Adds what a text contains. Returns whether it is of use. Only one that `isNamed` must be valid YAML in any case. */
-function readText(text: string, file: string, isNamed: boolean, read: SourceFiles): boolean {
+function readText(
+  text: string,
+  file: string,
+  isNamed: boolean,
+  read: SourceFiles,
+  composeFiles: ComposeFiles,
+): boolean {
   const json = /^\s*[[{]/.test(text) ? tryParseJson(text) : undefined;
   if (isTelemetry(json)) {
     const { calls, notes, problems } = readTelemetry(json, file);
+    // A folder can have such answers for other reasons, such as the fixtures of a dashboard.
+    if (!isNamed && problems.length > 0) return false;
     for (const call of calls) read.telemetry.push(call);
     read.notes.push(...notes);
     read.problems.push(...problems);
@@ -119,7 +158,7 @@ function readText(text: string, file: string, isNamed: boolean, read: SourceFile
   }
   const mayBeManifest =
     /^[ "{-]*(apiVersion|kind)"?:/m.test(text) || (json !== undefined && text.includes('"apiVersion"'));
-  if (!isNamed && !mayBeManifest && !/^services:/m.test(text)) return false;
+  if (!isNamed && !mayBeManifest && !/^(services|include):/m.test(text)) return false;
   const { values, problems } = readYaml(text, { file });
   const isTemplate = text.includes('{{') && problems.length > 0;
   if (!isNamed && (isTemplate || (!mayBeManifest && problems.length > 0))) return false;
@@ -129,7 +168,7 @@ function readText(text: string, file: string, isNamed: boolean, read: SourceFile
   read.problems.push(...problems);
   // In a file of manifests, a document that is not one is a mistake.
   for (const document of objects.length > 0 ? values : []) read.documents.push(document);
-  read.compose.push(...compose.flatMap(readCompose));
+  for (const document of compose) composeFiles.add(document);
   return objects.length + compose.length + problems.length > 0;
 }
 

@@ -34,7 +34,8 @@ function dependenciesIn(json: unknown): JsonObject[] | undefined {
 /** Returns whether JSON is an answer of Prometheus or Jaeger. */
 export function isTelemetry(json: unknown): boolean {
   const isOfPrometheus =
-    isJsonObject(json) && ('errorType' in json || (isJsonObject(json.data) && 'resultType' in json.data));
+    isJsonObject(json) &&
+    ((json.status === 'error' && 'errorType' in json) || (isJsonObject(json.data) && 'resultType' in json.data));
   return isOfPrometheus || dependenciesIn(json) !== undefined;
 }
 

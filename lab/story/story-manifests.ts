@@ -13,6 +13,7 @@ import {
 } from '../../deploy/manifests/manifests.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { readVersion } from '../../protocol/versions.ts';
 import type { YamlPath } from './field-path.ts';
 import type { ManifestSources } from './format/basic-values.ts';
 import type { StoryAction } from './format/step.ts';
@@ -148,7 +149,8 @@ class ManifestCollector {
 
   #fromPath(path: string): ManifestsRead {
     const { folder, files } = this.#place;
-    return readManifests([path], { from: folder, kinds: this.#kinds, files });
+    const version = readVersion(this.#story.cluster?.version);
+    return readManifests([path], { from: folder, kinds: this.#kinds, files, version });
   }
 
   #written(path: YamlPath): ManifestsRead {

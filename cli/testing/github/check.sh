@@ -18,8 +18,11 @@ if [ -n "$base" ]; then
 fi
 
 mkdir -p "$1"
+started=$(mktemp)
 status=0
 node "$troupe" check --github --junit "$1/check.xml" --sarif "$1/check.sarif" "${words[@]}" || status=$?
-for story in .troupe/*.yaml; do [ ! -e "$story" ] || cp "$story" "$1/"; done
+# The repository can bring its own .troupe. Only files that this run has written are kept, and find follows no link.
+[ ! -d .troupe ] || find .troupe -maxdepth 1 -type f -name '*.yaml' -newer "$started" -exec cp -- {} "$1/" \;
+rm "$started"
 printf 'exit-code=%s\nsarif=%s\n' "$status" "$1/check.sarif" >>"${GITHUB_OUTPUT:-/dev/null}"
 exit "$status"

@@ -1,6 +1,18 @@
 # shellcheck shell=bash
 # Splits an input of the action into arguments as a shell would, but never runs any of it.
 
+# Adds the text $1 to `words`, split at spaces and with its wildcards expanded. A file whose name begins with a dash stays a path.
+add_unquoted() {
+  local parts part name
+  read -rd '' -a parts <<<"$1" || true
+  for part in "${parts[@]}"; do
+    for name in $part; do
+      [[ $name != -* || $part == -* ]] || name=./$name
+      words+=("$name")
+    done
+  done
+}
+
 # Fills the array `words` from the text $2 of the input named $1. Knows quotes, backslashes, comments, $NAME, ~ and
 # wildcards; a line break is a space. Fails on what only a shell could do.
 split_words() {
@@ -28,9 +40,7 @@ split_words() {
     elif [ -n "$quote" ]; then word+=$char
     elif [[ $char == [\"\'] ]]; then quote=$char is_quoted=yes
     elif [[ $char == [[:space:]] ]]; then
-      # Without quotes, bash expands wildcards, and splits the values of variables.
-      # shellcheck disable=SC2206
-      if [ -n "$is_quoted" ]; then words+=("$word"); else words+=($word); fi
+      if [ -n "$is_quoted" ]; then words+=("$word"); else add_unquoted "$word"; fi
       word='' is_quoted=''
     elif [[ -z $word$is_quoted && $char == '#' ]]; then
       [[ $rest == *$'\n'* ]] || break

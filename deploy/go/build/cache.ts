@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { cacheFolder } from '../../files/cache-folder.ts';
 import { InputError } from '../../input-error.ts';
 import { hashOfBinary } from './binary.ts';
 
@@ -18,7 +18,7 @@ const maxCacheBytes = 4 * 2 ** 30;
 
 /** Returns the path of a file in the cache. */
 export function cachePath(name = ''): string {
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'troupe', 'go', name);
+  return join(cacheFolder('go'), name);
 }
 
 /** Returns the file of a binary, if the cache has it, and marks it as recently used. */

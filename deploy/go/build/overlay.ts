@@ -3,10 +3,11 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { isInside } from '../../files/repository-disk.ts';
 import { libraryEdits, type SourceEdit } from './library-edits.ts';
 import { type ModuleEdit, moduleEdits } from './module-edits.ts';
 import type { GoModule, GoPackage } from './packages.ts';
-import { BuildFailure, isInside, runGo, type Toolchain } from './toolchain.ts';
+import { BuildFailure, runGo, type Toolchain } from './toolchain.ts';
 
 const ownFolder = join(import.meta.dirname, '..', 'overlay');
 const modulesFolder = join(ownFolder, 'modules');

@@ -3,8 +3,9 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isInside } from '../../files/repository-disk.ts';
 import type { GoPackage } from './packages.ts';
-import { isInside, type Toolchain } from './toolchain.ts';
+import type { Toolchain } from './toolchain.ts';
 
 /** What a build reads that can change. Go's library and the module cache cannot. */
 export interface Sources {

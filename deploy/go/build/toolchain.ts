@@ -2,7 +2,8 @@
 
 import { type StdioOptions, spawnSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
-import { isAbsolute, join, relative, sep } from 'node:path';
+import { join } from 'node:path';
+import { isInside } from '../../files/repository-disk.ts';
 
 /** The releases of Go that the overlay is tested with. */
 export const supportedReleases: readonly string[] = ['1.26', '1.27'];
@@ -79,10 +80,4 @@ export function runGo(
   if (ran.status !== 0)
     throw new GoError(ran.stderr?.trim() || ran.error?.message || `go ended with ${ran.signal ?? ran.status}`);
   return ran.stdout;
-}
-
-/** Returns whether a path is in a folder or below it. */
-export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }

@@ -64,7 +64,9 @@ export function bestClues(clues: readonly Clue[]): Clue[] {
     const key = `${clue.from.name} ${(isVague ? (other ?? clue.to) : clue.to).name}`;
     const better = best.get(key) ?? clue;
     const { port = clue.port, protocol = clue.protocol, rate = clue.rate } = better;
-    best.set(key, { ...better, port, protocol, rate });
+    // Only Compose can say that a call is optional, whichever clue shows the call best.
+    const need = better.need ?? (clue.need === 'optional' ? clue.need : undefined);
+    best.set(key, { ...better, port, protocol, rate, need });
   }
   return [...best.values()];
 }

@@ -44,7 +44,7 @@ export function needOf({ from, to, need }: Clue, roles: Roles): ServiceCall['nee
   if (need === 'telemetry' && callee?.role !== 'store') return need;
   if (need === 'at-start' || callee?.product?.kind === 'registry' || isNeededAtStart(to.words)) return 'at-start';
   if (caller?.role !== 'server' || callee?.role === 'load-generator' || callee?.role === 'worker') return 'background';
-  if (need === 'unsure') return need;
+  if (need === 'unsure' || need === 'optional') return need;
   // Some publishers wait for the broker, and others keep their messages for later.
   if (callee?.role === 'store') return callee.product?.kind === 'queue' ? 'unsure' : 'required';
   // A back end often has the address of its front end only to write it into links.

@@ -42,7 +42,7 @@ export function composeClues(
   );
   const unmatched = new Set(services.flatMap(({ names: [name = ''] }) => (byName.has(name) ? [] : name)));
   if (unmatched.size > 0) notes.push(`These Compose services match no workload: ${joinNames([...unmatched])}.`);
-  return services.flatMap(({ names: [name = ''], dependencies, variables, position }) => {
+  return services.flatMap(({ names: [name = ''], dependencies, optional, variables, position }) => {
     const addresses = Object.entries(variables).flatMap(([variable, text]) => {
       const words = wordsOf(variable);
       const need = isTelemetrySetting(words) ? ('telemetry' as const) : undefined;
@@ -55,9 +55,19 @@ export function composeClues(
     return all.flatMap(({ host, seen }) => {
       const to = byName.get(host)?.service;
       if (to === undefined) return [];
+      const isOptional = optional.some((one) => byName.get(one)?.service === to);
       return (byName.get(name)?.parts ?? [])
         .filter((from) => !to.parts.includes(from) && !(seen.rule === 'depends_on' && isOnlyOrder(from, to)))
-        .map((from): Clue => ({ from, to, source: 'compose', locate: () => position, ...seen }));
+        .map(
+          (from): Clue => ({
+            from,
+            to,
+            source: 'compose',
+            locate: () => position,
+            ...seen,
+            ...(isOptional && { need: 'optional' }),
+          }),
+        );
     });
   });
 }

@@ -40,6 +40,8 @@ export interface ComposeService {
   readonly image: string | undefined;
   /** The services of `depends_on` and `links`. */
   readonly dependencies: readonly string[];
+  /** Those of them with `required: false`. */
+  readonly optional: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   readonly position: FilePosition;
 }

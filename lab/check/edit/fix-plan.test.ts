@@ -31,7 +31,7 @@ function contextOf(contents: Record<string, string | Uint8Array>, rendered: stri
     files,
     manifests,
     application: reportOf([]).application,
-    sources: new RenderedSources(files, () => rendered),
+    sources: new RenderedSources({ ...files, rendered: new Map([['chart', rendered]]) }),
   };
 }
 

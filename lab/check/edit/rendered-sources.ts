@@ -6,6 +6,7 @@ import type { Files } from '../../../deploy/files/files.ts';
 import { pathOf } from '../../../deploy/manifests/field-path.ts';
 import { flattenList } from '../../../deploy/manifests/object.ts';
 import type { FilePosition } from '../../../deploy/manifests/problem.ts';
+import { kustomizeFiles } from '../../../deploy/manifests/project.ts';
 import { readTextFile } from '../../../deploy/manifests/text-file.ts';
 import { type LocatedValue, readYaml } from '../../../deploy/manifests/yaml-text.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
@@ -16,7 +17,6 @@ import { type FieldPath, fieldAt } from './field-values.ts';
 import { findObject } from './object-changes.ts';
 
 const renderedMark = ' (as rendered)';
-const kustomizeFiles = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 
 /** Returns the folder of the chart or overlay in whose output a position is; undefined for a plain file. */
 export function renderedFolderOf({ file }: FilePosition): string | undefined {
@@ -26,13 +26,11 @@ export function renderedFolderOf({ file }: FilePosition): string | undefined {
 /** Looks up the sources of rendered objects. It reads each file once. */
 export class RenderedSources {
   readonly #files: Files;
-  readonly #renderedText: (folder: string) => string;
   readonly #values = new Map<string, readonly LocatedValue[]>();
 
-  /** `renderedText` returns what Helm printed for a chart. */
-  constructor(files: Files, renderedText: (folder: string) => string) {
+  /** `files` have what Helm printed for each chart. */
+  constructor(files: Files) {
     this.#files = files;
-    this.#renderedText = renderedText;
   }
 
   /** Returns a report whose positions are in the files that people edit. */
@@ -117,7 +115,7 @@ export class RenderedSources {
     object: ManifestName | undefined,
     path: FieldPath,
   ): FilePosition {
-    const source = this.#renderedText(folder)
+    const source = (this.#files.rendered?.get(folder) ?? '')
       .split('\n', line)
       .findLast((one) => one.startsWith('# Source: '));
     const file = join(folder, source?.slice(source.indexOf('/') + 1).trim() ?? '');

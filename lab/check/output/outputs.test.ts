@@ -114,7 +114,7 @@ describe('SARIF', () => {
   } as const;
   const ajv = new Ajv({ strict: false, unicodeRegExp: false, formats, code: { optimize: false } });
   const logOf = (one: ComparedReport) =>
-    sarifOf(one, { version: '1.0.0', pathInRepository: (name) => `my shop/${name}` });
+    sarifOf(one, { version: '1.0.0', path: 'k8s', pathInRepository: (name) => `my shop/${name}` });
 
   test('is valid by its schema', () => {
     for (const one of [report, broken, compareWithBase(report, reportOf([]), main)]) {
@@ -123,7 +123,7 @@ describe('SARIF', () => {
     expect(ajv.validate(schema, { version: '2.1.0', runs: [{}] })).toBe(false);
   });
 
-  test('has a level, a place and a stable fingerprint for each finding, and no results where nothing was judged', () => {
+  test('has a level, a place and a stable fingerprint for each finding, and for what keeps it from judging', () => {
     const first = {
       ruleId: 'rollout',
       level: 'error',
@@ -134,7 +134,9 @@ describe('SARIF', () => {
     expect(logOf(report)).toMatchObject({
       runs: [{ results: [first, { level: 'error' }, suppressed, { level: 'note' }] }],
     });
-    expect(logOf(broken)).not.toHaveProperty('runs.0.results');
+    // GitHub's upload refuses a run without results, and a result without a place.
+    const obstacle = { ruleId: 'not-judged', level: 'error', locations: [{ physicalLocation: expect.anything() }] };
+    expect(logOf(broken)).toMatchObject({ runs: [{ results: [obstacle] }] });
   });
 });
 

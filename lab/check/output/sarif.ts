@@ -8,17 +8,27 @@ import { describeConclusion, findingText, levelOf, obstacleText, scenarioRules }
 /** What a SARIF log needs besides the report. */
 export interface SarifContext {
   readonly version: string;
+  /** What was checked: the place of an obstacle that has none of its own. */
+  readonly path: string;
   /** Returns the path of a file from the root of its repository. */
   readonly pathInRepository: (file: string) => string;
 }
 
 const baselineStates = { new: 'new', worse: 'updated', unchanged: 'unchanged' } as const;
 
+const obstacleRule = {
+  id: 'not-judged',
+  shortDescription: { text: 'The application could not be checked' },
+  fullDescription: { text: 'Its files cannot be used, or it does not work even without a fault.' },
+  help: { text: 'Fix this first. Until then, other findings cannot be reported.' },
+  properties: { tags: ['reliability'] },
+};
+
 /** Returns the log as data. Each scenario is a rule. */
-export function sarifOf(report: ComparedReport, { version, pathInRepository }: SarifContext): unknown {
+export function sarifOf(report: ComparedReport, { version, path, pathInRepository }: SarifContext): unknown {
   const failing = failingFindings(report);
   const locationsOf = ({ file, line = 1 }: FilePosition) => {
-    const uri = pathInRepository(file).split('/').map(encodeURIComponent).join('/');
+    const uri = pathInRepository(file).split('/').map(encodeURIComponent).join('/') || '.';
     return [{ physicalLocation: { artifactLocation: { uri }, region: { startLine: line, endLine: line } } }];
   };
   const resultOf = (finding: ComparedFinding) => ({
@@ -54,15 +64,23 @@ export function sarifOf(report: ComparedReport, { version, pathInRepository }: S
     ...[...report.notTried, ...report.assumptions].map((text) => ({ level: 'note', message: messageOf(text) })),
   ];
   const isJudged = report.verdict !== 'not-judged';
+  // GitHub refuses a log without results, and an empty list would say that nothing was found.
+  const obstacles = (isJudged ? [] : report.obstacles).map((one, i) => ({
+    ruleId: obstacleRule.id,
+    ruleIndex: rules.length,
+    level: 'error',
+    message: messageOf(obstacleText(one)),
+    locations: locationsOf(one.position ?? { file: path }),
+    partialFingerprints: { primaryLocationLineHash: `${obstacleRule.id}/${i + 1}` },
+  }));
   return {
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
     version: '2.1.0',
     runs: [
       {
-        tool: { driver: { name: 'Troupe', version, rules } },
+        tool: { driver: { name: 'Troupe', version, rules: [...rules, obstacleRule] } },
         invocations: [{ executionSuccessful: isJudged, toolExecutionNotifications: notifications }],
-        // An empty list would say that nothing was found, and close all alerts.
-        ...(isJudged && { results: [...report.findings, ...report.questions].map(resultOf) }),
+        results: [...[...report.findings, ...report.questions].map(resultOf), ...obstacles],
       },
     ],
   };

@@ -1,6 +1,8 @@
 /** The action `apply`: a user runs kubectl apply. */
 
 import { describeApplied } from '../../../deploy/kubectl/kubectl.ts';
+import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
+import { releaseAnnotation } from '../../../deploy/manifests/helm-release.ts';
 import { withMeta } from '../../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { ManifestSources } from '../format/basic-values.ts';
@@ -8,7 +10,8 @@ import { noteApplied } from '../play/applied-objects.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';
 import { manifests } from '../schema/schema-builders.ts';
 import type { LeftOutObject, ValidManifest } from '../story-manifests.ts';
-import type { ActionDefinition } from './definition.ts';
+import { type ActionDefinition, runCommand } from './definition.ts';
+import { installRelease } from './helm-install.ts';
 import { runInOrder } from './kubectl.ts';
 
 export const apply: ActionDefinition<ManifestSources> = {
@@ -17,13 +20,36 @@ export const apply: ActionDefinition<ManifestSources> = {
   check: () => {},
   noun: 'apply',
   perform(context, _, { manifests, leftOut }) {
-    if (manifests.length > 0) applyManifests(context, manifests);
-    applyIfServed(context, leftOut);
+    const command = applying(context, manifests, leftOut);
+    if (manifests.some((one) => releaseOf(context, one) !== undefined)) runCommand(context, command);
+    else finish(command, context.passTime);
   },
 };
 
+/** Applies the objects of a step. It takes time only for the hooks of charts. @throws StoryError */
+export function* applying(
+  context: ActionContext,
+  manifests: readonly ValidManifest[],
+  leftOut: readonly LeftOutObject[],
+): Waits<void> {
+  for (let start = 0, end = 1; start < manifests.length; end++) {
+    const release = releaseOf(context, manifests[start]);
+    if (end < manifests.length && releaseOf(context, manifests[end]) === release) continue;
+    const part = manifests.slice(start, end);
+    if (release === undefined) applyManifests(context, part);
+    else yield* installRelease(context, release, part, (some, command) => applyManifests(context, some, command));
+    start = end;
+  }
+  applyIfServed(context, leftOut);
+}
+
+/** A step that is to be refused expects that of each object, also of a hook. */
+function releaseOf({ expectedRefusal }: ActionContext, manifest: ValidManifest | undefined): string | undefined {
+  return expectedRefusal === undefined ? manifest?.object.metadata.annotations?.[releaseAnnotation] : undefined;
+}
+
 /** Applies the objects whose kinds the cluster has without the story: from an add-on, an operator or its owner. */
-export function applyIfServed(context: ActionContext, objects: readonly LeftOutObject[]): void {
+function applyIfServed(context: ActionContext, objects: readonly LeftOutObject[]): void {
   const served = objects.flatMap(({ object, mistake: { file, line = 0, column = 0 } }): ValidManifest[] => {
     const kind = context.kinds.find(object.apiVersion, object.kind);
     if (kind === undefined) return [];
@@ -37,8 +63,8 @@ export function applyIfServed(context: ActionContext, objects: readonly LeftOutO
 }
 
 /** Applies objects. The timeline shows it first, since its effects begin while it runs. */
-export function applyManifests(context: ActionContext, manifests: readonly ValidManifest[]): void {
-  addToTimeline(context, 'act', `kubectl apply: ${summarizeManifests(manifests)}`);
+function applyManifests(context: ActionContext, manifests: readonly ValidManifest[], command = 'kubectl apply'): void {
+  addToTimeline(context, 'act', `${command}: ${summarizeManifests(manifests)}`);
   for (const { object, kind } of manifests) {
     runInOrder(context, () => context.kubectl.apply(object));
     const { namespace = '', name } = object.metadata;

@@ -11,6 +11,11 @@ export function noteApplied(applied: AppliedObjects, reference: ObjectName): voi
   applied.set(keyOf(reference), reference);
 }
 
+/** Returns whether an object is among them. */
+export function isApplied(applied: AppliedObjects, reference: ObjectName): boolean {
+  return applied.has(keyOf(reference));
+}
+
 /** Removes a deleted object, and with a namespace everything in it. */
 export function forgetApplied(applied: AppliedObjects, deletedObject: ObjectName): void {
   applied.delete(keyOf(deletedObject));

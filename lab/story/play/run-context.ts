@@ -59,6 +59,8 @@ export interface ActionContext {
   /** The objects that etcd has committed. */
   readonly view: Pick<ClusterView, 'nodes' | 'pods' | 'find'> & Partial<Pick<ClusterView, 'findExpired'>>;
   readonly meter: Pick<TrafficMeter, 'tellNodes'>;
+  /** Absent where no Events are followed. */
+  readonly events?: EventLog;
   readonly tell: TimelineSink;
   /** Random numbers for the story's own choices, from its seed. */
   readonly random: () => number;

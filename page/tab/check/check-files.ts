@@ -58,7 +58,7 @@ function forBrowser(mistake: Mistake): Mistake {
 /** Returns the only changed file, an archive of several, and a text with the fixes that cannot be written. */
 function fixedFilesOf(report: CheckReport, read: ApplicationRead, files: Files): CheckDownload[] {
   const failing = failingFindings(report);
-  const sources = new RenderedSources(files, () => '');
+  const sources = new RenderedSources(files);
   const { edits, fixed, patches } = planFixes(failing, { ...read, files, sources });
   const downloads: CheckDownload[] = [];
   const [first] = edits;

@@ -1,0 +1,127 @@
+/**
+ * Runs Kustomize and Helm. No name or path from a file reaches them as an option: Kustomize gets an absolute path, and
+ * Helm a copy of the chart under a name of ours.
+ */
+
+import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { releaseOf } from '../../../protocol/versions.ts';
+import { FileError } from '../../file-error.ts';
+import type { Files } from '../../files/files.ts';
+import { readChart } from '../project.ts';
+import { readTextFile } from '../text-file.ts';
+import { apiVersionsFor, withClusterCapabilities } from './capabilities.ts';
+import { copyChart, mapChartFiles } from './chart-copy.ts';
+import { referencesOfSchema } from './chart-schemas.ts';
+import { remoteAddressesOf } from './kustomize-references.ts';
+import type { RenderOptions, ToolResult } from './render-options.ts';
+
+/** Large charts print many megabytes. */
+const outputMax = 2 ** 28;
+/** A template can loop for ever. */
+const timeoutMs = 120_000;
+
+/** Renders a Kustomize folder with kubectl, or else with kustomize. @throws FileError for what it must not reach */
+export function runKustomize(folder: string, files: Files, options: RenderOptions): ToolResult {
+  // Only a check looks at what a folder refers to. A story is trusted.
+  const isTrusted = files.refusalOf === undefined;
+  if (!isTrusted) reportAddresses(folder, 'Kustomize', remoteAddressesOf(folder, files), options);
+  // What a remote repository refers to cannot be read beforehand. With `file`, git would run its `--upload-pack`.
+  const env = {
+    ...environmentOf(options),
+    ...(!isTrusted && !options.isOffline && { GIT_ALLOW_PROTOCOL: 'https:http:ssh' }),
+  };
+  return (
+    run('kubectl', ['kustomize', resolve(folder)], { env }) ?? run('kustomize', ['build', resolve(folder)], { env })
+  );
+}
+
+/** Renders a chart as `helm install` would for the simulated cluster. @throws FileError for what it must not reach */
+export function runHelm(folder: string, files: Files, options: RenderOptions): ToolResult {
+  const addresses = new Set<string>();
+  const chart = mapChartFiles(folder, copyChart(folder, files, options), (file) => {
+    if (!/(^|\/)values\.schema\.json$/.test(file.name)) return withClusterCapabilities(file);
+    const { remote, hasLocal } = referencesOfSchema(file.content);
+    if (hasLocal && files.refusalOf !== undefined) {
+      options.onNote?.(`The values of ${folder} are not held against ${file.name}, which refers to other files.`);
+      return undefined;
+    }
+    for (const address of remote) addresses.add(address);
+    return file;
+  });
+  reportAddresses(folder, 'Helm', [...addresses], options);
+  const values = (options.values ?? []).map((file, i) => ({
+    name: `values-${i}.yaml`,
+    content: readTextFile(file, files),
+  }));
+  const words = [
+    ...['template', readChart(folder, files).release, './chart', '--namespace=default'],
+    // Tests of a chart are pods that somebody runs later, and the definitions of its own kinds are in a folder apart.
+    ...['--include-crds', '--skip-tests', `--kube-version=${releaseOf(options.version)}`],
+    ...apiVersionsFor(chart, options.kinds).map((version) => `--api-versions=${version}`),
+    ...values.map(({ name }) => `--values=${name}`),
+  ];
+  const cwd = mkdtempSync(join(tmpdir(), 'troupe-chart-'));
+  try {
+    for (const { name, content } of [...chart.map((one) => ({ ...one, name: join('chart', one.name) })), ...values]) {
+      mkdirSync(dirname(join(cwd, name)), { recursive: true });
+      writeFileSync(join(cwd, name), content);
+    }
+    const result = run('helm', words, { cwd, env: environmentOf(options) });
+    if (result === undefined || 'text' in result) return result;
+    return { error: result.error.replace(/\bvalues-(\d+)\.yaml/g, (name, i) => options.values?.[i] ?? name) };
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+function reportAddresses(folder: string, tool: string, addresses: readonly string[], options: RenderOptions): void {
+  if (addresses.length === 0) return;
+  const list = addresses.map((address) => address.replace(/^(\w+:\/\/)[^/@]*:[^/@]*@/, '$1')).join(', ');
+  if (options.isOffline)
+    throw new FileError(
+      folder,
+      `makes ${tool} fetch ${list}, which --offline refuses`,
+      'copy that into the repository, or omit --offline',
+    );
+  options.onNote?.(
+    `For ${folder}, ${tool} fetches ${list}, and all that ${addresses.length > 1 ? 'these refer' : 'this refers'} to.`,
+  );
+}
+
+/** Offline, a fetch that was not foreseen fails as well: git may use no protocol, and nothing listens on port 0. */
+function environmentOf({ isOffline }: RenderOptions): NodeJS.ProcessEnv {
+  if (!isOffline) return process.env;
+  const proxy = 'http://127.0.0.1:0';
+  return {
+    ...process.env,
+    GIT_ALLOW_PROTOCOL: 'none',
+    HTTP_PROXY: proxy,
+    HTTPS_PROXY: proxy,
+    NO_PROXY: '',
+    no_proxy: '',
+  };
+}
+
+function run(program: string, words: readonly string[], options: Pick<SpawnSyncOptions, 'cwd' | 'env'>): ToolResult {
+  const { error, status, stdout, stderr } = spawnSync(program, words, {
+    ...options,
+    encoding: 'utf8',
+    maxBuffer: outputMax,
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  const code = (error as NodeJS.ErrnoException | undefined)?.code;
+  if (code === 'ENOENT') return undefined;
+  if (code === 'ETIMEDOUT') return { error: `${program} has not finished in ${timeoutMs / 1000} s` };
+  if (error === undefined && status === 0) return { text: stdout };
+  const lines = (error?.message ?? stderr).trim().split('\n');
+  // Warnings come first.
+  const first = Math.max(
+    0,
+    lines.findIndex((line) => /^error:/i.test(line)),
+  );
+  return { error: lines.slice(first, first + 3).join(' ') };
+}

@@ -1,7 +1,7 @@
 /** YAML as Kubernetes reads it. */
 
 import { parseAllDocuments, type Scalar, type ScalarTag, type Tags } from 'yaml';
-import { decodeBase64Text } from './kubernetes/base64.ts';
+import { decodeBytes } from './byte-text.ts';
 
 /**
  * The options with which Kubernetes reads YAML: version 1.1 (`yes` is true, `0644` is octal, `<<` merges), but without
@@ -45,7 +45,7 @@ function mergingAsGo(tag: Tags[number]): Tags[number] {
 /** `!!binary` is a text in base64. */
 const binaryTag: ScalarTag = {
   tag: 'tag:yaml.org,2002:binary',
-  resolve: (text) => decodeBase64Text(text.replace(/\s/g, '')),
+  resolve: (text) => decodeBytes(Uint8Array.from(atob(text), (character) => character.charCodeAt(0))),
 };
 
 const decimal = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;

@@ -56,7 +56,11 @@ export function repositoryDisk(named: readonly string[]): RepositoryFiles {
     ...disk,
     refusalOf,
     // Not even the kind of a refused path is told. Reading it gives the reason.
-    kindOf: (path) => (refusalOf(path) === undefined ? disk.kindOf(path) : 'file'),
+    kindOf(path) {
+      if (refusalOf(path) !== undefined) return 'file';
+      // A file can name what is no path at all, or a folder that may not be read.
+      return entryAt(path) === undefined ? undefined : disk.kindOf(path);
+    },
     *read(path) {
       const refusal = refusalOf(path);
       if (refusal !== undefined) throw refusal;

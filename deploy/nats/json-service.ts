@@ -1,17 +1,7 @@
 /** Answers requests on a NATS subject in JSON, and only to the inbox of a client. */
 
 import type { NatsConnection, Subscription } from 'nats';
-
-/**
- * Matches the subjects that a host replies to. A client chooses its reply subject freely, and NATS checks only the
- * host's permission for it. Any other would let the client write to a component or a bucket through the host.
- */
-const inboxForm = /^_(?:INBOX|R_)[^\s*>]{1,250}$/;
-
-/** Returns whether a subject is an inbox of a NATS client. */
-export function isInbox(subject: string | undefined): subject is string {
-  return subject !== undefined && inboxForm.test(subject);
-}
+import { isInbox } from '../../engine/nats/inboxes.ts';
 
 /** Carries out each request on a subject. What `answer` throws is sent as `{ error }`. */
 export function serveJson(nats: NatsConnection, subject: string, answer: (text: string) => unknown): Subscription {

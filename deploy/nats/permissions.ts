@@ -12,8 +12,13 @@ import { keysBucket } from './cluster-keys.ts';
 /** Lists of NATS subject patterns, as in a server's configuration. */
 export interface Permissions {
   readonly publish: readonly string[];
+  /** The exceptions from `publish`. */
+  readonly denied?: readonly string[];
   readonly subscribe: readonly string[];
-  /** Whether the user may reply to requests. */
+  /**
+   * Whether the user may reply to any request that it gets (`allow_responses`). That is only safe for one that cannot send
+   * itself a request: the reply may go to any subject.
+   */
   readonly answers: boolean;
 }
 
@@ -25,12 +30,6 @@ export interface PermittedHost {
   readonly nodes: readonly string[];
   /** The names of the users' add-ons. */
   readonly addons?: readonly string[];
-}
-
-/** The users that hosts send to through the bridge (`gateway/nats/bridge.ts`). */
-export interface BridgeUsers {
-  readonly watchers: readonly string[];
-  readonly actors: readonly string[];
 }
 
 /** Returns the inbox prefix for the replies to a host or a client. No other host or client may subscribe to it. */
@@ -65,6 +64,9 @@ function commonSubjects(
       `${c}.host.*.wire.*`,
       `${c}.host.*.clock`,
       `${c}.host.*.faults`,
+      // Replies to hosts, operators and clients. An inbox in another account begins with _R_.
+      '_INBOX.>',
+      '_R_.>',
       // Messages to joined actors.
       `${c}.host.*.actor.*`,
       `${c}.actor.*`,
@@ -89,11 +91,13 @@ function commonSubjects(
 
 /**
  * Returns the permissions of a host. One that only has nodes may send to few others, one of the control plane to all.
+ * `actors` are the users that may join as actors.
  */
-export function hostPermissions(cluster: string, host: PermittedHost, { watchers, actors }: BridgeUsers): Permissions {
+export function hostPermissions(cluster: string, host: PermittedHost, actors: readonly string[]): Permissions {
   const { publish, subscribe } = commonSubjects(cluster, host);
-  publish.push(...[...watchers, ...(host.isControl ? actors : [])].map((name) => `${inboxOf(name)}.>`));
-  if (!host.isControl) return { publish: inAllDomains(publish), subscribe, answers: true };
+  // An actor may reply to whatever it is asked, so only the control plane may ask it.
+  const denied = actors.map((name) => `${inboxOf(name)}.>`);
+  if (!host.isControl) return { publish: inAllDomains(publish), denied, subscribe, answers: false };
   const c = escapeToken(cluster);
   const buckets = [bucketName(cluster, 'placement'), bucketName(cluster, 'leases'), keysBucket(cluster)];
   return {
@@ -110,7 +114,7 @@ export function hostPermissions(cluster: string, host: PermittedHost, { watchers
       `$KV.${keysBucket(cluster)}.>`,
     ]),
     subscribe: [`${c}.master.>`, `${c}.actor.>`, ...subscribe],
-    answers: true,
+    answers: false,
   };
 }
 

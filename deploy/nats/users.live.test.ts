@@ -43,7 +43,7 @@ describe.skipIf(!hasNatsServer)('the permissions of users on a server', () => {
   }
 
   /** Returns which of the attempted operations the server refuses to a user. */
-  async function refusedOperations(user: string, ask: (connection: NatsConnection) => void): Promise<string[]> {
+  async function refusedOperations(user: string, ask: (connection: NatsConnection) => unknown): Promise<string[]> {
     const connection = await connectAs(user);
     const denied: string[] = [];
     const statuses = (async () => {
@@ -53,7 +53,7 @@ describe.skipIf(!hasNatsServer)('the permissions of users on a server', () => {
         denied.push(`${operation} ${subject}`);
       }
     })();
-    ask(connection);
+    await ask(connection);
     await connection.flush();
     // The server reports a refusal before it answers what came after it.
     await connection.flush();
@@ -106,6 +106,43 @@ describe.skipIf(!hasNatsServer)('the permissions of users on a server', () => {
     await leases.put('right.1', 'here');
     expect((await leases.get('right.1'))?.string()).toBe('here');
     await leases.purge('right.1');
+  });
+
+  it.each([
+    ['left', 'c.node.right-1.kubelet'],
+    ['left', 'c.node.right-1.pod.a'],
+    ['left', '$JS.API.STREAM.MSG.GET.KV_troupe-c-keys'],
+    ['left', '$JS.API.STREAM.DELETE.KV_troupe-c-leases'],
+    ['left', '$KV.troupe-c-leases.right.abc'],
+    ['left', 'c.host.right.trace.blocks'],
+    ['left', 'c.host.control.stories'],
+    ['left', 'c.actor.labeller.send'],
+    ['left', '_INBOX.labeller.a'],
+    ['control', '$JS.API.STREAM.DELETE.KV_troupe-c-leases'],
+    ['control', '$KV.troupe-c-leases.right.abc'],
+    ['control', 'c.host.right.trace.blocks'],
+  ])('do not let host %s reach %s as the reply to a request of its own', async (host, subject) => {
+    const own = `c.host.${host}.clock`;
+    const refused = await refusedOperations(host, async (connection) => {
+      const requests = connection.subscribe(own, { max: 1 });
+      connection.publish(own, '', { reply: subject });
+      for await (const request of requests) request.respond('x');
+    });
+    expect(refused).toEqual([`publish ${subject}`]);
+  });
+
+  it('let nobody in without a key', async () => {
+    await expect(connect({ servers: server.url })).rejects.toThrow(/authorization|authentication/i);
+  });
+
+  it.each([
+    ['labeller', 'c.master.apiserver'],
+    ['labeller', 'c.actor.other.send'],
+    ['labeller', '_INBOX.labeller.a'],
+    ['watcher', 'c.actor.labeller.send'],
+    ['watcher', 'c.node.left-1.kubelet'],
+  ])('do not let the client %s send to %s', async (client, subject) => {
+    expect(await refusedOperations(client, sends(subject))).toEqual([`publish ${subject}`]);
   });
 
   it('let a host answer every request, and an operator send requests', async () => {

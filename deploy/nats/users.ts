@@ -79,7 +79,7 @@ export function parseUsers(text: string): NatsUser[] {
   const users = [
     ...hosts.map((host) => ({
       name: host.name,
-      permissions: hostPermissions(cluster, { ...host, addons }, { watchers, actors }),
+      permissions: hostPermissions(cluster, { ...host, addons }, actors),
     })),
     ...namesOf(file, 'operators').map((name) => ({ name, permissions: operatorPermissions(cluster) })),
     ...namesOf(file, 'readers').map((name) => ({ name, permissions: readerPermissions(cluster) })),
@@ -98,12 +98,13 @@ export function parseUsers(text: string): NatsUser[] {
 /** Formats the users, with the public part of each one's key, for a NATS server's configuration. */
 export function writeUsers(users: readonly NatsUser[], publicKeyOf: (name: string) => string): string {
   const blocks = users.map(({ name, permissions }) => {
-    const { publish, subscribe, answers } = permissions;
+    const { publish, denied = [], subscribe, answers } = permissions;
+    const allowed = denied.length === 0 ? listOf(publish) : `{ allow: ${listOf(publish)}, deny: ${listOf(denied)} }`;
     return [
       `  # ${name}`,
       `  { nkey: ${publicKeyOf(name)}, permissions: {`,
       // An empty list would allow everything.
-      `    publish: ${publish.length === 0 ? '{ deny: ">" }' : listOf(publish)}`,
+      `    publish: ${publish.length === 0 ? '{ deny: ">" }' : allowed}`,
       `    subscribe: ${listOf(subscribe)}`,
       ...(answers ? ['    allow_responses: true'] : []),
       '  } }',

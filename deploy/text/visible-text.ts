@@ -48,10 +48,12 @@ function textColours(colours: Colours): Colours {
  * runner would take for a command gets a space: `::name::` at the start of a line, and `##[name]` anywhere.
  */
 export function visibleText(text: string): string {
-  return showControls(text)
-    .replace(/^([^\S\n]*:)(?=:[a-z][^\n]*::)/gim, '$1 ')
-    .replace(/##(?=(?:vso)?\[)/g, '## ')
-    .replaceAll(colourMark, escapeCharacter);
+  const withoutCommand = (line: string) => (/^::[a-z].*::/i.test(line.trimStart()) ? line.replace('::', ': :') : line);
+  const shown = showControls(text).replace(/##(?=(?:vso)?\[)/g, '## ');
+  return (shown.includes('::') ? shown.split('\n').map(withoutCommand).join('\n') : shown).replaceAll(
+    colourMark,
+    escapeCharacter,
+  );
 }
 
 /** The outputs that `textOnly` has made. */

@@ -14,6 +14,7 @@ import { every } from '../event-loop/clock.ts';
 import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
+import { isInbox } from './inboxes.ts';
 import { LossCounter, type LossReason, type LossReport } from './loss-counter.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
@@ -282,8 +283,9 @@ export class NatsTransport implements Transport {
   #receiveFrame(message: Msg, isFirst: (isToAll: boolean) => boolean): void {
     const { kind, content } = readFrameHeader(message.data);
     if (!isFirst(kind === BROADCAST || kind === BROADCAST_FRAGMENT)) return;
-    if (kind === LOCATE) message.respond(new TextEncoder().encode(this.#fragmentSubject));
-    else if (kind === FRAGMENT || kind === BROADCAST_FRAGMENT) {
+    if (kind === LOCATE) {
+      if (isInbox(message.reply)) message.respond(new TextEncoder().encode(this.#fragmentSubject));
+    } else if (kind === FRAGMENT || kind === BROADCAST_FRAGMENT) {
       const { frame, lost } = this.#reassembly.add(readFragment(content), this.#client.clock.now());
       this.#losses.add('incomplete', lost, `a large frame to ${message.subject}`);
       if (frame !== undefined) this.#receiveQueue.add(frame);

@@ -13,10 +13,10 @@
  *   c.master.bridge.leader            the host that has the joined actors
  */
 
-import { isInbox } from '../../deploy/nats/json-service.ts';
 import { visibleText } from '../../deploy/text/visible-text.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { every } from '../../engine/event-loop/clock.ts';
+import { isInbox } from '../../engine/nats/inboxes.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
 import { actorNameForm, readMessage } from './allowed-messages.ts';

@@ -1,7 +1,7 @@
 /** What the bridge needs of NATS, and its implementation on the connections of a host. */
 
 import { errors, type Msg, type NatsConnection } from 'nats';
-import { isInbox } from '../../deploy/nats/json-service.ts';
+import { isInbox } from '../../engine/nats/inboxes.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 
 /** A NATS message for the bridge. */

@@ -50,7 +50,7 @@ describe.each([
 
 test('a link may lead to any other file of its repository', () => {
   const contents = { ...git, 'repo/k8s/link.yaml': '-> ../db.yaml', 'repo/db.yaml': textOf(workload('db')) };
-  expect(check(contents).workloads).toEqual(['db', 'web']);
+  expect(check(contents).workloads).toEqual(['web', 'db']);
 });
 
 test('the path that is checked may be a link of the user, but not one that the repository has brought', () => {

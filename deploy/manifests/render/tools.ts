@@ -79,7 +79,7 @@ export function runHelm(folder: string, files: Files, options: RenderOptions): T
 
 function reportAddresses(folder: string, tool: string, addresses: readonly string[], options: RenderOptions): void {
   if (addresses.length === 0) return;
-  const list = addresses.map((address) => address.replace(/^(\w+:\/\/)[^/@]*:[^/@]*@/, '$1')).join(', ');
+  const list = addresses.map((address) => address.replace(/^(\w+:\/\/)[^/@:]*:[^/@]*@/, '$1')).join(', ');
   if (options.isOffline)
     throw new FileError(
       folder,

@@ -131,7 +131,7 @@ export function handleHeartbeatReply(self: EtcdSelf, { from, body }: RaftHeard):
   const progress = raft.progress.get(from);
   if (progress !== undefined) {
     progress.promisedAt = Math.max(progress.promisedAt, body.sentAt);
-    probeFollower(raft, from, progress, self.monotonic());
+    probeFollower(raft, from, progress, body.sentAt, self.monotonic());
   }
   const confirmed = confirmReadIndex(raft, from, body.read);
   if (confirmed !== undefined) {

@@ -15,8 +15,10 @@ export interface Progress {
   match: number;
   /** The next entry to send. */
   next: number;
-  /** In `probe`: an append is unanswered, and no other is sent before its reply or the next heartbeat. */
+  /** In `probe`: an append is unanswered, and no other is sent before its reply or that to a later heartbeat. */
   isPaused: boolean;
+  /** In `probe`: when that append was sent, in ms since boot; undefined in the saved states of older releases. */
+  probedAt?: number;
   /** In `replicate`: the last index of each unanswered append. */
   inflight: number[];
   /** In `snapshot`: the index of the snapshot, and when it was sent, in ms since boot. */
@@ -32,8 +34,9 @@ export interface Progress {
 
 /** How many appends to one follower may be unanswered. As etcd's `maxInflightMsgs`. */
 export const inflightMax = 512;
-/** How many entries one append may contain. */
+/** How many entries one append may contain, and how many bytes if it has several. As etcd's `maxSizePerMsg`. */
 export const entriesMax = 512;
+export const appendBytesMax = 1024 * 1024;
 
 /** Creates the progress of a follower whose log is assumed to be as long as the leader's (§5.3). */
 export function makeProgress(next: number): Progress {
@@ -42,6 +45,7 @@ export function makeProgress(next: number): Progress {
     match: 0,
     next,
     isPaused: false,
+    probedAt: 0,
     inflight: [],
     snapshot: 0,
     snapshotAt: 0,
@@ -59,9 +63,10 @@ export function isPaused({ mode, isPaused, inflight }: Progress): boolean {
 }
 
 /** Records that an append was sent. */
-export function recordSent(progress: Progress, last: number, count: number): void {
+export function recordSent(progress: Progress, last: number, count: number, nowMs: number): void {
   if (progress.mode === 'probe') {
     progress.isPaused = true;
+    progress.probedAt = nowMs;
     return;
   }
   if (count === 0) return;
@@ -71,6 +76,7 @@ export function recordSent(progress: Progress, last: number, count: number): voi
 
 /** Records that the follower has everything up to an index. Returns whether that is new. */
 export function recordMatch(progress: Progress, index: number): boolean {
+  if (index < progress.match) return false;
   progress.isPaused = false;
   const arrived = progress.inflight.findIndex((last) => last > index);
   progress.inflight.splice(0, arrived < 0 ? progress.inflight.length : arrived);

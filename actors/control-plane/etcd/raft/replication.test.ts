@@ -241,7 +241,7 @@ test('a follower whose progress is unknown gets one append at a time, and the ne
   leader.log.entries.push({ term: 1, command: 1, proposer: '', number: 0 });
   sendAppends(leader, 'b', progress, 0);
   expect(describeOutbox(leader)).toEqual(['append b after 2: 1']);
-  probeFollower(leader, 'b', progress, 0);
+  probeFollower(leader, 'b', progress, 100, 102);
   expect(describeOutbox(leader)).toEqual(['append b after 2: 2']);
 });
 

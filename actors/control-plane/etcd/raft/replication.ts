@@ -5,6 +5,7 @@
 
 import type { RaftAppend, RaftAppended } from '../../../../protocol/messages/raft.ts';
 import {
+  appendBytesMax,
   entriesMax,
   isPaused,
   makeProgress,
@@ -15,7 +16,7 @@ import {
   recordSent,
 } from './progress.ts';
 import { addEntry, peersOf, quorumOf, type RaftState } from './raft.ts';
-import { agreeingIndex, entriesFrom, lastIndex, termAt } from './raft-log.ts';
+import { agreeingIndex, entriesFrom, entryAt, lastIndex, type RaftLog, termAt } from './raft-log.ts';
 
 /**
  * Becomes the leader: starts to probe all followers, and adds an entry without a command to learn what is committed
@@ -56,11 +57,22 @@ export function sendAppends(raft: RaftState, peer: string, progress: Progress, n
       if (progress.isActive) beginSnapshot(raft, peer, progress, nowMs);
       return;
     }
-    const count = Math.min(lastIndex(raft.log) - prevIndex, entriesMax);
+    const count = countFitting(raft.log, prevIndex);
     if (count === 0 && progress.mode === 'replicate') return;
     sendEntries(raft, peer, prevIndex, prevTerm, count);
-    recordSent(progress, prevIndex + count, count);
+    recordSent(progress, prevIndex + count, count, nowMs);
   }
+}
+
+/** Returns how many of the entries after an index fit in one append. A command tells its size in bytes as `cost`. */
+function countFitting(log: RaftLog, prevIndex: number): number {
+  const available = Math.min(lastIndex(log) - prevIndex, entriesMax);
+  let bytes = 0;
+  for (let count = 0; count < available; count++) {
+    bytes += (entryAt(log, prevIndex + 1 + count).command as { cost?: number } | undefined)?.cost ?? 0;
+    if (bytes > appendBytesMax) return Math.max(count, 1);
+  }
+  return available;
 }
 
 function sendEntries(
@@ -100,10 +112,10 @@ function beginSnapshot(raft: RaftState, to: string, progress: Progress, nowMs: n
   raft.outbox.ready.push({ to, type: 'raft.snapshot', body: undefined });
 }
 
-/** Sends the new commit index to all followers, with the next entries or without any. */
+/** Sends the new commit index to the followers that are not paused, with the next entries or without any. */
 export function broadcastCommit(raft: RaftState, nowMs: number): void {
   for (const [peer, progress] of raft.progress) {
-    if (progress.mode !== 'replicate') continue;
+    if (progress.mode !== 'replicate' || isPaused(progress)) continue;
     const sent = raft.outbox.ready.length;
     sendAppends(raft, peer, progress, nowMs);
     const prevIndex = progress.next - 1;
@@ -138,12 +150,13 @@ const snapshotTimeoutMs = 10_000;
 
 /**
  * Checks the progress of a follower that has answered a heartbeat, in case an append or its reply was lost: the reply
- * to an append without entries shows it.
+ * to an append without entries shows it. `sentAt` is when that heartbeat was sent: the reply says nothing about what was
+ * sent after it, so the replies that a late follower sends together repeat a probe at most once.
  */
-export function probeFollower(raft: RaftState, peer: string, progress: Progress, nowMs: number): void {
+export function probeFollower(raft: RaftState, peer: string, progress: Progress, sentAt: number, nowMs: number): void {
   progress.isActive = true;
-  progress.isPaused = false;
-  const isSnapshotLost = progress.mode === 'snapshot' && nowMs - progress.snapshotAt >= snapshotTimeoutMs;
+  if (sentAt > (progress.probedAt ?? 0)) progress.isPaused = false;
+  const isSnapshotLost = progress.mode === 'snapshot' && sentAt - progress.snapshotAt >= snapshotTimeoutMs;
   if (isSnapshotLost) probeFrom(progress, progress.match + 1);
   if (progress.mode === 'probe') sendAppends(raft, peer, progress, nowMs);
   if (progress.mode !== 'replicate' || progress.match >= lastIndex(raft.log)) return;

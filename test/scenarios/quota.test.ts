@@ -5,9 +5,10 @@
  * Method: a controller needs more pods than the quota allows, and then some are deleted.
  */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import type { ResourceQuota } from '../../protocol/kubernetes/quota/scopes.ts';
 import type { ConfigMap, KubernetesObject, Pod, ReplicationController } from '../../protocol/objects.ts';
-import { startTestCluster } from '../test-cluster.ts';
+import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
 function web(replicas: number): ReplicationController {
   const template = {
@@ -50,6 +51,64 @@ test('a controller creates as many pods as the quota allows, and reports why the
     return names.length === 2 && !names.includes(deleted?.metadata.name ?? '');
   });
   expect(quota().status?.used).toMatchObject({ pods: '2' });
+});
+
+describe('a quota that counts objects', () => {
+  const object = (apiVersion: string, kind: string, name: string, more = {}) =>
+    ({ apiVersion, kind, metadata: { name }, ...more }) as KubernetesObject;
+  const schema = { openAPIV3Schema: { type: 'object' } };
+  const definition = object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'rafts.example.com', {
+    spec: {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { kind: 'Raft', plural: 'rafts' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  });
+  const quotaOf = (resource: string) =>
+    object('v1', 'ResourceQuota', 'one', { spec: { hard: { [`count/${resource}`]: '1' } } });
+  const used = (cluster: TestCluster) =>
+    Object.values(cluster.get<ResourceQuota>('resourcequotas', 'one').status?.used ?? {})[0];
+  const refusalOf = (cluster: TestCluster, resource: string, one: KubernetesObject) =>
+    cluster.refusal('object.create', { resource, namespace: 'default', object: one }).message;
+
+  function expectRoomForOne(cluster: TestCluster, resource: string, make: (name: string) => KubernetesObject): void {
+    const create = (name: string) =>
+      cluster.call('object.create', { resource, namespace: 'default', object: make(name) }).type;
+    expect(create('first')).toBe('request.succeeded');
+    expect(refusalOf(cluster, resource, make('second'))).toContain('exceeded quota');
+    cluster.advance(1000);
+    cluster.delete(resource, 'first');
+    cluster.until('the quota is free', () => used(cluster) === '0', { withinMs: 5000 });
+    expect(create('second')).toBe('request.succeeded');
+  }
+
+  test.each([
+    ['rafts.example.com', 'example.com/v1', 'Raft'],
+    ['roles.rbac.authorization.k8s.io', 'rbac.authorization.k8s.io/v1', 'Role'],
+    ['leases.coordination.k8s.io', 'coordination.k8s.io/v1', 'Lease'],
+    ['secrets', 'v1', 'Secret'],
+  ])('is freed when one of the %s is deleted', (resource, apiVersion, kind) => {
+    const cluster = startTestCluster({ nodes: 1 });
+    cluster.create(definition);
+    cluster.advance(2000);
+    cluster.create(quotaOf(resource));
+    cluster.until('the quota is counted', () => used(cluster) === '0');
+    expectRoomForOne(cluster, resource, (name) => object(apiVersion, kind, name));
+  });
+
+  test('of a kind that is defined later refuses them until its next resync, as in Kubernetes', () => {
+    const cluster = startTestCluster({ nodes: 1 });
+    const resource = 'rafts.example.com';
+    const raft = (name: string) => object('example.com/v1', 'Raft', name);
+    cluster.create(quotaOf(resource));
+    cluster.advance(2000);
+    cluster.create(definition);
+    cluster.advance(60_000);
+    expect(refusalOf(cluster, resource, raft('first'))).toContain('status unknown for quota');
+    cluster.until('the quota is counted', () => used(cluster) === '0', { withinMs: 300_000, everyMs: 10_000 });
+    expectRoomForOne(cluster, resource, raft);
+  });
 });
 
 test('every pod has its token mounted, and the certificate of its namespace exists', () => {

@@ -13,7 +13,12 @@ import {
 import { isInScopes, namesUsedBy, type ResourceQuota } from '../../../../protocol/kubernetes/quota/scopes.ts';
 
 import { addUsage, deviceClaims, resourceUsing, usageOf } from '../../../../protocol/kubernetes/quota/usage.ts';
-import type { ChangeFilter, InformerSubscribe, ObjectDelta } from '../../../../protocol/messages/informer.ts';
+import type {
+  ChangeFilter,
+  InformerInput,
+  InformerSubscribe,
+  ObjectDelta,
+} from '../../../../protocol/messages/informer.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
@@ -48,7 +53,7 @@ const stages: StageTable<QuotaCache, Stages> = {
       const quota = self.state.known.quotas.objects.get(key);
       if (quota === undefined) return finishSync;
       const resources = resourcesOf(quota);
-      for (const resource of resources) subscribe(self, resource);
+      for (const resource of resources) if (isShared(resource)) subscribe(self, resource);
       return enter('counting', { quota, resources });
     },
   }),
@@ -61,13 +66,15 @@ const stages: StageTable<QuotaCache, Stages> = {
       return resources.map((resource) => listCall({ resource, namespace }));
     },
     after(self, { quota, resources }, answers) {
-      // A kind that is not served has no usage.
+      // A kind that is not served has no usage, until a resync finds it.
       const failure = failureOf(answers, ['NotFound']);
       if (failure !== undefined) return failure;
       const counted = new Map<string, readonly KubernetesObject[]>();
       for (const [index, resource] of resources.entries()) {
         const { object } = answers[index] ?? {};
-        if (object !== undefined) counted.set(resource, object.items);
+        if (object === undefined) continue;
+        counted.set(resource, object.items);
+        subscribe(self, resource);
       }
       const status = countedStatus(quota, counted, self.now());
       const isCurrent = deepEqual(status, { hard: quota.status?.hard, used: quota.status?.used });
@@ -80,6 +87,16 @@ const stages: StageTable<QuotaCache, Stages> = {
     after: (self, _data, answers) => failureOf(answers, ['NotFound']) ?? untilResync(self),
   }),
 };
+
+/** The resources that it reads from the controller manager's informers. For any other it starts one of its own. */
+const sharedResources = [
+  'pods',
+  'services',
+  'persistentvolumeclaims',
+  'configmaps',
+  'secrets',
+  'replicationcontrollers',
+];
 
 const flags = {
   'concurrent-resource-quota-syncs': number(5, 'ResourceQuotas synced at once.'),
@@ -97,10 +114,11 @@ export const resourceQuotaReconciler: Reconciler<QuotaCache, typeof flags> = {
   flags,
   component: 'resourcequota-controller',
   watched: ['resourcequotas'],
-  optionalResources: ['pods', 'services', 'persistentvolumeclaims', 'configmaps', 'secrets', 'replicationcontrollers'],
+  optionalResources: sharedResources,
   workers: (config) => config['concurrent-resource-quota-syncs'],
   initialCache: () => ({ quotas: makeStore(), heard: new Set() }),
   onChange: handleChange,
+  onOptionalSynced: recountAfterSync,
   stages,
 };
 
@@ -132,6 +150,17 @@ function queueAffectedQuotas({ state }: ControllerSelf<QuotaCache>, resource: st
   }
 }
 
+/** Counts again for a new informer, which has missed what was deleted between the count and its own list. */
+function recountAfterSync({ state }: ControllerSelf<QuotaCache>, resource: string): void {
+  if (isShared(resource)) return;
+  for (const [key, quota] of state.known.quotas.objects)
+    if (resourcesOf(quota).includes(resource)) add(state.queue, key);
+}
+
+function isShared(resource: string): boolean {
+  return resource === 'resourcequotas' || resource === deviceClaims || sharedResources.includes(resource);
+}
+
 function releasesQuota(resource: string, { type, object, old }: ObjectDelta): boolean {
   if (type !== 'MODIFIED') return type === 'DELETED';
   if (resource !== 'pods') return resource in changeFilters;
@@ -150,11 +179,12 @@ function subscribe(self: ControllerSelf<QuotaCache>, resource: string): void {
   if (resource === 'resourcequotas') return;
   // The informer of claims starts with their controllers.
   if (resource === deviceClaims) self.send<ControllersNeeded>(self.parent, 'controllers.needed', 'devices');
-  self.send<InformerSubscribe>(
-    informerAddress(self.parent, resource),
-    'informer.subscribe',
-    changeFilters[resource] ?? deletionsOnly,
-  );
+  const informer = informerAddress(isShared(resource) ? self.parent : self.address, resource);
+  if (!isShared(resource)) {
+    const input: InformerInput = { resource, apiserver: self.state.input.apiserver, isShared: true };
+    self.spawn(informer, 'informer', input);
+  }
+  self.send<InformerSubscribe>(informer, 'informer.subscribe', changeFilters[resource] ?? deletionsOnly);
 }
 
 function untilResync({ state }: ControllerSelf<QuotaCache>) {

@@ -23,6 +23,8 @@ export interface WorkerContext {
   dns?: { clusterDomain: string; host: DnsSettings };
   /** When the kubelet lists what the runtime runs, in ms after each full second of the monotonic clock. */
   relistOffsetMs?: number;
+  /** The kubelet's version of Kubernetes, if that is not the newest. */
+  version?: string;
 }
 
 /** The status of a pod that was rejected or terminated. */

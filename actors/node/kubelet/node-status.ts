@@ -55,9 +55,12 @@ function capacityOf({ capacity }: NodeConfig): Record<string, string> {
   return Object.fromEntries(Object.entries(capacity).map(([name, amount]) => [name, canonicalQuantity(amount)]));
 }
 
-/** Returns what the scheduler can give to pods: their limit without the hard eviction thresholds. */
+/** Returns what the scheduler can give to pods: their limit without the hard eviction thresholds and the huge pages. */
 export function allocatableOf(node: NodeConfig, config: KubeletConfig): Record<string, string> {
-  const computed = subtract(node, [...reservationsOf(node, config), evictionReserve(node, config)]);
+  const hugePages = Object.entries(node.capacity).flatMap(([name, memory]) =>
+    name.startsWith('hugepages-') ? { memory } : [],
+  );
+  const computed = subtract(node, [...reservationsOf(node, config), evictionReserve(node, config), ...hugePages]);
   return node.allocatable === undefined ? computed : { ...computed, ...node.allocatable };
 }
 
@@ -132,19 +135,26 @@ const runtimeHandlers = ['', 'runc'].map((name) => ({
   features: { recursiveReadOnlyMounts: true, userNamespaces: true },
 }));
 
-/** Returns the node's status. */
-export function makeNodeStatus(facts: NodeFacts): NonNullable<Node['status']> {
-  const { node, config, runtime, images, version, devices = {} } = facts;
-  const kubeletVersion = releaseOf(version);
+/** Returns the capacity of the machine and its devices, and what of it is allocatable. */
+export function ownResources({ node, config, devices = {} }: NodeFacts) {
   const numbersOf = (which: keyof DeviceCount) =>
     Object.fromEntries(Object.entries(devices).map(([resource, count]) => [resource, String(count[which])]));
+  return {
+    capacity: { ...capacityOf(node), ...numbersOf('capacity') },
+    allocatable: { ...allocatableOf(node, config), ...numbersOf('allocatable') },
+  };
+}
+
+/** Returns the node's status. */
+export function makeNodeStatus(facts: NodeFacts): NonNullable<Node['status']> {
+  const { node, runtime, images, version } = facts;
+  const kubeletVersion = releaseOf(version);
   return {
     addresses: [
       { type: 'InternalIP', address: node.address },
       { type: 'Hostname', address: node.name },
     ],
-    capacity: { ...capacityOf(node), ...numbersOf('capacity') },
-    allocatable: { ...allocatableOf(node, config), ...numbersOf('allocatable') },
+    ...ownResources(facts),
     conditions: setTransitionTimes(findNodeConditions(facts.runtime, facts.pressures), facts.before, facts.now),
     daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } },
     nodeInfo: {

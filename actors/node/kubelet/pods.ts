@@ -17,6 +17,7 @@ import { withAllocatedResources } from '../pod/allocated-resources.ts';
 import { type AdmissionFacts, type AdmissionResult, checkAdmission, isCritical } from './admission/admission.ts';
 import { addAmounts, type PodResourceUse, podResourceUseOf } from './admission/pod-resource-use.ts';
 import { pickPreempted } from './admission/preemption.ts';
+import { admissibleAmounts } from './advertised-resources.ts';
 import { removePodGroup, setPodGroup } from './control-groups.ts';
 import { freeDevices, podDevices, reserveDevices } from './devices/plugins.ts';
 import { nodeFacts } from './heartbeat/node-writer.ts';
@@ -101,7 +102,8 @@ function admitWithDevices(self: KubeletSelf, pod: Pod, needs: PodResourceUse): A
 
 function admissionFacts(self: KubeletSelf): AdmissionFacts {
   const { state } = self;
-  const { allocatable, eviction } = state;
+  const { eviction } = state;
+  const allocatable = admissibleAmounts(state);
   let { used, podCount, ports } = state;
   // A pod that was deleted by force no longer counts, although it still runs (`GetActivePods`).
   for (const { holds, isVanished } of state.pods.values()) {

@@ -85,6 +85,8 @@ export interface KubeletState {
   /** The conditions last computed, whether and when they were posted, and the number of failed posts since. */
   conditions: NodeCondition[];
   isPosted: boolean;
+  /** Whether the node's capacity and allocatable resources have to be posted; undefined until they were compared. */
+  areResourcesOutdated?: boolean;
   postedAt: number;
   postTries: number;
   /** The kernel's boot id, and the boot for which a reboot event was recorded. */
@@ -253,6 +255,7 @@ function makeWorkerContext(self: KubeletSelf): WorkerContext {
       host: parseResolvConf(input.config['resolv-conf'] ?? ''),
     },
     relistOffsetMs: Math.floor(1000 * self.random()),
+    ...(input.version !== undefined && { version: input.version }),
   };
 }
 

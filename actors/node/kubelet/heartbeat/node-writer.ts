@@ -1,6 +1,7 @@
 /** The kubelet's reports of its node's status to the API server. */
 
 import type { Self } from '../../../../protocol/actor.ts';
+import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { type HeartbeatAges, leaseKey, type Repetition } from '../../../../protocol/fast-forward.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { InformerChanged } from '../../../../protocol/messages/informer.ts';
@@ -9,6 +10,7 @@ import type { Node, NodeCondition } from '../../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../../protocol/time.ts';
 import { releaseOf } from '../../../../protocol/versions.ts';
 import { patchObject } from '../../../client-go/api-calls.ts';
+import { resourcePatchOf, showsResources } from '../advertised-resources.ts';
 import { areDevicesOutdated, deviceCounts } from '../devices/plugins.ts';
 import { requestImages, showsImages } from '../node-images.ts';
 import {
@@ -16,6 +18,7 @@ import {
   findNodeConditions,
   makeNodeStatus,
   type NodeFacts,
+  ownResources,
   setTransitionTimes,
   type UndatedCondition,
 } from '../node-status.ts';
@@ -117,7 +120,8 @@ export function isReportDue(self: KubeletSelf): boolean {
 }
 
 function isOutdated(self: KubeletSelf): boolean {
-  return !self.state.isPosted || areVolumesOutdated(self) || areDevicesOutdated(self);
+  const { isPosted, areResourcesOutdated = false } = self.state;
+  return !isPosted || areResourcesOutdated || areVolumesOutdated(self) || areDevicesOutdated(self);
 }
 
 /** Returns the time between two status updates. As the kubelet's status loop, with a jitter of up to 4 %. */
@@ -158,7 +162,8 @@ function lastPostMs(self: KubeletSelf): number {
 export function postStatus(self: KubeletSelf): void {
   const { state } = self;
   const { name } = state.input.node;
-  const status = { ...makeNodeStatus(nodeFacts(self)), ...volumesField(self) };
+  const own = makeNodeStatus(nodeFacts(self));
+  const status = { ...own, ...resourcePatchOf(own, state.node?.status), ...volumesField(self) };
   state.conditions = status.conditions ?? [];
   const target = { resource: 'nodes', name, subresource: 'status' };
   const deadlineMs = state.input.config['node-status-update-frequency'];
@@ -182,13 +187,19 @@ export function mayPostAgain({ state }: KubeletSelf): boolean {
   return state.postTries < maxPostTries;
 }
 
-/** Stores the node as the API has it. If conditions, images or version differ from the kubelet's own, they are posted again. */
+/** Stores the node as the API has it. If conditions, images, resources or version differ from the kubelet's own, they are posted again. */
 export function handleNode(self: KubeletSelf, { changes }: InformerChanged['body']): void {
   const { state } = self;
   const wasKnown = state.node !== undefined;
+  const before = state.node?.status;
   for (const { type, object } of changes) state.node = type === 'DELETED' ? undefined : (object as Node);
   if (state.node === undefined) return;
   releaseVolumes(self);
+  const { status } = state.node;
+  const areResourcesSame =
+    deepEqual(before?.capacity, status?.capacity) && deepEqual(before?.allocatable, status?.allocatable);
+  if (state.areResourcesOutdated !== false || !areResourcesSame)
+    state.areResourcesOutdated = !showsResources(resourcePatchOf(ownResources(nodeFacts(self)), status), status);
   const shown = state.node.status?.conditions ?? [];
   const ownVersion = releaseOf(state.input.version);
   const { kubeletVersion = ownVersion } = state.node.status?.nodeInfo ?? {};

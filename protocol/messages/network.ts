@@ -250,6 +250,8 @@ export interface ForwardingRule {
    * addresses (`external`, also if absent), or both.
    */
   localTraffic?: 'internal' | 'external' | 'all';
+  /** The node's port on which kube-proxy tells whether the Service has endpoints there. */
+  healthCheckNodePort?: number;
 }
 /**
  * The chains of iptables for external and local traffic that a kube-proxy knows. `old`: KUBE-XLB, until 1.23. `both`: it

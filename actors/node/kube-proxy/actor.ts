@@ -2,9 +2,8 @@
 
 import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import { isEndpointReady, serviceKeyOf } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
+import { serviceKeyOf } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { isDeleting, objectKey } from '../../../protocol/kubernetes/meta.ts';
-import type { HostCheck, HostChecked } from '../../../protocol/messages/balancers.ts';
 import type {
   InformerChanged,
   InformerInput,
@@ -24,6 +23,7 @@ import { childAddress, clusterOf, nodeAddress } from '../../../protocol/subjects
 import { isBefore } from '../../../protocol/versions.ts';
 import { applyChange, byIndex, byService, makeStore, type Store } from '../../client-go/store.ts';
 import type { KubeProxyConfig } from './flags.ts';
+import { replyHealth, serveHealth } from './health-server.ts';
 import { machine } from './machine.ts';
 import { balancingOf, rulesOf } from './rules.ts';
 
@@ -96,6 +96,7 @@ export const kubeProxy = defineActor({
       handleSynced: ({ state }, { body }: InformerSynced) => state.synced.add(body.resource),
       writeRules,
       replyHealth,
+      serveHealth,
       locateEndpoints,
       logRefusal: (self, { body }: RulesRefused) => self.log('error', 'Sync failed', { err: body.message }),
       replaceAll: ({ state }) => {
@@ -148,18 +149,6 @@ function handleNodeChange(state: KubeProxyState, { type, object }: ObjectDelta):
   if (type === 'DELETED' || zone === state.zone) return;
   state.zone = zone;
   for (const key of state.services.objects.keys()) state.changed.add(key);
-}
-
-/**
- * Answers the check of a load balancer, in place of `/healthz` and of the ports `healthCheckNodePort`: there a Service is
- * healthy if it has a ready pod on the node. One that terminates is still served, but gets no new connections.
- */
-function replyHealth(self: KubeProxySelf, event: HostCheck): void {
-  const { slices, input, isLeaving = false } = self.state;
-  const hasPod = ({ endpoints = [] }: EndpointSlice) =>
-    endpoints.some((endpoint) => endpoint.nodeName === input.node && isEndpointReady(endpoint));
-  const served = event.body.services.filter((key) => [...byIndex(slices, 'service', key).values()].some(hasPod));
-  self.reply<HostChecked>(event, 'host.checked', { isStaying: !isLeaving, served });
 }
 
 function handleSliceChange(state: KubeProxyState, change: ObjectDelta): void {

@@ -16,7 +16,13 @@
 import { actions, delays, guards } from '../../../protocol/declare-names.ts';
 import type { HostCheck } from '../../../protocol/messages/balancers.ts';
 import type { InformerChanged, InformerSynced } from '../../../protocol/messages/informer.ts';
-import type { EndpointsLocate, RulesApplied, RulesFlushed, RulesRefused } from '../../../protocol/messages/network.ts';
+import type {
+  EndpointsLocate,
+  PacketForward,
+  RulesApplied,
+  RulesFlushed,
+  RulesRefused,
+} from '../../../protocol/messages/network.ts';
 import type { RequestExpired } from '../../../protocol/messages/system.ts';
 import { setup } from '../../../protocol/setup.ts';
 
@@ -29,6 +35,7 @@ export const machine = setup({
       | HostCheck
       | InformerChanged
       | InformerSynced
+      | PacketForward
       | RulesApplied
       | RulesFlushed
       | RulesRefused
@@ -42,6 +49,7 @@ export const machine = setup({
     'writeRules',
     'replaceAll',
     'replyHealth',
+    'serveHealth',
     'logRefusal',
     'locateEndpoints',
   ),
@@ -54,6 +62,7 @@ export const machine = setup({
   on: {
     'informer.changed': { actions: 'handleChanges' },
     'rules.flushed': { actions: 'replaceAll' },
+    'packet.forward': { actions: 'serveHealth' },
     'endpoints.locate': { actions: 'locateEndpoints' },
   },
   states: {

@@ -57,6 +57,7 @@ function ruleOf(
     affinitySeconds: affinitySeconds(service),
     endpoints,
     ...(port.protocol === 'UDP' && serving.length > endpoints.length && { servingEndpoints: serving }),
+    ...(spec.healthCheckNodePort && { healthCheckNodePort: spec.healthCheckNodePort }),
     ...(localTraffic && { localEndpoints: localSockets(backends, view.node), localTraffic }),
   };
 }

@@ -1,10 +1,12 @@
-/** The ports of servers that run in no pod: the API server and the kubelet. A node's network hands packets to them. */
+/** The ports of servers that run in no pod: the API server, the kubelet and kube-proxy. A node's network hands them packets. */
 
 import type { Self } from '../../../protocol/actor.ts';
 import type { PacketForward, Payload } from '../../../protocol/messages/network.ts';
 import { answerTo, passPacket, replyTo } from './packet.ts';
 
 export const kubeletPort = 10_250;
+/** As kube-proxy --healthz-bind-address. */
+export const kubeProxyPort = 10_256;
 
 /** Accepts a connection. Returns false for a packet that opens none. */
 export function acceptDirectly(self: Self, { body }: PacketForward): boolean {

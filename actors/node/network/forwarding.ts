@@ -116,14 +116,14 @@ function sendToNode(self: NetworkSelf, packet: Packet): void {
   else routeRequest(self, packetWith(packet, { dst: { ip: host.pod.ip, port: host.port }, originalDst: packet.dst }));
 }
 
-/** Hands a packet to the API server or kubelet that it is for, if there is one. */
+/** Hands a packet to the API server, kubelet or kube-proxy that it is for, if there is one. */
 function sendToServer(self: NetworkSelf, packet: Packet, otherwise: typeof refuse): void {
   const server = directServerOf(self, packet);
   if (server === undefined) otherwise(self, packet);
   else passPacket(self, server, packet);
 }
 
-/** Refuses the connection to an API server or kubelet that does not run. */
+/** Refuses the connection to such a server that does not run. */
 export function handleLostPacket(self: NetworkSelf, { body }: SendFailed): void {
   const packet = body.body as Packet;
   if (body.type === 'packet.forward' && body.reason === 'refused' && body.to === directServerOf(self, packet))

@@ -3,6 +3,7 @@
 import type { BalancerBehaviour } from '../../../../protocol/load-balancing.ts';
 import type { TargetProbe } from '../../../../protocol/messages/balancers.ts';
 import type { Service } from '../../../../protocol/objects.ts';
+import { kubeProxyPort } from '../../../node/network/direct-server.ts';
 
 /** The health check that a Service asks for. */
 export interface RequestedCheck {
@@ -34,9 +35,6 @@ export function checkedPortOf({ spec }: Service) {
 export function parseInteger(text: string): number | undefined {
   return /^[+-]?\d+$/.test(text) ? Number(text) : undefined;
 }
-
-/** As kube-proxy --healthz-bind-address. */
-const kubeProxyPort = 10256;
 
 /** Returns the check of a port of the nodes. kube-proxy answers on its own ports. */
 export function checkOfNodes({ spec }: Service, probe: TargetProbe): RequestedCheck {

@@ -250,10 +250,12 @@ function dropFieldsOfOldType(original: ServiceSpec, old: ServiceSpec): ServiceSp
     spec = omitField(spec, 'externalTrafficPolicy');
   }
   if (old.type === 'LoadBalancer' && spec.type !== 'LoadBalancer') {
-    for (const field of ['allocateLoadBalancerNodePorts', 'loadBalancerClass', 'healthCheckNodePort'] as const) {
+    for (const field of ['allocateLoadBalancerNodePorts', 'loadBalancerClass'] as const) {
       if (spec[field] === old[field]) spec = omitField(spec, field);
     }
   }
+  if (needsHealthCheck(old) && !needsHealthCheck(spec) && spec.healthCheckNodePort === old.healthCheckNodePort)
+    spec = omitField(spec, 'healthCheckNodePort');
   return spec;
 }
 

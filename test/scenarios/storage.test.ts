@@ -43,6 +43,27 @@ const untilBound = (cluster: TestCluster, name: string) =>
 const untilReady = (cluster: TestCluster, name: string) =>
   cluster.until(`${name} is ready`, () => cluster.readyPods().some(({ metadata }) => metadata.name === name));
 
+test('a claim without a class gets the default class that comes later, and one with an empty name does not', () => {
+  const cluster = startTestCluster();
+  const setDefault = (isDefault: boolean) => {
+    const annotations = { 'storageclass.kubernetes.io/is-default-class': `${isDefault}` };
+    cluster.patch('storageclasses.storage.k8s.io', 'standard', { metadata: { annotations } });
+    cluster.advance(1000);
+  };
+  setDefault(false);
+  cluster.create(volume('classless', '1Gi', { storageClassName: '', accessModes: ['ReadWriteMany'] }));
+  cluster.create(claim('served', { accessModes: ['ReadWriteMany'] }));
+  cluster.create(claim('early'));
+  cluster.create(claim('none', { storageClassName: '' }));
+  cluster.create(podWithClaim('db', 'early'));
+  cluster.advance(20_000);
+  expect(cluster.readyPods()).toEqual([]);
+  setDefault(true);
+  untilReady(cluster, 'db');
+  const classes = ['early', 'none', 'served'].map((name) => claimOf(cluster, name).spec?.storageClassName);
+  expect(classes).toEqual(['standard', '', undefined]);
+});
+
 describe('a claim of the default class', () => {
   test('waits for the first pod that uses it, and gets its volume on that pod’s node', () => {
     const cluster = startTestCluster();

@@ -5,6 +5,7 @@ import {
   classNameOf,
   findVolumes,
   isBound,
+  isReachable,
   volumeAnnotations,
   waitsForConsumer,
 } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
@@ -14,7 +15,6 @@ import {
   type VolumeAttachment,
 } from '../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
-import { matchesRequired, nodeAffinityOfTerms } from '../../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../protocol/objects.ts';
 import { makeStore, type Store } from '../../client-go/store.ts';
 import type { PodRequirements } from './pod-requirements.ts';
@@ -56,12 +56,6 @@ export function isClaimOf(
 /** Returns the storage class of a claim. */
 export function storageClassOf(storage: StorageObjects, claim: PersistentVolumeClaim): StorageClass | undefined {
   return storage['storageclasses.storage.k8s.io'].objects.get(classNameOf(claim));
-}
-
-/** Returns whether a volume is available on a node. */
-export function isReachable({ spec }: PersistentVolume, node: Node): boolean {
-  const required = spec?.nodeAffinity?.required;
-  return required === undefined || matchesRequired(nodeAffinityOfTerms(required), node);
 }
 
 /** The way in which a claim gets its volume on a node: an existing volume, or a new one. */

@@ -1,8 +1,8 @@
 /** The claims that only one pod may use at a time (`ReadWriteOncePod`), as the kubelet checks them before it mounts. */
 
-import { claimNamesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { usedVolumesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { KubernetesObject, PersistentVolumeClaim, Pod } from '../../../protocol/objects.ts';
-import type { SourceRef } from './volumes/sources.ts';
+import { claimOf, type SourceRef } from './volumes/sources.ts';
 
 /** The pods of the node, which are only read if a claim needs them. */
 export const podsOfNode: SourceRef = { resource: 'pods', name: '' };
@@ -19,7 +19,7 @@ export function isUsedByAnother(claim: string, pod: Pod, pods: readonly Pod[]): 
       other.metadata.uid !== pod.metadata.uid &&
       other.status?.phase !== 'Succeeded' &&
       other.status?.phase !== 'Failed' &&
-      claimNamesOf(other).includes(claim) &&
+      usedVolumesOf(other).some((volume) => claimOf(volume, other) === claim) &&
       mountsBefore(other, pod),
   );
 }

@@ -59,6 +59,8 @@ type InternalEvent =
   | { type: 'sources.changed' }
   | { type: 'volumes.ready' }
   | { type: 'volumes.failed' }
+  /** An ephemeral container uses a volume that no other container has. */
+  | { type: 'volumes.needed' }
   /** The kubelet was asked to wait for volumes that have to be attached. */
   | { type: 'volumes.awaited' }
   /** The mounted files are as their sources, or older. */
@@ -252,6 +254,7 @@ export const machine = setup({
             'verdict.end': 'terminating',
             'verdict.rebuild': '.rebuilding',
             'verdict.restart': '.restarting',
+            'volumes.needed': '.mounting',
             'request.succeeded': { guard: isAbout('source'), actions: 'handleSource' },
             'request.refused': { guard: isAbout('source'), actions: 'handleSource' },
             'request.expired': { guard: isAbout('source'), actions: 'handleSource' },

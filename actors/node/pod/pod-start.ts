@@ -3,6 +3,7 @@
 import { copyWith } from '../../../protocol/copy-object.ts';
 import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import { restartsAllAfter } from '../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
+import { usedVolumesOf } from '../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
@@ -104,7 +105,7 @@ export function handleSource(
   if (event.type === 'request.succeeded') {
     state.sources.set(key, event.body.object);
     if (isForOnePod(event.body.object)) readPodsOfNode(self);
-    readSources(self, storageSources(state.sources));
+    readSources(self, storageSources(state.sources, state.input.place.node));
   } else if (isNotFound(event)) state.sources.set(key, null);
   self.raise({ type: 'sources.changed' });
 }
@@ -122,7 +123,7 @@ function readPodsOfNode(self: PodWorkerSelf): void {
 
 /** Returns whether all objects for the volumes were read. */
 export function areSourcesRead({ state }: PodWorkerSelf): boolean {
-  const refs = [...volumeSources(state.pod), ...storageSources(state.sources)];
+  const refs = [...volumeSources(state.pod), ...storageSources(state.sources, state.input.place.node)];
   const isRead = refs.every((ref) => state.sources.has(sourceKey(ref)));
   return isRead && !state.open.has(sourceKey(podsOfNode));
 }
@@ -252,7 +253,14 @@ export function startNextContainer(self: PodWorkerSelf): void {
   const { state } = self;
   // Ephemeral containers wait for no other, so that they can show why the pod does not start.
   for (const { name } of state.pod.spec.ephemeralContainers ?? []) {
-    if (!state.begun.has(name)) beginContainer(self, name);
+    if (state.begun.has(name)) continue;
+    if (usedVolumesOf(state.pod).some((volume) => !Object.hasOwn(state.volumes, volume.name))) {
+      self.raise({ type: 'volumes.needed' });
+      return;
+    }
+    beginContainer(self, name);
+    // After such a mount the pod is in its first stage again.
+    if (state.isInitialized) self.raise({ type: 'pod.initialized' });
   }
   const progress = progressOf(state.pod.spec, state.reports, state.begun, state.isInitialized);
   if (progress.isInitialized && !state.isInitialized) {

@@ -23,7 +23,7 @@ export const csiScope: DeclareScope = (cluster) => {
   const driver = {
     attachRequired: true,
     fsGroupPolicy: only('ReadWriteOnceWithFSType'),
-    volumeLifecycleModes: only('Persistent'),
+    volumeLifecycleModes: only('Persistent', 'Ephemeral'),
   } as const;
   return {
     kinds: {

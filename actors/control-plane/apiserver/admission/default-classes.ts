@@ -2,7 +2,8 @@
 
 import type * as core from 'kubernetes-types/core/v1.js';
 import type * as networking from 'kubernetes-types/networking/v1.js';
-import { oldClass } from '../../../../protocol/kubernetes/kinds/core/persistent-volume.ts';
+import { defaultClassOf } from '../../../../protocol/kubernetes/default-class.ts';
+import { hasClass } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import type { ApiServerState } from '../state.ts';
 import { cacheOf } from '../watch/watch-cache.ts';
@@ -12,18 +13,12 @@ type Ingress = Omit<networking.Ingress, 'apiVersion' | 'kind' | 'metadata'> & Ku
 type Caches = Pick<ApiServerState, 'caches'>;
 
 const oldIngressAnnotation = 'kubernetes.io/ingress.class';
-const storageDefaults = [
-  'storageclass.kubernetes.io/is-default-class',
-  'storageclass.beta.kubernetes.io/is-default-class',
-];
-const ingressDefaults = ['ingressclass.kubernetes.io/is-default-class'];
 
-/** Sets the default storage class in a claim without a class. An empty name counts as a class. */
+/** Sets the default storage class in a claim without a class. */
 export function addStorageClass(state: Caches, claim: Claim): Claim {
-  const { spec, metadata } = claim;
-  if (spec?.storageClassName !== undefined || metadata.annotations?.[oldClass] !== undefined) return claim;
-  const storageClassName = defaultOf(state, 'storageclasses.storage.k8s.io', storageDefaults);
-  return storageClassName === undefined ? claim : { ...claim, spec: { ...spec, storageClassName } };
+  if (hasClass(claim)) return claim;
+  const storageClassName = defaultClassOf('storage', cachedObjects(state, 'storageclasses.storage.k8s.io'));
+  return storageClassName === undefined ? claim : { ...claim, spec: { ...claim.spec, storageClassName } };
 }
 
 /** Sets the default class in an Ingress without a class. */
@@ -32,19 +27,10 @@ export function addIngressClass(state: Caches, ingress: Ingress): Ingress {
   if (spec?.ingressClassName !== undefined || metadata.annotations?.[oldIngressAnnotation] !== undefined) {
     return ingress;
   }
-  const ingressClassName = defaultOf(state, 'ingressclasses.networking.k8s.io', ingressDefaults);
+  const ingressClassName = defaultClassOf('ingress', cachedObjects(state, 'ingressclasses.networking.k8s.io'));
   return ingressClassName === undefined ? ingress : { ...ingress, spec: { ...spec, ingressClassName } };
 }
 
-/** Returns the default class. If there are several, it is the newest, and of equally new ones the first by name. */
-function defaultOf(state: Caches, resource: string, annotations: readonly string[]): string | undefined {
-  const { entries } = cacheOf(state, resource);
-  const marked = [...entries.values()]
-    .map(({ object }) => object.metadata)
-    .filter((metadata) => annotations.some((name) => metadata.annotations?.[name] === 'true'));
-  const createdAt = (metadata: KubernetesObject['metadata']) => metadata.creationTimestamp ?? '';
-  marked.sort((a, b) =>
-    createdAt(a) === createdAt(b) ? (a.name < b.name ? -1 : 1) : createdAt(a) > createdAt(b) ? -1 : 1,
-  );
-  return marked[0]?.name;
+function cachedObjects(state: Caches, resource: string): KubernetesObject[] {
+  return [...cacheOf(state, resource).entries.values()].map(({ object }) => object);
 }

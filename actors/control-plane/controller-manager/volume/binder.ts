@@ -4,9 +4,11 @@
  * Its queue has keys of both. Those with a slash are claims.
  */
 
+import { defaultClassOf } from '../../../../protocol/kubernetes/default-class.ts';
 import {
   classNameOf,
   findVolumes,
+  hasClass,
   isReservedFor,
   volumeAnnotations as named,
   volumeMismatch,
@@ -36,7 +38,7 @@ interface Stages {
     readonly claim: PersistentVolumeClaim | undefined;
     readonly subresource?: 'status';
   };
-  /** The claim to write, or its status. The volume is undefined if the claim has lost it. */
+  /** The claim to write, or its status. The volume is undefined if the claim has lost it, or only gets its class. */
   'writing the claim': {
     readonly claim: PersistentVolumeClaim;
     readonly volume: PersistentVolume | undefined;
@@ -158,7 +160,14 @@ function syncClaim(self: VolumeBinderSelf, claim: PersistentVolumeClaim) {
   if (!volumeName) {
     const isWaiting = waitsForConsumer(classes.objects.get(classNameOf(claim)));
     const [found] = findVolumes(claim, volumes.objects.values(), isWaiting);
-    return found === undefined ? requestVolume(self, claim, isWaiting) : bind(claim, found);
+    if (found !== undefined) return bind(claim, found);
+    // The claim was created while there was no default class (`assignDefaultStorageClass`).
+    const storageClassName = hasClass(claim) ? undefined : defaultClassOf('storage', classes.objects.values());
+    if (storageClassName === undefined) return requestVolume(self, claim, isWaiting);
+    return enter('writing the claim', {
+      claim: { ...claim, spec: { ...claim.spec, storageClassName } },
+      volume: undefined,
+    });
   }
   // The claim requests this volume by name.
   const volume = volumes.objects.get(volumeName);

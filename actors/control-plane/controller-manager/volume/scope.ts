@@ -1,7 +1,8 @@
 /** What the binder of volumes and the local provisioner act on. */
 
+import type { Omission } from '../../../../protocol/assumptions.ts';
 import { localPathProvisioner, volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import { allOf, classes, type DeclareScope, only } from '../../../../protocol/model-scope.ts';
+import { allOf, classes, type DeclareScope, only, titleOf } from '../../../../protocol/model-scope.ts';
 import type { PersistentVolume, StorageClass } from '../../../../protocol/objects.ts';
 
 const annotations = [...Object.values(volumeAnnotations), 'local.path.provisioner/selected-node'];
@@ -20,7 +21,9 @@ export const volumeScope: DeclareScope = (cluster) => {
   };
   const volume = {
     ...allOf('accessModes capacity claimRef nodeAffinity persistentVolumeReclaimPolicy storageClassName'),
-    ...allOf('hostPath local'),
+    // Nobody knows which paths a node has.
+    hostPath: { path: true, type: only('DirectoryOrCreate', 'FileOrCreate') },
+    local: true as const,
   };
   return {
     kinds: {
@@ -33,5 +36,16 @@ export const volumeScope: DeclareScope = (cluster) => {
         },
       },
     },
+    omissions: cluster.objectsOf<PersistentVolume>('persistentvolumes').flatMap(findLocalPath),
   };
 };
+
+/** The kubelet does not create the path of a local volume. */
+function findLocalPath(volume: PersistentVolume): Omission[] {
+  const path = volume.spec?.local?.path;
+  if (path === undefined) return [];
+  const owner = titleOf(volume);
+  return [
+    { name: 'fields', subject: 'local', owner, text: `the path ${path} of ${owner} is assumed to exist on its node` },
+  ];
+}

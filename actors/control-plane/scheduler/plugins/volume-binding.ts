@@ -1,10 +1,10 @@
 /** The plugin that refuses nodes on which a pod's storage is not available. */
 
-import { isBound } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { findOwnerError, isBound, isReachable } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import type { Node, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import { areLabelsChanged, dataDiffers } from '../cluster-events.ts';
 import type { FilterRefusal, Plugin, SchedulingContext } from '../plugin.ts';
-import { claimsOf, isClaimOf, isImmediate, isReachable, provisionFor, type StorageObjects } from '../storage.ts';
+import { claimsOf, isClaimOf, isImmediate, provisionFor, type StorageObjects } from '../storage.ts';
 
 const name = 'VolumeBinding';
 
@@ -76,6 +76,8 @@ function preFilterReason({ storage, pod, needs }: SchedulingContext): string | u
       return `${claimText} bound to non-existent persistentvolume "${claim.spec?.volumeName ?? ''}"`;
     }
     if (claim.metadata.deletionTimestamp !== undefined) return `${claimText} is being deleted`;
+    const notOwned = isEphemeral(pod, index) && findOwnerError(pod, claim);
+    if (notOwned) return notOwned;
   }
   const isWaiting = claims.some((claim) => claim !== undefined && isImmediate(storage, claim));
   return isWaiting ? 'pod has unbound immediate PersistentVolumeClaims' : undefined;

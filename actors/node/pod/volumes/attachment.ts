@@ -1,6 +1,6 @@
 /** The volumes of a pod that have to be attached to the node before they are mounted. */
 
-import { localPathProvisioner, volumeAnnotations } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { usedVolumesOf } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import {
   type CSIDriver,
   csiResources,
@@ -11,32 +11,36 @@ import {
 import type { VolumesAwait } from '../../../../protocol/messages/pod-worker.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../protocol/objects.ts';
 import type { PodWorkerSelf } from '../state.ts';
-import { claimOf, type FetchedSources, type SourceRef, sourceKey } from './sources.ts';
+import { claimOf, type FetchedSources, isFolderOf, type SourceRef, sourceKey } from './sources.ts';
 
 /** The kubelet reports volumes that are still missing after this time, in ms (`podAttachAndMountTimeout`). */
 export const attachTimeoutMs = 123_000;
 
-/** Returns the object that leads on from another one: from a claim to its volume, and from that to its CSI driver. */
-function nextSource(object: unknown): SourceRef | undefined {
-  const { kind, metadata, spec } = object as PersistentVolumeClaim;
-  if (kind === 'PersistentVolumeClaim') {
-    // The volumes of this provisioner are folders of the node, so nothing else need be known about them.
-    const isFolder = metadata.annotations?.[volumeAnnotations.provisioner] === localPathProvisioner;
-    return isFolder || !spec?.volumeName ? undefined : { resource: 'persistentvolumes', name: spec.volumeName };
-  }
-  const source = kind === 'PersistentVolume' ? csiSourceOf(object as PersistentVolume) : undefined;
-  return source === undefined ? undefined : { resource: csiResources.drivers, name: source.driver };
+/** Returns the objects that lead on from another one: from a claim to its volume, and from that to its driver and node. */
+function nextSources(object: unknown, node: string): SourceRef[] {
+  const claim = object as PersistentVolumeClaim;
+  const { kind, spec } = claim;
+  if (kind === 'PersistentVolumeClaim')
+    return isFolderOf(claim, node) || !spec?.volumeName
+      ? []
+      : [{ resource: 'persistentvolumes', name: spec.volumeName }];
+  if (kind !== 'PersistentVolume') return [];
+  const volume = object as PersistentVolume;
+  const source = csiSourceOf(volume);
+  const refs: SourceRef[] = source === undefined ? [] : [{ resource: csiResources.drivers, name: source.driver }];
+  if (volume.spec?.nodeAffinity !== undefined) refs.push({ resource: 'nodes', name: node });
+  return refs;
 }
 
-/** Returns the volumes and drivers that the claims among the sources lead to, as far as they are known. */
-export function storageSources(sources: FetchedSources): SourceRef[] {
-  return [...sources.values()].flatMap((object) => (object === null ? [] : (nextSource(object) ?? [])));
+/** Returns the volumes, drivers and node that the claims among the sources lead to, as far as they are known. */
+export function storageSources(sources: FetchedSources, node: string): SourceRef[] {
+  return [...sources.values()].flatMap((object) => (object === null ? [] : nextSources(object, node)));
 }
 
 /** Returns the volumes of a pod that are attached, by their names in the pod, with those of the node's status. */
 function attachedVolumes(pod: Pod, sources: FetchedSources): Map<string, string> {
   const found = new Map<string, string>();
-  for (const volume of pod.spec.volumes ?? []) {
+  for (const volume of usedVolumesOf(pod)) {
     const claim = claimOf(volume, pod);
     if (claim === undefined) continue;
     const object = sources.get(sourceKey({ resource: 'persistentvolumeclaims', name: claim }));

@@ -6,7 +6,12 @@ import type { WorkerContext } from '../../../../protocol/messages/pod-worker.ts'
 import type { Container, Pod } from '../../../../protocol/objects.ts';
 
 /** Returns a field of a pod by its path, or undefined for a path that the downward API does not support. */
-export function podField(pod: Pod, path: string, context: WorkerContext, podIP: string): string | undefined {
+export function podField(
+  pod: Pod,
+  path: string,
+  context: Pick<WorkerContext, 'node' | 'nodeIP'>,
+  podIP: string,
+): string | undefined {
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path);
   if (keyed !== null) return ownField(metadata[keyed[1] as 'labels' | 'annotations'], keyed[2] ?? '') ?? '';

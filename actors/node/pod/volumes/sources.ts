@@ -2,9 +2,21 @@
 
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
 import { decodeBase64, decodeBase64Text } from '../../../../protocol/kubernetes/base64.ts';
-import { claimNamesOf } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
-import type { csiResources } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
-import type { ConfigMap, Container, KubernetesObject, Pod, Secret } from '../../../../protocol/objects.ts';
+import {
+  localPathProvisioner,
+  type PodVolume,
+  usedVolumesOf,
+  volumeAnnotations,
+} from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
+import { csiResources } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
+import type {
+  ConfigMap,
+  Container,
+  KubernetesObject,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+} from '../../../../protocol/objects.ts';
 
 /** A reference to an object that is read from the API. */
 export interface SourceRef {
@@ -13,6 +25,7 @@ export interface SourceRef {
     | 'secrets'
     | 'persistentvolumeclaims'
     | 'pods'
+    | 'nodes'
     | 'persistentvolumes'
     | typeof csiResources.drivers;
   name: string;
@@ -27,11 +40,17 @@ export function sourceKey({ resource, name }: SourceRef): string {
 }
 
 /** Returns the name of the claim that a volume of a pod refers to; undefined if it refers to none. */
-export function claimOf(
-  { name, persistentVolumeClaim, ephemeral }: NonNullable<Pod['spec']['volumes']>[number],
-  { metadata }: Pod,
-): string | undefined {
+export function claimOf({ name, persistentVolumeClaim, ephemeral }: PodVolume, { metadata }: Pod): string | undefined {
   return persistentVolumeClaim?.claimName ?? (ephemeral === undefined ? undefined : `${metadata.name}-${name}`);
+}
+
+/** Returns whether a claim's volume is a folder that was made on this node. Then nothing else need be read about it. */
+export function isFolderOf(
+  { metadata: { annotations = {} } }: PersistentVolumeClaim,
+  node: string | undefined,
+): boolean {
+  const { provisioner, selectedNode } = volumeAnnotations;
+  return annotations[provisioner] === localPathProvisioner && annotations[selectedNode] === node;
 }
 
 /** Lists the sources of a container's environment, without duplicates. */
@@ -48,18 +67,22 @@ export function environmentSources(container: Container): SourceRef[] {
   return unique(refs);
 }
 
-/** Lists the sources of a pod's volumes, without duplicates. */
+/** Lists the sources of the volumes that a pod uses, without duplicates. */
 export function volumeSources(pod: Pod): SourceRef[] {
   const refs: SourceRef[] = [];
-  for (const volume of pod.spec.volumes ?? []) {
+  for (const volume of usedVolumesOf(pod)) {
     if (volume.configMap?.name) refs.push({ resource: 'configmaps', name: volume.configMap.name });
     if (volume.secret?.secretName) refs.push({ resource: 'secrets', name: volume.secret.secretName });
     for (const { configMap, secret } of volume.projected?.sources ?? []) {
       if (configMap?.name) refs.push({ resource: 'configmaps', name: configMap.name });
       if (secret?.name) refs.push({ resource: 'secrets', name: secret.name });
     }
+    const claim = claimOf(volume, pod);
+    if (claim !== undefined) refs.push({ resource: 'persistentvolumeclaims', name: claim });
+    if (volume.csi !== undefined) refs.push({ resource: csiResources.drivers, name: volume.csi.driver });
+    if (volume.csi?.nodePublishSecretRef?.name)
+      refs.push({ resource: 'secrets', name: volume.csi.nodePublishSecretRef.name });
   }
-  refs.push(...claimNamesOf(pod).map((name) => ({ resource: 'persistentvolumeclaims' as const, name })));
   return unique(refs);
 }
 

@@ -1,6 +1,7 @@
 /** The contents of a pod's volumes, with their modes and owners. */
 
 import { ownField, setField } from '../../../../protocol/copy-object.ts';
+import { type PodVolume, usedVolumesOf } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import {
   csiSourceOf,
   isForManyNodes,
@@ -14,12 +15,15 @@ import type { Container, PersistentVolume, PersistentVolumeClaim, Pod } from '..
 import { writeNodeHostsFile } from '../../../network/resolver/hosts-file.ts';
 import { isForOnePod, isUsedByAnother, podsOfNode } from '../exclusive-claims.ts';
 import { podField, resourceField } from './downward.ts';
+import { describeSetUpFailure, findMountError } from './mount-checks.ts';
 import { cleanPath } from './mounts.ts';
 import { claimOf, entriesOf, type FetchedSources, findSource, type SourceRef, sourceKey } from './sources.ts';
 
-type Volume = NonNullable<Pod['spec']['volumes']>[number];
 type Items = readonly { key: string; path: string; mode?: number }[] | undefined;
 type Files = Record<string, string>;
+
+/** What the contents of volumes depend on of their node. */
+type VolumeContext = Pick<WorkerContext, 'node' | 'nodeIP' | 'allocatable' | 'version'>;
 
 /** A volume that cannot be mounted, with the message of its `FailedMount` event. */
 export interface MountFailure {
@@ -27,25 +31,30 @@ export interface MountFailure {
   message: string;
 }
 
-/** Returns the contents of all volumes, or the first volume that cannot be mounted. */
+/** Returns the contents of the volumes that a pod uses, or the first one that cannot be mounted. */
 export function makeVolumes(
   pod: Pod,
-  context: WorkerContext,
+  context: VolumeContext,
   sources: FetchedSources,
 ): { volumes: Record<string, VolumeContent> } | { failure: MountFailure } {
   const volumes: Record<string, VolumeContent> = {};
-  for (const volume of pod.spec.volumes ?? []) {
+  for (const volume of usedVolumesOf(pod)) {
+    const message = findMountError(volume, pod, sources, context.version);
+    if (message !== undefined) return { failure: { volume: volume.name, message } };
     const content = makeVolume(volume, pod, context, sources);
-    if (typeof content === 'string') {
-      const message = `MountVolume.SetUp failed for volume "${volume.name}" : ${content}`;
-      return { failure: { volume: volume.name, message } };
-    }
+    if (typeof content === 'string')
+      return { failure: { volume: volume.name, message: describeSetUpFailure(volume.name, content) } };
     volumes[volume.name] = content;
   }
   return { volumes };
 }
 
-function makeVolume(volume: Volume, pod: Pod, context: WorkerContext, sources: FetchedSources): VolumeContent | string {
+function makeVolume(
+  volume: PodVolume,
+  pod: Pod,
+  context: VolumeContext,
+  sources: FetchedSources,
+): VolumeContent | string {
   const parts = volume.projected?.sources ?? [volume];
   const isFiles = volume.projected ?? volume.configMap ?? volume.secret ?? volume.downwardAPI;
   if (volume.image !== undefined) return { image: volume.image.reference ?? '' };
@@ -69,37 +78,35 @@ function makeVolume(volume: Volume, pod: Pod, context: WorkerContext, sources: F
 }
 
 /** A bound claim is a folder of the node, as with the default storage class, or what all nodes can reach. */
-function claimedVolume(volume: Volume, pod: Pod, sources: FetchedSources): VolumeContent | string {
+function claimedVolume(volume: PodVolume, pod: Pod, sources: FetchedSources): VolumeContent | string {
   const claimName = claimOf(volume, pod) ?? '';
-  const claim = findSource(sources, { resource: 'persistentvolumeclaims', name: claimName }, false);
-  if (claim === undefined || typeof claim === 'string') return claim ?? '';
+  const claim = sources.get(
+    sourceKey({ resource: 'persistentvolumeclaims', name: claimName }),
+  ) as PersistentVolumeClaim;
   if (isForOnePod(claim)) {
     const pods = findSource(sources, podsOfNode, false);
     if (typeof pods === 'string') return pods;
     if (isUsedByAnother(claimName, pod, (pods as unknown as { items: Pod[] }).items))
       return 'volume uses the ReadWriteOncePod access mode and is already in use by another pod';
   }
-  const { volumeName } = (claim as PersistentVolumeClaim).spec ?? {};
-  if (volumeName) {
-    const found = sources.get(sourceKey({ resource: 'persistentvolumes', name: volumeName }));
-    const persistent = (found ?? {}) as PersistentVolume;
-    const shared = sharedFilesOf(persistent.spec);
-    // The kubelet applies fsGroup to a disk of one node, and neither to shared file systems nor to the node's folders.
-    const isDisk = csiSourceOf(persistent) !== undefined && !isForManyNodes(persistent);
-    const fsGroup = isDisk ? pod.spec.securityContext?.fsGroup : undefined;
-    const mount: Mount = shared === undefined ? {} : { kind: isDisk ? 'disk' : 'shared' };
-    if (fsGroup !== undefined) mount.fsGroup = fsGroup;
-    if (volume.persistentVolumeClaim?.readOnly) mount.isReadOnly = true;
-    return { writable: shared === undefined ? folderVolume(volumeName) : cloudVolume(shared), mount };
-  }
-  return `error processing PVC ${pod.metadata.namespace}/${claimName}: PVC is not bound`;
+  const { volumeName = '' } = claim.spec ?? {};
+  const found = sources.get(sourceKey({ resource: 'persistentvolumes', name: volumeName }));
+  const persistent = (found ?? {}) as PersistentVolume;
+  const shared = sharedFilesOf(persistent.spec);
+  // The kubelet applies fsGroup to a disk of one node, and neither to shared file systems nor to the node's folders.
+  const isDisk = csiSourceOf(persistent) !== undefined && !isForManyNodes(persistent);
+  const fsGroup = isDisk ? pod.spec.securityContext?.fsGroup : undefined;
+  const mount: Mount = shared === undefined ? {} : { kind: isDisk ? 'disk' : 'shared' };
+  if (fsGroup !== undefined) mount.fsGroup = fsGroup;
+  if (volume.persistentVolumeClaim?.readOnly) mount.isReadOnly = true;
+  return { writable: shared === undefined ? folderVolume(volumeName) : cloudVolume(shared), mount };
 }
 
 /** A source of files: a whole volume, or a part of a projected volume. */
 interface FileSource {
   configMap?: { name?: string; items?: Items; optional?: boolean };
   secret?: { name?: string; secretName?: string; items?: Items; optional?: boolean };
-  downwardAPI?: Volume['downwardAPI'];
+  downwardAPI?: PodVolume['downwardAPI'];
   serviceAccountToken?: { path: string } & Partial<TokenProjection>;
 }
 
@@ -107,7 +114,7 @@ function addFileSource(
   files: Files,
   part: FileSource,
   pod: Pod,
-  context: WorkerContext,
+  context: VolumeContext,
   sources: FetchedSources,
 ): string | undefined {
   const named = part.configMap ?? part.secret;
@@ -120,6 +127,7 @@ function addFileSource(
     const value = fieldRef
       ? podField(pod, fieldRef.fieldPath, context, '')
       : resourceValue(pod, resourceFieldRef, context.allocatable);
+    if (value === null) return `container ${resourceFieldRef?.containerName} not found`;
     setField(files, cleanPath(path), value ?? '');
   }
   return undefined;
@@ -134,9 +142,16 @@ function tokenOf(pod: Pod, source: NonNullable<FileSource['serviceAccountToken']
 
 type ResourceRef = { containerName?: string; resource: string; divisor?: string } | undefined;
 
-function resourceValue(pod: Pod, ref: ResourceRef, allocatable: WorkerContext['allocatable']): string | undefined {
-  const container = pod.spec.containers.find(({ name }) => name === ref?.containerName);
-  if (ref === undefined || container === undefined) return undefined;
+/** Returns null if the pod has no such container. */
+function resourceValue(
+  pod: Pod,
+  ref: ResourceRef,
+  allocatable: WorkerContext['allocatable'],
+): string | null | undefined {
+  if (ref === undefined) return undefined;
+  const { containers, initContainers = [] } = pod.spec;
+  const container = [...containers, ...initContainers].find(({ name }) => name === ref.containerName);
+  if (container === undefined) return null;
   return resourceField(pod, container, ref.resource, ref.divisor, allocatable);
 }
 
@@ -164,7 +179,7 @@ function addEntries(
 }
 
 /** Returns the modes and owners of a volume that the kubelet writes, or undefined for a Secret with the defaults. */
-function mountOfFiles(volume: Volume, parts: readonly FileSource[], { spec }: Pod): Mount | undefined {
+function mountOfFiles(volume: PodVolume, parts: readonly FileSource[], { spec }: Pod): Mount | undefined {
   const { defaultMode = 0o644 } = volume.projected ?? volume.configMap ?? volume.secret ?? volume.downwardAPI ?? {};
   const fsGroup = spec.securityContext?.fsGroup;
   let items: Mount['items'];
@@ -191,8 +206,8 @@ function commonUser({ securityContext, containers, initContainers = [] }: Pod['s
 
 /** Returns a file or a directory of the node. Of its files only `/etc/hosts` is known, and the others are taken to exist. */
 function hostVolume(
-  { path, type = '' }: NonNullable<Volume['hostPath']>,
-  context: WorkerContext,
+  { path, type = '' }: NonNullable<PodVolume['hostPath']>,
+  context: VolumeContext,
 ): VolumeContent | string {
   const writable = folderVolume(path);
   if (path !== '/etc/hosts') return { writable, mount: { kind: 'shared', ...(/^[^D]/.test(type) && { file: '' }) } };

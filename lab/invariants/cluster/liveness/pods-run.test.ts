@@ -33,8 +33,20 @@ test('it violates no invariant, and the kubelet records no event about its wait'
     end: '4m',
     expect: [
       { event: { reason: 'FailedAttachVolume', message: 'Multi-Attach', count: '>= 1' } },
-      { event: { reason: 'FailedMount', message: 'Unable to attach', count: 0 } },
+      { event: { reason: 'FailedMount', message: 'deadline exceeded', count: 0 } },
     ],
+  };
+  const result = runOnce(parseStory(JSON.stringify(story), { file: 'a.yaml', folder: '' }), silentReporter);
+  expect(reasonsOf(result)).toEqual([]);
+});
+
+test('nor does a pod whose volume cannot be mounted', () => {
+  const volumes = [{ name: 'tls', secret: { secretName: 'gone' } }];
+  const story = {
+    name: 'a Secret is missing',
+    manifests: [deployment('web', { volumeMounts: [{ name: 'tls', mountPath: '/tls' }] }, { volumes })],
+    end: '1m',
+    expect: [{ event: { reason: 'FailedMount', count: '>= 1' } }],
   };
   const result = runOnce(parseStory(JSON.stringify(story), { file: 'a.yaml', folder: '' }), silentReporter);
   expect(reasonsOf(result)).toEqual([]);

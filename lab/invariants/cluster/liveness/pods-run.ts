@@ -1,27 +1,39 @@
 /** Checks that all pods that can run do so, and that deleted pods end. */
 
-import { isReachable } from '../../../../actors/control-plane/scheduler/storage.ts';
+import { podsOfNode } from '../../../../actors/node/pod/exclusive-claims.ts';
+import { storageSources } from '../../../../actors/node/pod/volumes/attachment.ts';
+import { sourceKey, volumeSources } from '../../../../actors/node/pod/volumes/sources.ts';
+import { makeVolumes } from '../../../../actors/node/pod/volumes/volumes.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { amountsOf, podRequests } from '../../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import {
   claimNamesOf,
   classNameOf,
+  isReachable,
   localPathProvisioner,
   volumeAnnotations,
   waitsForConsumer,
 } from '../../../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { csiSourceOf, isForManyNodes } from '../../../../protocol/kubernetes/kinds/storage/csi-volume.ts';
 import { keyOf } from '../../../../protocol/kubernetes/meta.ts';
+import { findResource } from '../../../../protocol/kubernetes/resources.ts';
 import { matchesRequired, nodeAffinityOf } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import { findUntoleratedTaint } from '../../../../protocol/kubernetes/selectors/tolerations.ts';
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../../protocol/objects.ts';
+import type {
+  KubernetesObject,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  StorageClass,
+} from '../../../../protocol/objects.ts';
 import type { StoredObjects } from '../stored-objects.ts';
 import type { LivenessProperty } from './liveness-property.ts';
 
 export const podsRun: LivenessProperty = {
   name: 'in the end all feasible pods run',
   checks:
-    'pods that fit on a node or are bound to one, except those whose image or program does not work, or whose disk another pod holds',
+    'pods that fit on a node or are bound to one, except those whose image, program or volume does not work, or whose disk another pod holds',
   missing: (objects, _, refused = []) => {
     for (const [key, pod] of objects.of<Pod>('pods')) {
       const fault = faultOf(pod, objects);
@@ -55,7 +67,7 @@ function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
   }
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   const isOwnFault = containers.some(({ state }) => podFaultReasons.has(state?.waiting?.reason ?? ''));
-  return isOwnFault || isRunningInit(pod) || waitsForDisk(pod, objects)
+  return isOwnFault || isRunningInit(pod) || waitsForDisk(pod, objects) || !canMount(pod, objects)
     ? undefined
     : `is on ${spec.nodeName} but is not running`;
 }
@@ -63,6 +75,29 @@ function faultOf(pod: Pod, objects: StoredObjects): string | undefined {
 /** Returns whether an init container runs. It may take any time. */
 function isRunningInit({ status }: Pod): boolean {
   return status?.initContainerStatuses?.some(({ state }) => state?.running !== undefined) === true;
+}
+
+/** Returns whether a kubelet that reads the stored objects can mount the volumes of a pod. */
+function canMount(pod: Pod, objects: StoredObjects): boolean {
+  const node = pod.spec.nodeName ?? '';
+  const { namespace } = pod.metadata;
+  const items = [...objects.of<Pod>('pods').values()].filter(
+    (one) => one.spec.nodeName === node && one.metadata.namespace === namespace,
+  );
+  const sources = new Map<string, KubernetesObject | null>([
+    [sourceKey(podsOfNode), { items } as unknown as KubernetesObject],
+  ]);
+  let refs = volumeSources(pod);
+  while (refs.length > 0) {
+    for (const ref of refs) {
+      const key = findResource(ref.resource)?.namespaced ? keyOf(namespace, ref.name) : ref.name;
+      sources.set(sourceKey(ref), objects.of(ref.resource).get(key) ?? null);
+    }
+    refs = storageSources(sources, node).filter((ref) => !sources.has(sourceKey(ref)));
+  }
+  const allocatable = { cpuMilli: 0, memoryBytes: 0, ephemeralStorageBytes: 0 };
+  const version = objects.of<Node>('nodes').get(node)?.status?.nodeInfo?.kubeletVersion;
+  return 'volumes' in makeVolumes(pod, { node, nodeIP: '', allocatable, ...(version && { version }) }, sources);
 }
 
 /** Returns whether a pod on another node holds a disk that a pod needs, and that only one node can have. */

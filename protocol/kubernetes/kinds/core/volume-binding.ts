@@ -1,8 +1,10 @@
 /** Binding of PersistentVolumeClaims to PersistentVolumes: annotations, and the choice of a volume. */
 
-import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../objects.ts';
+import type { Container, Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../../objects.ts';
+import { isControlledBy, objectKey } from '../../meta.ts';
 import { compareQuantities, parseQuantity } from '../../quantity.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../selectors/label-selectors.ts';
+import { matchesRequired, nodeAffinityOfTerms } from '../../selectors/node-terms.ts';
 
 /** Annotations for volumes and claims (https://kubernetes.io/docs/reference/labels-annotations-taints/). */
 export const volumeAnnotations = {
@@ -46,9 +48,43 @@ export function claimNamesOf({ metadata, spec }: Pod): readonly string[] {
 /** Shared, since most pods have no claims and this is called often. */
 const noNames: readonly string[] = [];
 
+/** A volume in the spec of a pod. */
+export type PodVolume = NonNullable<Pod['spec']['volumes']>[number];
+
+/** Returns whether any container of a pod has a volume among its mounts, or among its devices. */
+export function isUsedIn({ spec }: Pod, { name }: PodVolume, field: 'volumeMounts' | 'volumeDevices'): boolean {
+  const uses = (container: Pick<Container, typeof field>) => container[field]?.some((one) => one.name === name);
+  return (
+    spec.containers.some(uses) || (spec.initContainers?.some(uses) || spec.ephemeralContainers?.some(uses)) === true
+  );
+}
+
+/** Returns the volumes that the kubelet mounts. The scheduler and the attach-detach controller count the others too. */
+export function usedVolumesOf(pod: Pod): readonly PodVolume[] {
+  const isUsed = (volume: PodVolume) => isUsedIn(pod, volume, 'volumeMounts') || isUsedIn(pod, volume, 'volumeDevices');
+  return pod.spec.volumes?.filter(isUsed) ?? [];
+}
+
+/** Returns why a claim cannot be that of a pod's ephemeral volume, although it has its name (`VolumeIsForPod`). */
+export function findOwnerError(pod: Pod, claim: PersistentVolumeClaim): string | undefined {
+  if (isControlledBy(claim, pod)) return undefined;
+  return `PVC ${objectKey(claim)} was not created for pod ${objectKey(pod)} (pod is not owner)`;
+}
+
+/** Returns whether a volume is available on a node. */
+export function isReachable({ spec }: PersistentVolume, node: Node): boolean {
+  const required = spec?.nodeAffinity?.required;
+  return required === undefined || matchesRequired(nodeAffinityOfTerms(required), node);
+}
+
 /** Returns the class of a claim or volume; empty if it has none. */
 export function classNameOf({ metadata, spec }: PersistentVolume | PersistentVolumeClaim): string {
   return metadata.annotations?.[volumeAnnotations.betaClass] ?? spec?.storageClassName ?? '';
+}
+
+/** Returns whether a claim names a class. An empty name counts: it asks for a volume without one. */
+export function hasClass({ metadata, spec }: PersistentVolumeClaim): boolean {
+  return (spec?.storageClassName ?? metadata.annotations?.[volumeAnnotations.betaClass]) !== undefined;
 }
 
 /** Returns whether the volumes of a class are only made for the node of the first pod (`WaitForFirstConsumer`). */

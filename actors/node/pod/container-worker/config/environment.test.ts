@@ -50,9 +50,14 @@ describe('the environment', () => {
     expect(worker.api?.status?.phase).toBe('Running');
   });
 
+  function podWith(volumes: { name: string }[]) {
+    const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
+    return makePod({ volumes, containers: [{ name: 'main', image: 'nginx', volumeMounts }] });
+  }
+
   test('delays the whole pod until the missing ConfigMap of a volume exists', () => {
     const volumes = [{ name: 'conf', configMap: { name: 'settings' } }];
-    const worker = createWorker(makePod({ volumes }));
+    const worker = createWorker(podWith(volumes));
     expect(worker.events).toEqual([
       'FailedMount: MountVolume.SetUp failed for volume "conf" : configmap "settings" not found',
     ]);
@@ -65,7 +70,7 @@ describe('the environment', () => {
   test('does not report a ConfigMap as missing that cannot be read, and mounts its volume after it was read', () => {
     // The event used to say: configmap "settings" not found.
     const volumes = [{ name: 'conf', configMap: { name: 'settings', optional: true } }];
-    const worker = createWorker(makePod({ volumes }), {}, (one) => {
+    const worker = createWorker(podWith(volumes), {}, (one) => {
       one.silent.add('object.get');
     });
     worker.advance(1000);
@@ -82,11 +87,16 @@ describe('the environment', () => {
 
   test('waits while another pod uses a claim for one pod only, even if no scheduler has bound it', () => {
     const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'data' } }];
-    const worker = createWorker(makePod({ volumes }), {}, (one) => {
+    const worker = createWorker(podWith(volumes), {}, (one) => {
       for (const type of ['object.get', 'object.list']) one.silent.add(type);
     });
-    const claim = { spec: { accessModes: ['ReadWriteOncePod'], volumeName: 'pv-1' } };
-    const other = { ...makePod({ volumes }), status: { phase: 'Running', podIP: '10.244.1.9' } };
+    const annotations = {
+      'volume.kubernetes.io/storage-provisioner': 'rancher.io/local-path',
+      'volume.kubernetes.io/selected-node': podWith([]).spec.nodeName,
+    };
+    const spec = { accessModes: ['ReadWriteOncePod'], volumeName: 'pv-1' };
+    const claim = { metadata: { annotations }, spec, status: { phase: 'Bound' } };
+    const other = { ...podWith(volumes), status: { phase: 'Running', podIP: '10.244.1.9' } };
     const mountWith = (items: object[]) => {
       for (const object of [claim, { items }]) {
         worker.actor.answer(worker.unanswered.at(-1) as never, 'request.succeeded', { code: 200, object });

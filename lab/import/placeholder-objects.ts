@@ -116,12 +116,19 @@ function podDependenciesOf(spec: PodSpec, namespace: string): KubernetesObject[]
     if (isDatabase && keys.size === 0) keys.add('POSTGRES_PASSWORD').add('MYSQL_ROOT_PASSWORD');
     needs.push(makeObjectWithKeys('Secret', name, namespace, keys, isDatabase ? btoa('placeholder') : ''));
   }
-  for (const { persistentVolumeClaim } of spec.volumes ?? []) {
+  for (const { persistentVolumeClaim, csi } of spec.volumes ?? []) {
+    if (csi !== undefined) needs.push(inlineDriverOf(csi.driver));
     if (!persistentVolumeClaim?.claimName) continue;
     const claim = makeObject('PersistentVolumeClaim', persistentVolumeClaim.claimName, namespace);
     needs.push({ ...claim, spec: placeholderClaim } as KubernetesObject);
   }
   return needs;
+}
+
+/** The driver of a volume that a pod describes itself, such as the Secrets Store's. */
+function inlineDriverOf(name: string): KubernetesObject {
+  const spec = { attachRequired: false, volumeLifecycleModes: ['Ephemeral', 'Persistent'] };
+  return { ...makeObject('CSIDriver', name), apiVersion: 'storage.k8s.io/v1', spec } as KubernetesObject;
 }
 
 function makeObject(kind: string, name: string, namespace?: string): KubernetesObject {
@@ -157,6 +164,7 @@ function referencedKeysOf(spec: PodSpec, kind: 'ConfigMap' | 'Secret'): Map<stri
     ...containers.flatMap(({ envFrom = [] }) => envFrom.map((from) => from[`${word}Ref`])),
     ...(spec.volumes ?? []).flatMap((volume) => [
       volume[word],
+      kind === 'Secret' ? volume.csi?.nodePublishSecretRef : undefined,
       ...(volume.projected?.sources ?? []).map((source) => source[word]),
     ]),
   ];

@@ -51,3 +51,25 @@ export function startProxy(
   cluster.advance(5000);
   return `http://${addressOf(cluster.get<Pod>('pods', 'proxy'))}/`;
 }
+
+export const pluralOf = (kind: string) => `${kind.toLowerCase()}${kind.endsWith('s') ? 'es' : 's'}`;
+
+/** Returns the definition of a custom resource with any fields. */
+export function definitionOf(group: string, kind: string, scope: string): KubernetesObject {
+  const plural = pluralOf(kind);
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  const spec = {
+    group,
+    scope,
+    names: { plural, singular: kind.toLowerCase(), kind, listKind: `${kind}List` },
+    versions: [{ name: 'v1', served: true, storage: true, schema, subresources: { status: {} } }],
+  };
+  const annotations = { 'api-approved.kubernetes.io': 'unapproved, for a test' };
+  const metadata = { name: `${plural}.${group}`, annotations };
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata,
+    spec,
+  } as KubernetesObject;
+}

@@ -7,7 +7,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
-import { startProxy } from '../ingress.ts';
+import { definitionOf, pluralOf, startProxy } from '../ingress.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 import { probedPods, toolsPod, untilServed, webPods, webService } from '../web.ts';
 
@@ -16,8 +16,8 @@ const rules = [
   { apiGroups: [''], resources: ['services', 'nodes'], verbs: ['get', 'list', 'watch'] },
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list', 'watch'] },
   { apiGroups: ['networking.k8s.io'], resources: ['ingresses', 'ingressclasses'], verbs: ['list', 'watch'] },
-  { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['patch'] },
-  { apiGroups: ['gateway.networking.k8s.io'], resources: ['*'], verbs: ['list', 'watch', 'patch'] },
+  { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['update'] },
+  { apiGroups: ['gateway.networking.k8s.io'], resources: ['*'], verbs: ['list', 'watch', 'update'] },
 ];
 
 /** Starts an ingress controller, and a pod whose shell asks it. */
@@ -174,25 +174,3 @@ test('Traefik routes by HTTPRoutes where the Gateway API is installed, and says 
     ],
   });
 });
-
-const pluralOf = (kind: string) => `${kind.toLowerCase()}${kind.endsWith('s') ? 'es' : 's'}`;
-
-/** Returns the definition of a custom resource with any fields. */
-function definitionOf(group: string, kind: string, scope: string): KubernetesObject {
-  const plural = pluralOf(kind);
-  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-  const spec = {
-    group,
-    scope,
-    names: { plural, singular: kind.toLowerCase(), kind, listKind: `${kind}List` },
-    versions: [{ name: 'v1', served: true, storage: true, schema, subresources: { status: {} } }],
-  };
-  const annotations = { 'api-approved.kubernetes.io': 'unapproved, for a test' };
-  const metadata = { name: `${plural}.${group}`, annotations };
-  return {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata,
-    spec,
-  } as KubernetesObject;
-}

@@ -1,131 +1,42 @@
-/** The routes that HTTPRoutes describe (https://gateway-api.sigs.k8s.io), for the Gateways of one controller. */
+/** The routes that HTTPRoutes and GRPCRoutes describe, for the Gateways of one controller. */
 
 import { parseDuration } from '../../../protocol/flags.ts';
-import { keyOf } from '../../../protocol/kubernetes/meta.ts';
-import type { KubernetesObject } from '../../../protocol/objects.ts';
+import type { BackendRef, GatewayRoute, HttpRouteField, RouteMatch, RouteRule } from './gateway-api.ts';
+import { checkListener, type RouteAttachment } from './gateway-listeners.ts';
+import { findBackendProblem } from './gateway-references.ts';
+import type { IngressState } from './ingress-state.ts';
 import { connectFailures, never, type RoutePolicy } from './route-policy.ts';
 import type { ProxyRoute, RouteBackend } from './routes.ts';
 
-/** The resources of the Gateway API that controllers watch. They are custom resources, which a cluster may lack. */
-export const gatewayResources = {
-  classes: 'gatewayclasses.gateway.networking.k8s.io',
-  gateways: 'gateways.gateway.networking.k8s.io',
-  routes: 'httproutes.gateway.networking.k8s.io',
-} as const;
+/** The status that the API asks for where a rule has no backend, or an invalid one. */
+const noBackendStatus = 500;
 
-export interface GatewayClass extends KubernetesObject {
-  status?: unknown;
-  spec?: { controllerName?: string };
-}
+/** The pods' ports on which the manifests of proxies serve HTTPS. */
+const securePorts: readonly number[] = [443, 8443];
 
-export interface Gateway extends KubernetesObject {
-  status?: unknown;
-  spec?: {
-    gatewayClassName?: string;
-    listeners?: readonly {
-      name: string;
-      hostname?: string;
-      allowedRoutes?: { namespaces?: { from?: 'All' | 'Same' | 'Selector' | 'None' } };
-    }[];
-  };
-}
-
-export interface ParentRef {
-  readonly kind?: string;
-  readonly namespace?: string;
-  readonly name: string;
-  readonly sectionName?: string;
-}
-
-interface RouteFilter {
-  readonly type: string;
-  readonly requestRedirect?: { readonly statusCode?: number };
-  readonly urlRewrite?: {
-    readonly path?: { readonly type: string; readonly replacePrefixMatch?: string; readonly replaceFullPath?: string };
-  };
-}
-
-interface RouteRule {
-  readonly matches?: readonly {
-    readonly path?: { readonly type?: string; readonly value?: string };
-    readonly method?: string;
-    readonly headers?: readonly { readonly type?: string; readonly name: string; readonly value: string }[];
-  }[];
-  readonly filters?: readonly RouteFilter[];
-  readonly timeouts?: { readonly request?: string; readonly backendRequest?: string };
-  readonly retry?: { readonly attempts?: number; readonly backoff?: string; readonly codes?: readonly number[] };
-  readonly backendRefs?: readonly {
-    readonly kind?: string;
-    readonly namespace?: string;
-    readonly name: string;
-    readonly port?: number;
-    readonly weight?: number;
-  }[];
-}
-
-/** The optional fields of a rule that a product can implement: its two timeouts, and its retries. */
-export type HttpRouteField = 'request' | 'backendRequest' | 'retry';
-
-export interface HttpRoute extends KubernetesObject {
-  status?: unknown;
-  spec?: { parentRefs?: readonly ParentRef[]; hostnames?: readonly string[]; rules?: readonly RouteRule[] };
-}
-
-/** Returns the key of the Gateway that a parent of a route names. */
-export function parentKeyOf({ metadata }: HttpRoute, { namespace = metadata.namespace, name }: ParentRef): string {
-  return keyOf(namespace, name);
-}
-
-/** Returns the keys of the Services that a route names. */
-export function backendKeysOf({ metadata, spec }: HttpRoute): string[] {
-  const backends = (spec?.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
-  return backends.map(({ namespace = metadata.namespace ?? 'default', name }) => keyOf(namespace, name));
-}
-
-/** Returns the routes of an HTTPRoute, for the hosts that some Gateways accept it for. */
+/** Returns the rules of a route, for each host of each listener that serves it. */
 export function gatewayRoutes(
-  route: HttpRoute,
-  gateways: readonly Gateway[],
-  fields: readonly HttpRouteField[] = [],
+  ingress: IngressState,
+  route: GatewayRoute,
+  attachments: readonly RouteAttachment[],
 ): ProxyRoute[] {
-  return hostsOf(route, gateways).flatMap((host) =>
-    (route.spec?.rules ?? [{}]).flatMap((rule) => routesOf(route, rule, host, policyOf(rule, fields))),
+  if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return [];
+  const rules = (route.spec?.rules ?? [{}]).flatMap((rule) => routesOf(ingress, route, rule));
+  return attachments.flatMap(({ gateway, listeners }) =>
+    listeners.flatMap(({ listener, hosts }) => {
+      if (!checkListener(ingress, gateway, listener).isProgrammed) return [];
+      const served = { port: listener.port ?? 0, isSecure: listener.protocol === 'HTTPS' };
+      // Here a wildcard stands for any number of parts.
+      const patterns = hosts.map((host) => (host.startsWith('*.') ? `*${host}` : host));
+      return patterns.flatMap((host) => rules.map((rule) => ({ ...rule, host, listener: served })));
+    }),
   );
 }
 
-/** Returns the hosts for which some Gateways accept a route; empty for all hosts. */
-export function hostsOf(route: HttpRoute, gateways: readonly Gateway[]): string[] {
-  const { hostnames = [], parentRefs = [] } = route.spec ?? {};
-  const hosts = new Set<string>();
-  for (const parent of parentRefs) {
-    for (const { hostname = '' } of listenersFor(route, parent, gateways)) {
-      if (hostnames.length === 0) hosts.add(hostname);
-      for (const own of hostnames) {
-        const common = commonHost(own, hostname);
-        if (common !== undefined) hosts.add(common);
-      }
-    }
-  }
-  return [...hosts];
-}
-
-/** Returns the listeners of a parent that take a route. */
-export function listenersFor({ metadata }: HttpRoute, parent: ParentRef, gateways: readonly Gateway[]) {
-  const { kind = 'Gateway', namespace = metadata.namespace, name, sectionName } = parent;
-  const gateway = gateways.find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
-  if (kind !== 'Gateway' || gateway === undefined) return [];
-  return (gateway.spec?.listeners ?? []).filter((listener) => {
-    const { from = 'Same' } = listener.allowedRoutes?.namespaces ?? {};
-    const isAllowed = from === 'Same' ? metadata.namespace === namespace : from !== 'None';
-    return isAllowed && (sectionName === undefined || sectionName === listener.name);
-  });
-}
-
-/** Returns the more exact of two hosts, one of which may be a wildcard; undefined if they have no name in common. */
-function commonHost(a: string, b: string): string | undefined {
-  if (b === '' || a === b) return a;
-  if (b.startsWith('*.') && a.endsWith(b.slice(1))) return a;
-  return a.startsWith('*.') && b.endsWith(a.slice(1)) ? b : undefined;
+/** Returns whether a route counts for the requests to a port of the proxy. Only Traefik's flags say which is whose. */
+export function isServedOn({ known }: IngressState, { listener }: ProxyRoute, port: number): boolean {
+  if (listener === undefined || listener.port === port) return true;
+  return known.entryPoints === undefined && listener.isSecure === securePorts.includes(port);
 }
 
 /** Returns what a rule says about timeouts and retries, as far as a product implements it. A timeout of 0 is none. */
@@ -152,33 +63,36 @@ function policyOf({ timeouts = {}, retry }: RouteRule, fields: readonly HttpRout
   };
 }
 
-function routesOf({ metadata }: HttpRoute, rule: RouteRule, host: string, policy: Partial<RoutePolicy>): ProxyRoute[] {
-  const { matches = [{}], filters = [], backendRefs = [] } = rule;
+function routesOf(ingress: IngressState, route: GatewayRoute, rule: RouteRule): Omit<ProxyRoute, 'host'>[] {
+  const { matches = [], filters = [], backendRefs = [] } = rule;
+  const policy = policyOf(rule, ingress.known.httpRouteFields ?? []);
   const redirect = filters.find(({ type }) => type === 'RequestRedirect');
   const path = filters.find(({ type }) => type === 'URLRewrite')?.urlRewrite?.path;
-  const backends = backendRefs
-    .filter(({ kind = 'Service' }) => kind === 'Service')
-    .map(
-      ({ name, port = 0, weight = 1, namespace = metadata.namespace ?? 'default' }): RouteBackend => ({
-        namespace,
-        service: name,
-        port,
-        weight,
-      }),
-    );
-  // Here a wildcard stands for any number of parts.
-  const hosts = host.startsWith('*.') ? `*${host}` : host;
-  return matches.map(({ path: { type = 'PathPrefix', value = '/' } = {}, method, headers = [] }) => ({
-    host: hosts,
-    path: value,
-    type: type === 'Exact' ? 'exact' : 'prefix',
-    backends: redirect === undefined ? backends : [],
-    // The API asks for this status where a rule names no backend.
-    status: redirect === undefined ? 500 : (redirect.requestRedirect?.statusCode ?? 302),
+  const backends = redirect === undefined ? backendRefs.map((backend) => backendOf(ingress, route, backend)) : [];
+  return (matches.length === 0 ? [{}] : matches).map(({ headers = [], ...match }: RouteMatch) => ({
+    ...targetOf(match),
+    backends,
+    status: redirect === undefined ? noBackendStatus : (redirect.requestRedirect?.statusCode ?? 302),
     ...(Object.keys(policy).length > 0 && { policy }),
-    ...(method !== undefined && { method }),
     ...(headers.length > 0 && { headers }),
     ...(path?.replacePrefixMatch !== undefined && { rewrite: path.replacePrefixMatch }),
     ...(path?.replaceFullPath !== undefined && { rewrite: path.replaceFullPath, rewritesAll: true }),
   }));
+}
+
+/** Returns the path and the method that a match asks for. A call of gRPC has the path `/service/method`. */
+function targetOf({ path, method }: RouteMatch): Pick<ProxyRoute, 'path' | 'type' | 'method'> {
+  if (typeof method !== 'object') {
+    const type = path?.type === 'Exact' ? 'exact' : 'prefix';
+    return { path: path?.value ?? '/', type, ...(method !== undefined && { method }) };
+  }
+  if (method.service && method.method) return { path: `/${method.service}/${method.method}`, type: 'exact' };
+  return { path: `/${method.service ?? ''}`, type: 'prefix' };
+}
+
+function backendOf(ingress: IngressState, route: GatewayRoute, backend: BackendRef): RouteBackend {
+  const { name, port = 0, weight = 1 } = backend;
+  const namespace = backend.namespace || (route.metadata.namespace ?? 'default');
+  const isInvalid = findBackendProblem(ingress, route, backend) !== undefined;
+  return { namespace, service: name, port, weight, ...(isInvalid && { isInvalid }) };
 }

@@ -1,21 +1,25 @@
-/** The status of GatewayClasses, Gateways and HTTPRoutes: whether their controller has taken them. */
+/** The status of GatewayClasses, Gateways and routes: whether their controller has taken them, and why not. */
 
+import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { toRfc3339 } from '../../../protocol/time.ts';
-import { targetOf } from '../../client-go/api-calls.ts';
 import {
-  backendKeysOf,
+  allRouteResources,
+  backendRefsOf,
   type Gateway,
   type GatewayClass,
+  type GatewayProblem,
+  type GatewayRoute,
+  gatewayGroup,
   gatewayResources,
-  type HttpRoute,
-  hostsOf,
-  listenersFor,
   type ParentRef,
-} from './gateway-routes.ts';
-import { type IngressState, isOwnClass, isOwnGateway, ownParents } from './ingress-state.ts';
-import { type ProxyProcess, readerOf } from './proxy-process.ts';
+} from './gateway-api.ts';
+import { attachmentsOf, checkListener, supportedKindsOf } from './gateway-listeners.ts';
+import { findBackendProblem } from './gateway-references.ts';
+import { type IngressState, isOwnClass, isOwnGateway } from './ingress-state.ts';
+import type { ProxyProcess } from './proxy-process.ts';
 import { countAttached, writtenKeyOf } from './route-index.ts';
+import { updateStatus } from './status-updates.ts';
 
 interface Condition {
   readonly type: string;
@@ -42,12 +46,12 @@ export function writeGatewayStatuses(
   staleOf: (resource: string) => readonly KubernetesObject[],
   addresses: readonly { ip?: string; hostname?: string }[],
 ): void {
-  const { classes, gateways, routes } = gatewayResources;
+  const { classes, gateways } = gatewayResources;
   for (const object of staleOf(classes) as readonly GatewayClass[]) {
     if (!isOwnClass(ingress, object)) continue;
     const { conditions } = (object.status ?? {}) as Conditioned;
     writeStatus(process, ingress, classes, object, {
-      conditions: [makeCondition(process, object, conditions, 'Accepted', true, 'Accepted')],
+      conditions: makeConditions(process, object, conditions, { Accepted: undefined }),
     });
   }
   const own = staleOf(gateways).filter((gateway) => isOwnGateway(ingress, gateway));
@@ -56,87 +60,83 @@ export function writeGatewayStatuses(
   );
   for (const gateway of own)
     writeStatus(process, ingress, gateways, gateway, gatewayStatus(process, ingress, gateway, shown));
-  for (const route of staleOf(routes)) {
-    const status = routeStatus(process, ingress, route, ownParents(ingress, route));
-    if (status !== undefined) writeStatus(process, ingress, routes, route, status);
+  for (const resource of allRouteResources) {
+    for (const route of staleOf(resource)) {
+      const status = routeStatus(process, ingress, route);
+      if (status !== undefined) writeStatus(process, ingress, resource, route, status);
+    }
   }
 }
 
 function gatewayStatus(process: ProxyProcess, ingress: IngressState, gateway: Gateway, addresses: object[]) {
-  const { conditions, listeners = [] } = (gateway.status ?? {}) as Conditioned & {
-    listeners?: readonly (Conditioned & { name: string })[];
+  const old = (gateway.status ?? {}) as Conditioned & { listeners?: readonly (Conditioned & { name: string })[] };
+  const invalid: string[] = [];
+  const listeners = (gateway.spec?.listeners ?? []).map((listener) => {
+    const { name } = listener;
+    const { unaccepted, unresolved, isProgrammed } = checkListener(ingress, gateway, listener);
+    if (!isProgrammed) invalid.push(name);
+    const unprogrammed = isProgrammed
+      ? undefined
+      : { reason: 'Invalid', message: (unaccepted ?? unresolved)?.message ?? '' };
+    const known = old.listeners?.find((one) => one.name === name)?.conditions;
+    const problems = { Accepted: unaccepted, Programmed: unprogrammed, ResolvedRefs: unresolved };
+    return {
+      name,
+      attachedRoutes: countAttached(ingress, gateway, name),
+      supportedKinds: supportedKindsOf(listener).map((kind) => ({ group: gatewayGroup, kind })),
+      conditions: makeConditions(process, gateway, known, problems),
+    };
+  });
+  const message = `invalid listeners: ${invalid.join(', ')}`;
+  const notValid = invalid.length === 0 ? undefined : { reason: 'ListenersNotValid', message };
+  // A Gateway works as long as one of its listeners does.
+  const isWorking = notValid === undefined || invalid.length < listeners.length;
+  const problems = {
+    Accepted: isWorking ? undefined : notValid,
+    Programmed: isWorking ? undefined : { reason: 'Invalid', message },
   };
-  const condition = (known: Conditioned['conditions'], type: string, reason = type) =>
-    makeCondition(process, gateway, known, type, true, reason);
-  return {
-    addresses,
-    conditions: [condition(conditions, 'Accepted'), condition(conditions, 'Programmed')],
-    listeners: (gateway.spec?.listeners ?? []).map(({ name }) => {
-      const known = listeners.find((one) => one.name === name)?.conditions;
-      return {
-        name,
-        attachedRoutes: countAttached(ingress, gateway, name),
-        supportedKinds: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute' }],
-        conditions: [condition(known, 'Accepted'), condition(known, 'Programmed'), condition(known, 'ResolvedRefs')],
-      };
-    }),
-  };
+  const [accepted, programmed] = makeConditions(process, gateway, old.conditions, problems);
+  return { addresses, conditions: [{ ...accepted, ...notValid }, programmed], listeners };
 }
 
 /** Returns the status of a route, with the entries of other controllers; undefined if it names none of the Gateways. */
 function routeStatus(
   process: ProxyProcess,
-  { known, services }: IngressState,
-  route: HttpRoute,
-  gateways: readonly Gateway[],
+  ingress: IngressState,
+  route: GatewayRoute,
 ): { parents: RouteParent[] } | undefined {
-  const { namespace = 'default' } = route.metadata;
-  const controllerName = known.gatewayController ?? '';
+  const controllerName = ingress.known.gatewayController ?? '';
   const { parents = [] } = (route.status ?? {}) as { parents?: readonly RouteParent[] };
   const others = parents.filter((parent) => parent.controllerName !== controllerName);
-  const isResolved = backendKeysOf(route).every((key) => services.objects.has(key));
-  const own = (route.spec?.parentRefs ?? [])
-    .filter((parent) => gateways.some(({ metadata }) => isMeant(parent, metadata, namespace)))
-    .map((parentRef): RouteParent => {
-      const old = parents.find((one) => one.controllerName === controllerName && one.parentRef.name === parentRef.name);
-      const isTaken = listenersFor(route, parentRef, gateways).length > 0;
-      const hasHost = hostsOf({ ...route, spec: { ...route.spec, parentRefs: [parentRef] } }, gateways).length > 0;
-      const reason = hasHost ? 'Accepted' : isTaken ? 'NoMatchingListenerHostname' : 'NotAllowedByListeners';
-      return {
-        parentRef,
-        controllerName,
-        conditions: [
-          makeCondition(process, route, old?.conditions, 'Accepted', hasHost, reason),
-          makeCondition(
-            process,
-            route,
-            old?.conditions,
-            'ResolvedRefs',
-            isResolved,
-            isResolved ? 'ResolvedRefs' : 'BackendNotFound',
-          ),
-        ],
-      };
-    });
-  return own.length === 0 && others.length === parents.length ? undefined : { parents: [...others, ...own] };
+  const unresolved = backendRefsOf(route)
+    .map((backend) => findBackendProblem(ingress, route, backend))
+    .find(Boolean);
+  const own = attachmentsOf(ingress, route).map(({ parent, refusal }): RouteParent => {
+    const old = parents.find((one) => one.controllerName === controllerName && deepEqual(one.parentRef, parent));
+    const conditions = makeConditions(process, route, old?.conditions, { Accepted: refusal, ResolvedRefs: unresolved });
+    return { parentRef: parent, controllerName, conditions };
+  });
+  if (own.length === 0 && others.length === parents.length) return undefined;
+  // In one order, so that two controllers do not keep moving their own entries to the end.
+  const byController = (a: RouteParent, b: RouteParent) =>
+    Number(a.controllerName > b.controllerName) - Number(a.controllerName < b.controllerName);
+  return { parents: [...others, ...own].sort(byController) };
 }
 
-function isMeant(parent: ParentRef, gateway: KubernetesObject['metadata'], namespace: string): boolean {
-  return parent.name === gateway.name && (parent.namespace ?? namespace) === gateway.namespace;
-}
-
-function makeCondition(
+/** Makes a condition of each type. It is true, with its type as the reason, unless there is a problem. */
+function makeConditions(
   process: ProxyProcess,
   { metadata }: KubernetesObject,
-  known: readonly Condition[] = [],
-  type: string,
-  isTrue: boolean,
-  reason: string,
-): Condition {
-  const status = isTrue ? 'True' : 'False';
-  const old = known.find((one) => one.type === type);
-  const lastTransitionTime = old?.status === status ? old.lastTransitionTime : toRfc3339(process.now());
-  return { type, status, reason, message: '', observedGeneration: metadata.generation ?? 1, lastTransitionTime };
+  known: readonly Condition[] | undefined,
+  problems: Readonly<Record<string, GatewayProblem | undefined>>,
+): Condition[] {
+  return Object.entries(problems).map(([type, problem]) => {
+    const status = problem === undefined ? 'True' : 'False';
+    const { reason = type, message = '' } = problem ?? {};
+    const old = known?.find((one) => one.type === type);
+    const lastTransitionTime = old?.status === status ? old.lastTransitionTime : toRfc3339(process.now());
+    return { type, status, reason, message, observedGeneration: metadata.generation ?? 1, lastTransitionTime };
+  });
 }
 
 /** Writes a status, unless the object has it or gets it already. */
@@ -154,8 +154,7 @@ function writeStatus(
   if (shown === text) written.delete(key);
   if (shown === text || written.get(key) === text) return;
   written.set(key, text);
-  const target = { ...targetOf(resource, object, 'status'), ...readerOf(process) };
-  process.callApi({ verb: 'patch', patchType: 'merge', object: { status }, ...target }, undefined, { isUnheard: true });
+  updateStatus(process, resource, object, status);
 }
 
 /** Returns a text that is equal for what says the same, whenever it was written. */

@@ -10,8 +10,9 @@ import { applyChanges } from '../../client-go/store.ts';
 import type { ApiReply } from '../program.ts';
 import { findEmptyService } from './backends.ts';
 import { delayEndpoints } from './endpoint-lag.ts';
-import { gatewayResources } from './gateway-routes.ts';
+import { gatewayResources } from './gateway-api.ts';
 import { writeGatewayStatuses } from './gateway-status.ts';
+import { handleFollowed, knowsGateways, watchGateways, watchReferenced } from './gateway-watches.ts';
 import { type IngressState, isSynced, resources, resourcesOf, storeOf } from './ingress-state.ts';
 import { addressesOf, addressOfNode, readNode, writeStatuses } from './ingress-status.ts';
 import { followIstio, istioWatches, watchIstio } from './istio/config.ts';
@@ -19,6 +20,7 @@ import { redirectPort } from './istio/sidecar.ts';
 import { type ProxyNote, type ProxyProcess, selectionOf } from './proxy-process.ts';
 import { storeChanges, takeStale } from './route-index.ts';
 import { endPoll, handlePolled, listNext, pollIntervalOf } from './route-polls.ts';
+import { handleUpdateError } from './status-updates.ts';
 
 /** The ms after which a controller without the right to read tries again. */
 const retryMs = 30_000;
@@ -32,13 +34,21 @@ export function readRoutes(process: ProxyProcess): void {
   }
 }
 
-/** Handles the answers to its own requests: whether it may read, the lists of a poll, and the address of its node. */
+/** Handles the answers to its own requests: whether it may read, the lists of a poll, its node, and its writes. */
 export function handleRead(process: ProxyProcess, reply: ApiReply, note: ProxyNote): void {
   const ingress = process.state;
   if (note === 'read') startWatches(process, ingress, reply);
-  else if (note !== 'read-node') continuePoll(process, ingress, (note as { polled: string }).polled, reply);
-  else if (reply.error === undefined) {
+  else if (note === 'read-node' && reply.error === undefined) {
     ingress.nodeAddress = addressOfNode(reply.object as Node);
+    showAddresses(process, ingress);
+  }
+  if (typeof note !== 'object') return;
+  if ('polled' in note) continuePoll(process, ingress, note.polled, reply);
+  else if ('followed' in note) {
+    handleFollowed(process, note.followed, reply);
+    if (isSynced(ingress)) showAddresses(process, ingress);
+  } else if ('updated' in note && reply.error !== undefined) {
+    handleUpdateError(process, note, reply.error);
     showAddresses(process, ingress);
   }
 }
@@ -80,6 +90,7 @@ export function handleChanges(process: ProxyProcess, { resource, changes }: Info
   if (istioWatches.includes(resource)) applyChanges(storeOf(ingress, resource), changes);
   else storeChanges(ingress, resource, changes);
   followIstio(process, resource);
+  watchReferenced(process, resource, changes);
   if (ingress.isStuck) loadRoutes(process, ingress);
   if (resource !== resources.slices && isSynced(ingress)) showAddresses(process, ingress);
 }
@@ -87,10 +98,7 @@ export function handleChanges(process: ProxyProcess, { resource, changes }: Info
 /** Notes that all objects of a resource are known. The Gateway API is watched as soon as its classes exist. */
 export function handleListed(process: ProxyProcess, resource: string): void {
   const ingress = process.state;
-  if (resource === gatewayResources.classes) {
-    watch(process, gatewayResources.gateways);
-    watch(process, gatewayResources.routes);
-  }
+  if (resource === gatewayResources.classes) watchGateways(process);
   markSynced(process, ingress, [resource]);
 }
 
@@ -118,7 +126,7 @@ function loadRoutes(process: ProxyProcess, ingress: IngressState): void {
 function showAddresses(process: ProxyProcess, ingress: IngressState): void {
   if (ingress.known.onlyRoutes) return;
   const addresses = addressesOf(process, ingress);
-  const hasGateways = ingress.synced.has(gatewayResources.classes);
+  const hasGateways = knowsGateways(ingress);
   const staleOf = takeStale(ingress, JSON.stringify([addresses, hasGateways]));
   writeStatuses(process, ingress, staleOf(resources.ingresses), addresses);
   if (hasGateways) writeGatewayStatuses(process, ingress, staleOf, addresses);

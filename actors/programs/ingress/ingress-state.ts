@@ -5,7 +5,7 @@ import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import type { EndpointSlice, KubernetesObject, Service } from '../../../protocol/objects.ts';
 import { makeStore, type Store } from '../../client-go/store.ts';
-import { type Gateway, type GatewayClass, gatewayResources, type HttpRoute, parentKeyOf } from './gateway-routes.ts';
+import { type Gateway, type GatewayClass, gatewayResources } from './gateway-api.ts';
 import { type Ingress, type IngressClass, isServed } from './ingress-routes.ts';
 import type { UpstreamHost } from './istio/outliers.ts';
 import type { ControllerRules, KnownController } from './known-controllers.ts';
@@ -24,6 +24,8 @@ export interface IngressState {
   /** The objects of the other resources, by resource. */
   readonly objects: Map<string, Store>;
   readonly synced: Set<string>;
+  /** The resources that it has begun to read for the Gateway API, besides the classes. */
+  followed?: Set<string>;
   /** Made when it is first needed, and again after a class has changed. */
   index?: RouteIndex | undefined;
   /** Counts the tries for each backend, for the round robin. */
@@ -82,7 +84,7 @@ export interface EndpointQueue {
   readonly phase: number;
 }
 
-/** An object that describes routes: an Ingress, an HTTPRoute, or for a mesh proxy a Service. */
+/** An object that describes routes: an Ingress, a route of the Gateway API, or for a mesh proxy a Service. */
 export interface RouteSource {
   readonly resource: string;
   readonly key: string;
@@ -91,7 +93,7 @@ export interface RouteSource {
   /** Empty where age does not count. */
   readonly createdAt: string;
   readonly routes: readonly ProxyRoute[];
-  /** The hosts, Services, Gateways and listeners that it has to do with. */
+  /** The hosts, Services, namespaces, Gateways and listeners that it has to do with. */
   readonly links: readonly string[];
 }
 
@@ -184,12 +186,4 @@ export function isOwnClass({ known }: IngressState, object: GatewayClass | undef
 /** Returns whether a Gateway has a class of the controller. */
 export function isOwnGateway(ingress: IngressState, { spec }: Gateway): boolean {
   return isOwnClass(ingress, objectsOf(ingress, gatewayResources.classes).get(spec?.gatewayClassName ?? ''));
-}
-
-/** Returns the Gateways of the controller that an HTTPRoute names. */
-export function ownParents(ingress: IngressState, route: HttpRoute): Gateway[] {
-  const gateways = objectsOf(ingress, gatewayResources.gateways);
-  return (route.spec?.parentRefs ?? [])
-    .flatMap((parent): Gateway | [] => gateways.get(parentKeyOf(route, parent)) ?? [])
-    .filter((gateway) => isOwnGateway(ingress, gateway));
 }

@@ -3,12 +3,12 @@
 import type * as networking from 'kubernetes-types/networking/v1.js';
 import type { Node } from '../../../protocol/objects.ts';
 import { nodeOf } from '../../../protocol/subjects.ts';
-import { targetOf } from '../../client-go/api-calls.ts';
 import { expandVariables, variablesOf } from '../pod-access.ts';
 import type { Ingress } from './ingress-routes.ts';
 import { type IngressState, isOwnIngress, resources } from './ingress-state.ts';
 import { type ProxyProcess, readerOf } from './proxy-process.ts';
 import { writtenKeyOf } from './route-index.ts';
+import { updateStatus } from './status-updates.ts';
 
 type Address = networking.IngressLoadBalancerIngress;
 
@@ -50,9 +50,7 @@ export function writeStatuses(
     const isWritten = shown === text || ingress.written.get(key) === text;
     ingress.written.set(key, text);
     if (isWritten) continue;
-    const target = { ...targetOf(resources.ingresses, object, 'status'), ...readerOf(process) };
-    const patch = { status: { loadBalancer: { ingress: addresses } } };
-    process.callApi({ verb: 'patch', patchType: 'merge', object: patch, ...target }, undefined, { isUnheard: true });
+    updateStatus(process, resources.ingresses, object, { loadBalancer: { ingress: addresses } });
   }
 }
 

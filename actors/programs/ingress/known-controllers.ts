@@ -3,7 +3,7 @@
 import type { ContainerProgram, IngressControllerName, MeshProxyName } from '../../../protocol/container-program.ts';
 import { type ContainerCommand, istioRoleOf } from '../../../protocol/istio.ts';
 import { type HttpClient, knownClients } from '../../network/http/http-client.ts';
-import type { HttpRouteField } from './gateway-routes.ts';
+import type { HttpRouteField } from './gateway-api.ts';
 import { connectFailures, never, plainPolicy, type RoutePolicy } from './route-policy.ts';
 
 /** How late a proxy follows its endpoints. A change waits for the next sync, and then for the next tick. */
@@ -42,6 +42,8 @@ export interface KnownController {
   readonly policy: RoutePolicy;
   /** The fields of HTTPRoutes that it implements, besides weights. */
   readonly httpRouteFields?: readonly HttpRouteField[];
+  /** The ports of Traefik's entry points, if its flags name any. Each listener of a Gateway needs one. */
+  readonly entryPoints?: readonly number[];
   /** How it keeps its connections to pods. */
   readonly client: HttpClient;
   /** Without it, the proxy uses each change as soon as it learns of it. */

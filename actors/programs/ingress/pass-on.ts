@@ -5,6 +5,7 @@ import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
 import type { CallAddress, ServedRequest, WholeCallResult } from '../built-in-program.ts';
 import { endpointsOf, pickBackend } from './backends.ts';
+import { isServedOn } from './gateway-routes.ts';
 import { type IngressState, isSynced } from './ingress-state.ts';
 import { commandAgent } from './istio/agent.ts';
 import { pickHost, releaseHost } from './istio/balancer.ts';
@@ -47,13 +48,14 @@ function routeRequest(
     ingress.known.istio === 'sidecar'
       ? findSidecarRoute(process, asked)
       : hasRoutes
-        ? (findGatewayRoute(ingress, asked) ?? findRoute(table, request, mergesHosts))
+        ? (findGatewayRoute(ingress, asked) ??
+          findRoute(table, request, mergesHosts, (one) => isServedOn(ingress, one, asked.port)))
         : undefined;
   const backend = route && pickBackend(ingress, route.backends, process.random());
   if (request.path === ingress.known.healthPath && table.get(request.host) === undefined)
     answerItself(process, asked, 200);
   else if (route === undefined) answerItself(process, asked, unmatchedStatus);
-  else if (backend === undefined) answerItself(process, asked, route.status ?? 503);
+  else if (backend === undefined || backend.isInvalid) answerItself(process, asked, route.status ?? 503);
   else {
     const policy = route.policy === undefined ? ingress.known.policy : { ...ingress.known.policy, ...route.policy };
     const sinceMs = process.monotonic();

@@ -39,6 +39,11 @@ const proxyFlags: Readonly<Record<string, readonly ProxyFlag[] | undefined>> = {
     },
   ],
   traefik: [
+    {
+      name: /^entrypoints\.[^.]+\.address$/,
+      read: (text) => number(text.slice(text.lastIndexOf(':') + 1).replace(/\/(tcp|udp)$/i, '')),
+      apply: ({ entryPoints = [] }, port) => ({ entryPoints: [...entryPoints, port] }),
+    },
     { name: /^providers\.providersthrottleduration$/, read: duration, apply: throttle },
     { name: /^serverstransport\.forwardingtimeouts\.dialtimeout$/, read: duration, apply: connectTimeout },
     { name: /^serverstransport\.forwardingtimeouts\.responseheadertimeout$/, read: duration, apply: tryTimeout },

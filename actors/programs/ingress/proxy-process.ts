@@ -25,10 +25,23 @@ export interface PassedRequest {
   readonly tried?: readonly string[];
 }
 
+/** The write of a status: the resource and key of the object, and the version that it replaces. */
+export interface StatusUpdate {
+  readonly updated: string;
+  readonly key: string;
+  readonly version: string;
+}
+
 /** What a timer is for: to read the API, to sync endpoints or to use them, to close the ports, or to exit. */
 export type ProxyTimer = 'read' | 'sync' | { readonly endpoints: readonly ObjectDelta[] } | 'drain' | 'exit';
 /** `read` is also the request that asks whether the proxy may read. */
-export type ProxyNote = ProxyTimer | 'read-node' | { readonly polled: string } | PassedRequest;
+export type ProxyNote =
+  | ProxyTimer
+  | 'read-node'
+  | { readonly polled: string }
+  | { readonly followed: string }
+  | StatusUpdate
+  | PassedRequest;
 export type ProxyProcess = BuiltInProcess<IngressState, ProxyNote>;
 
 /** Returns where a proxy reads a resource, and with whose rights. A mesh proxy reads only its own namespace. */

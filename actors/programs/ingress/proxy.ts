@@ -5,7 +5,7 @@ import { defineBuiltIn } from '../built-in-program.ts';
 import { variablesOf } from '../pod-access.ts';
 import { respondAsDescribed } from '../workload/described-response.ts';
 import { syncEndpoints, useEndpoints } from './endpoint-lag.ts';
-import { gatewayResources } from './gateway-routes.ts';
+import { gatewayResources } from './gateway-api.ts';
 import { handleChanges, handleListed, handleRead, readRoutes } from './ingress-controller.ts';
 import { configMaps, type IngressState, makeIngressState, resources } from './ingress-state.ts';
 import { startAgent, withProxyConfig } from './istio/agent.ts';
@@ -54,6 +54,7 @@ export const proxy = defineBuiltIn<IngressState, ProxyNote>({
     process.stopWatching([
       ...Object.values(resources),
       ...Object.values(gatewayResources),
+      ...(process.state?.followed ?? []),
       configMaps,
       ...istioWatches,
     ]);

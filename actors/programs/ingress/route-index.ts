@@ -7,14 +7,19 @@ import type { KubernetesObject, Service } from '../../../protocol/objects.ts';
 import { applyChanges, byService } from '../../client-go/store.ts';
 import { serviceRoute } from './backends.ts';
 import {
-  backendKeysOf,
+  allRouteResources,
+  backendRefsOf,
+  certificateRefsOf,
+  foreignNamespacesOf,
   type Gateway,
+  type GatewayReference,
+  type GatewayRoute,
   gatewayResources,
-  gatewayRoutes,
-  type HttpRoute,
-  listenersFor,
-  parentKeyOf,
-} from './gateway-routes.ts';
+  referencedKeyOf,
+  referencedResources,
+} from './gateway-api.ts';
+import { attachmentsOf } from './gateway-listeners.ts';
+import { gatewayRoutes } from './gateway-routes.ts';
 import { type Ingress, ingressRoutes } from './ingress-routes.ts';
 import {
   configMaps,
@@ -22,7 +27,6 @@ import {
   type IngressState,
   isOwnIngress,
   objectsOf,
-  ownParents,
   type RouteIndex,
   type RouteSource,
   resources,
@@ -35,6 +39,9 @@ import { makeRouteTable, type ProxyRoute } from './routes.ts';
 const link = {
   host: (host: string) => `host ${host.toLowerCase()}`,
   service: (key: string) => `service ${key}`,
+  /** The labels of a namespace, and its ReferenceGrants. */
+  labels: (namespace: string) => `labels ${namespace}`,
+  grants: (namespace: string) => `grants ${namespace}`,
   gateway: (key: string) => `gateway ${key}`,
   listener: (gateway: string, name: string) => `listener ${gateway} ${name}`,
 };
@@ -55,15 +62,50 @@ export function storeChanges(ingress: IngressState, resource: string, changes: r
   for (const [key, old] of before) {
     const object = objects.get(key);
     if (old !== undefined && object === undefined) ingress.written.delete(writtenKeyOf(resource, old));
-    if (index === undefined) continue;
-    if (resource === gatewayResources.gateways) {
-      markStale(index, resource, key);
-      if (deepEqual((old as Gateway | undefined)?.spec, (object as Gateway | undefined)?.spec)) continue;
-      for (const route of linkedTo(index, link.gateway(key))) updateSource(ingress, index, route.resource, route.key);
-    } else if (resource !== resources.services || ingress.known.isMesh) updateSource(ingress, index, resource, key);
-    else if (old === undefined || object === undefined)
-      for (const route of linkedTo(index, link.service(key))) markStale(index, route.resource, route.key);
+    if (index === undefined || (old ?? object) === undefined) continue;
+    if (sourcesOf(ingress).includes(resource)) updateSource(ingress, index, resource, key);
+    else updateDependents(ingress, index, resource, old, object);
   }
+}
+
+/** Reads again the routes that depend on a changed object, which is none of them. */
+function updateDependents(
+  ingress: IngressState,
+  index: RouteIndex,
+  resource: string,
+  old: KubernetesObject | undefined,
+  object: KubernetesObject | undefined,
+): void {
+  const changed = (object ?? old) as KubernetesObject;
+  const key = objectKey(changed);
+  const { namespace = '' } = changed.metadata;
+  const differs = <T>(read: (one: T) => unknown) => !old || !object || !deepEqual(read(old as T), read(object as T));
+  const update = (name: string) => {
+    for (const source of linkedTo(index, name))
+      if (source.resource !== resources.ingresses) updateSource(ingress, index, source.resource, source.key);
+  };
+  if (resource === resources.services) {
+    if (differs<Service>(({ spec }) => spec.ports)) update(link.service(key));
+  } else if (resource === referencedResources.namespaces) update(link.labels(key));
+  else if (resource === gatewayResources.gateways) {
+    markStale(index, resource, key);
+    if (differs<Gateway>(({ spec }) => spec)) update(link.gateway(key));
+  } else {
+    const isGrant = resource === referencedResources.grants;
+    if (isGrant) update(link.grants(namespace));
+    for (const [name, gateway] of objectsOf(ingress, gatewayResources.gateways)) {
+      const isConcerned = (one: GatewayReference) =>
+        isGrant ? one.namespace === namespace : referencedKeyOf(gateway, one) === key;
+      if (!certificateRefsOf(gateway).some(isConcerned)) continue;
+      markStale(index, gatewayResources.gateways, name);
+      update(link.gateway(name));
+    }
+  }
+}
+
+/** Notes that the status of an object has to be looked at again. */
+export function markOutdated(ingress: IngressState, resource: string, key: string): void {
+  markStale(indexOf(ingress), resource, key);
 }
 
 /** Returns the key of an object in `written`. */
@@ -89,7 +131,7 @@ export function isRouted(ingress: IngressState, service: string): boolean {
   return indexOf(ingress).linked.has(link.service(service));
 }
 
-/** Returns how many HTTPRoutes a listener of a Gateway takes. */
+/** Returns how many routes a listener of a Gateway takes. */
 export function countAttached(ingress: IngressState, gateway: Gateway, listener: string): number {
   return indexOf(ingress).linked.get(link.listener(objectKey(gateway), listener))?.size ?? 0;
 }
@@ -103,21 +145,29 @@ export function takeStale(ingress: IngressState, addresses: string): (resource: 
     const objects = objectsOf(ingress, resource);
     const keys = [...(stale === undefined ? objects.keys() : (stale.get(resource) ?? []))];
     const sources = keys.flatMap((key) => index.sources.get(idOf(resource, key)) ?? []).sort(byPrecedence);
-    const isSource = resource === resources.ingresses || resource === gatewayResources.routes;
+    const isSource = resource === resources.ingresses || allRouteResources.includes(resource);
     return (isSource ? sources.map(({ key }) => key) : keys).flatMap((key) => objects.get(key) ?? []);
   };
 }
 
-/** Ingresses come before HTTPRoutes, and the oldest first: it wins where two have the same path. */
+/** Ingresses come before other routes, and the oldest first: it wins where two have the same path. */
 function byPrecedence(a: RouteSource, b: RouteSource): number {
-  if (a.resource !== b.resource) return a.resource === resources.ingresses ? -1 : 1;
-  return a.createdAt < b.createdAt ? -1 : a.createdAt > b.createdAt ? 1 : a.number - b.number;
+  const [isRoute, isOtherRoute] = [allRouteResources.includes(a.resource), allRouteResources.includes(b.resource)];
+  if (isRoute !== isOtherRoute) return isRoute ? 1 : -1;
+  if (a.createdAt !== b.createdAt) return a.createdAt < b.createdAt ? -1 : 1;
+  // The Gateway API decides between equally old routes by name.
+  return isRoute && a.key !== b.key ? (a.key < b.key ? -1 : 1) : a.number - b.number;
+}
+
+/** Returns the resources whose objects describe routes. */
+function sourcesOf({ known }: IngressState): readonly string[] {
+  return known.isMesh ? [resources.services] : [resources.ingresses, ...allRouteResources];
 }
 
 function indexOf(ingress: IngressState): RouteIndex {
   if (ingress.index !== undefined) return ingress.index;
   const index: RouteIndex = { sources: new Map(), linked: new Map(), hostRoutes: new Map(), count: 0 };
-  for (const resource of ingress.known.isMesh ? [resources.services] : [resources.ingresses, gatewayResources.routes])
+  for (const resource of sourcesOf(ingress))
     for (const key of objectsOf(ingress, resource).keys()) updateSource(ingress, index, resource, key);
   ingress.index = index;
   return index;
@@ -140,7 +190,7 @@ function updateSource(ingress: IngressState, index: RouteIndex, resource: string
   const old = sources.get(id);
   const object = objectsOf(ingress, resource).get(key);
   const { routes = [], links = [] } = object === undefined ? {} : readSource(ingress, resource, object);
-  const createdAt = resource === resources.ingresses ? (object?.metadata.creationTimestamp ?? '') : '';
+  const createdAt = resource === resources.services ? '' : (object?.metadata.creationTimestamp ?? '');
   if (object === undefined) sources.delete(id);
   else sources.set(id, { resource, key, number: old?.number ?? index.count++, createdAt, routes, links });
   const kept = new Set(links);
@@ -175,14 +225,16 @@ function readSource(
       backends.map(({ namespace, service }) => link.service(`${namespace}/${service}`)),
     );
   }
-  const route = object as HttpRoute;
-  const gateways = ownParents(ingress, route);
-  const parents = (route.spec?.parentRefs ?? []).flatMap((parent) => {
-    const key = parentKeyOf(route, parent);
-    return [link.gateway(key), ...listenersFor(route, parent, gateways).map(({ name }) => link.listener(key, name))];
-  });
-  return withHosts(gatewayRoutes(route, gateways, ingress.known.httpRouteFields), [
-    ...parents,
-    ...backendKeysOf(route).map(link.service),
+  const route = object as GatewayRoute;
+  const attachments = attachmentsOf(ingress, route);
+  const backends = backendRefsOf(route);
+  return withHosts(gatewayRoutes(ingress, route, attachments), [
+    ...(route.spec?.parentRefs ?? []).map((parent) => link.gateway(referencedKeyOf(route, parent))),
+    ...attachments.flatMap(({ gateway, listeners }) =>
+      listeners.map(({ listener }) => link.listener(objectKey(gateway), listener.name)),
+    ),
+    ...backends.map((backend) => link.service(referencedKeyOf(route, backend))),
+    ...foreignNamespacesOf(route, backends).map(link.grants),
+    link.labels(route.metadata.namespace ?? ''),
   ]);
 }

@@ -1,8 +1,10 @@
 /** Tests of the policies that HTTPRoutes and the annotations of ingress-nginx describe. */
 
 import { describe, expect, test } from 'vitest';
-import { type Gateway, gatewayRoutes, type HttpRoute } from './gateway-routes.ts';
+import type { Gateway, GatewayRoute } from './gateway-api.ts';
+import { gatewayRoutes } from './gateway-routes.ts';
 import type { Ingress } from './ingress-routes.ts';
+import { makeIngressState } from './ingress-state.ts';
 import { knownControllers } from './known-controllers.ts';
 import { mergeCanaries, nginxRoutes } from './nginx-settings.ts';
 import { backoffAfter, never, plainPolicy } from './route-policy.ts';
@@ -10,7 +12,8 @@ import { findRoute, makeRouteTable } from './routes.ts';
 
 describe('the timeouts and retries of an HTTPRoute', () => {
   const metadata = { name: 'web', namespace: 'default' };
-  const gateway = { metadata, spec: { listeners: [{ name: 'http' }] } } as unknown as Gateway;
+  const listeners = [{ listener: { name: 'http' }, hosts: [''] }];
+  const attachment = { parent: metadata, gateway: { metadata } as Gateway, listeners, refusal: undefined };
   const timeouts = { request: '10s', backendRequest: '2s' };
   const retry = { attempts: 3, codes: [503], backoff: '100ms' };
   const retried = {
@@ -26,8 +29,8 @@ describe('the timeouts and retries of an HTTPRoute', () => {
     ['kong', { timeouts, retry }, { connectTimeoutMs: 2000, tryTimeoutMs: 2000 }],
     ['traefik', { timeouts, retry }, undefined],
   ] as const)('count as far as %s implements them: %j', (product, rule, policy) => {
-    const route = { metadata, spec: { parentRefs: [{ name: 'web' }], rules: [rule] } } as unknown as HttpRoute;
-    expect(gatewayRoutes(route, [gateway], knownControllers[product].httpRouteFields)[0]?.policy).toEqual(policy);
+    const route = { kind: 'HTTPRoute', metadata, spec: { rules: [rule] } } as unknown as GatewayRoute;
+    expect(gatewayRoutes(makeIngressState(knownControllers[product]), route, [attachment])[0]?.policy).toEqual(policy);
   });
 });
 

@@ -1,8 +1,6 @@
 /** Tests of the routes that ingress controllers make of Ingresses and HTTPRoutes. */
 
 import { describe, expect, test } from 'vitest';
-import type { KubernetesObject } from '../../../protocol/objects.ts';
-import { gatewayResources, gatewayRoutes } from './gateway-routes.ts';
 import { type Ingress, type IngressClass, ingressRoutes, isServed } from './ingress-routes.ts';
 import { knownControllers } from './known-controllers.ts';
 import { findRoute, makeRouteTable, type ProxyRoute, rewrittenPath } from './routes.ts';
@@ -114,41 +112,5 @@ describe('an Ingress', () => {
     const annotations = { 'kubernetes.io/ingress.class': 'nginx' };
     const served = (kind: 'nginx' | 'traefik') => isServed(ingress({}, annotations), new Map(), knownControllers[kind]);
     expect([served('nginx'), served('traefik')]).toEqual([true, false]);
-  });
-});
-
-describe('an HTTPRoute', () => {
-  const object = (kind: string, name: string, spec: object, namespace = 'shop') =>
-    ({ apiVersion: 'gateway.networking.k8s.io/v1', kind, metadata: { name, namespace }, spec }) as KubernetesObject;
-  const objects: Readonly<Record<string, readonly KubernetesObject[]>> = {
-    [gatewayResources.gateways]: [
-      object('Gateway', 'web', { gatewayClassName: 'traefik', listeners: [{ name: 'http', hostname: '*.example' }] }),
-    ],
-    [gatewayResources.routes]: [
-      object('HTTPRoute', 'shop', {
-        parentRefs: [{ name: 'web' }],
-        hostnames: ['shop.example', 'shop.other'],
-        rules: [
-          { matches: [{ path: { value: '/v2' } }], backendRefs: [{ name: 'new', port: 80 }] },
-          { matches: [{ headers: [{ name: 'X-Beta', value: '1' }] }], backendRefs: [{ name: 'beta', port: 80 }] },
-          { backendRefs: [{ name: 'old', port: 80 }] },
-        ],
-      }),
-      object('HTTPRoute', 'stranger', { parentRefs: [{ name: 'web', namespace: 'shop' }], rules: [{}] }, 'other'),
-    ],
-  };
-  const gateways = objects[gatewayResources.gateways] ?? [];
-  const routes = (objects[gatewayResources.routes] ?? []).flatMap((route) => gatewayRoutes(route, gateways));
-
-  test('counts for the hosts that its Gateway has too', () => {
-    expect(serviceFor(routes, 'shop.example', '/')).toBe('old');
-    expect(serviceFor(routes, 'shop.example', '/v2/x')).toBe('new');
-    expect(serviceFor(routes, 'shop.other', '/')).toBeUndefined();
-    expect(new Set(routes.map(({ host }) => host))).toEqual(new Set(['shop.example']));
-  });
-
-  test('can ask for headers', () => {
-    const request = { host: 'shop.example', path: '/', method: 'GET', headers: { 'x-beta': '1' } };
-    expect(findRoute(makeRouteTable(routes), request, false)?.backends[0]?.service).toBe('beta');
   });
 });

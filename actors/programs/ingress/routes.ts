@@ -16,6 +16,8 @@ export interface RouteBackend {
   readonly address?: SocketAddress;
   /** Whether it gets its share only while both it and the first backend have ready pods. */
   readonly isCanary?: true;
+  /** Whether its share gets the `status` of the route instead. */
+  readonly isInvalid?: true;
 }
 
 /** A rule for some requests. */
@@ -28,6 +30,8 @@ export interface ProxyRoute {
   readonly method?: string;
   readonly headers?: readonly { readonly name: string; readonly value: string }[];
   readonly backends: readonly RouteBackend[];
+  /** The listener of a Gateway whose requests it is for. */
+  readonly listener?: { readonly port: number; readonly isSecure: boolean };
   /** What takes the place of the part of the path that matched, or of the whole path. */
   readonly rewrite?: string;
   readonly rewritesAll?: boolean;
@@ -53,28 +57,35 @@ export interface RoutedRequest {
 /** The routes of a proxy by host, each list in the order in which they count. */
 export type RouteTable = Pick<ReadonlyMap<string, readonly ProxyRoute[]>, 'get'>;
 
-/** Sorts routes: an exact path first, then the longest one, and of equals the first. */
+/** Sorts routes: an exact path first, then the longest one, then by method and headers, and of equals the first. */
 export function makeRouteTable(routes: readonly ProxyRoute[]): RouteTable {
   const table = groupBy(routes, ({ host }) => host.toLowerCase());
   const order = { exact: 0, prefix: 1, rest: 2 };
-  const detail = ({ method, headers = [] }: ProxyRoute) => (method === undefined ? 0 : 1) + headers.length;
+  const byDetail = (a: ProxyRoute, b: ProxyRoute) =>
+    Number(b.method !== undefined) - Number(a.method !== undefined) ||
+    (b.headers?.length ?? 0) - (a.headers?.length ?? 0);
   for (const own of table.values()) {
-    own.sort((a, b) => order[a.type] - order[b.type] || b.path.length - a.path.length || detail(b) - detail(a));
+    own.sort((a, b) => order[a.type] - order[b.type] || b.path.length - a.path.length || byDetail(a, b));
   }
   return table;
 }
 
 /** Returns the route of a request. A host's own rules count before those for a wildcard, and these before the others. */
-export function findRoute(table: RouteTable, request: RoutedRequest, mergesHosts: boolean): ProxyRoute | undefined {
+export function findRoute(
+  table: RouteTable,
+  request: RoutedRequest,
+  mergesHosts: boolean,
+  counts: (route: ProxyRoute) => boolean = () => true,
+): ProxyRoute | undefined {
   const host = hostOf(request.host);
   const first = host.indexOf('.');
   const names = first < 0 ? [host] : [host, `*${host.slice(first)}`];
   for (let dot = first; dot >= 0; dot = host.indexOf('.', dot + 1)) names.push(`**${host.slice(dot)}`);
   for (const name of [...names, '']) {
     const routes = table.get(name);
-    const found = routes?.find((route) => matches(route, request));
+    const found = routes?.find((route) => matches(route, request) && counts(route));
     if (found !== undefined) return found;
-    if (routes !== undefined && !mergesHosts) return undefined;
+    if (!mergesHosts && routes?.some(counts)) return undefined;
   }
   return undefined;
 }

@@ -15,13 +15,21 @@ import {
 } from '../../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { flagsOf } from '../pod-access.ts';
-import { type GatewayClass, gatewayResources, type HttpRouteField } from './gateway-routes.ts';
+import {
+  type Gateway,
+  type GatewayClass,
+  type GatewayRoute,
+  gatewayResources,
+  type HttpRouteField,
+  referencedResources,
+  routeResources,
+} from './gateway-api.ts';
 import { classAnnotation, type Ingress, type IngressClass, isServed, rewriteAnnotation } from './ingress-routes.ts';
 import { configMaps, resources } from './ingress-state.ts';
 import { serviceSettings } from './ingress-status.ts';
 import { hasProxyMark, type KnownController, knownControllers } from './known-controllers.ts';
 import { nginxAnnotations, nginxConfigKeys } from './nginx-settings.ts';
-import { configMapOf, readFlag } from './proxy-flags.ts';
+import { configMapOf, readFlag, withFlags } from './proxy-flags.ts';
 
 /** A container that routes requests. */
 interface Proxy extends InventoryContainer {
@@ -50,7 +58,11 @@ export const ingressScope: DeclareScope = (cluster) => {
       },
       ...gatewayKinds(cluster, controllers),
     },
-    omissions: [...findUnserved(cluster, controllers), ...proxies.map((proxy) => describeProxy(cluster, proxy))],
+    omissions: [
+      ...findUnserved(cluster, controllers),
+      ...proxies.map((proxy) => describeProxy(cluster, proxy)),
+      ...findAnyService(cluster),
+    ],
   };
 };
 
@@ -76,8 +88,9 @@ function gatewayKinds(cluster: ClusterInventory, controllers: readonly KnownCont
   const listeners = {
     ...allOf('name hostname port'),
     protocol: only('HTTP', 'HTTPS'),
-    allowedRoutes: { namespaces: { from: only('All', 'Same', 'None') } },
-  };
+    tls: { certificateRefs: true, mode: only('Terminate') },
+    allowedRoutes: true,
+  } as const;
   // What a product ignores stays an assumption, so that the run says why the field has no effect.
   const serving = controllers.filter((known) =>
     served.some(({ spec }) => spec?.controllerName === known.gatewayController),
@@ -97,11 +110,18 @@ function gatewayKinds(cluster: ClusterInventory, controllers: readonly KnownCont
     filters: { ...allOf('requestRedirect urlRewrite'), type: only('RequestRedirect', 'URLRewrite') },
     backendRefs: { ...allOf('group name namespace port weight'), kind: only('Service') },
   } as const;
-  const parentRefs = { ...allOf('group name namespace sectionName'), kind: only('Gateway') };
+  const grpcRules = {
+    name: true,
+    matches: { method: { ...allOf('method service'), type: only('Exact') }, headers: rules.matches.headers },
+    backendRefs: rules.backendRefs,
+  } as const;
+  const parentRefs = { ...allOf('group name namespace port sectionName'), kind: only('Gateway') };
   return {
     [gatewayResources.classes]: { fields: { spec: { description: true, controllerName: classes(...names) } } },
     [gatewayResources.gateways]: { fields: { spec: { gatewayClassName, listeners } } },
     [gatewayResources.routes]: { fields: { spec: { hostnames: true, parentRefs, rules } } },
+    [routeResources.GRPCRoute]: { fields: { spec: { hostnames: true, parentRefs, rules: grpcRules } } },
+    [referencedResources.grants]: { fields: true },
   };
 }
 
@@ -116,6 +136,31 @@ function findUnserved(cluster: ClusterInventory, controllers: readonly KnownCont
       if (className === undefined) return { name: 'kinds', subject: titleOf(ingress) };
       return { name: 'classes', subject: `ingressClassName=${className}`, owner: titleOf(ingress) };
     });
+}
+
+/** Finds the GRPCRoutes that match a method of any service. */
+function findAnyService(cluster: ClusterInventory): Omission[] {
+  return cluster.objectsOf<GatewayRoute>(routeResources.GRPCRoute).flatMap((route): Omission[] => {
+    const methods = (route.spec?.rules ?? []).flatMap(({ matches = [] }) => matches.map(({ method }) => method));
+    if (!methods.some((one) => typeof one === 'object' && !one.service)) return [];
+    const owner = titleOf(route);
+    return [
+      { name: 'fields', subject: 'method', owner, text: `a method without a service in ${owner} matches every call` },
+    ];
+  });
+}
+
+/** Returns whether the Gateways of a controller have two ports for HTTP, or two for HTTPS. */
+function hasSeveralPorts(cluster: ClusterInventory, { gatewayController }: KnownController): boolean {
+  const own = cluster
+    .objectsOf<GatewayClass>(gatewayResources.classes)
+    .flatMap(({ metadata, spec }) => (spec?.controllerName === gatewayController ? metadata.name : []));
+  const listeners = cluster
+    .objectsOf<Gateway>(gatewayResources.gateways)
+    .flatMap(({ spec }) => (own.includes(spec?.gatewayClassName ?? '') && spec?.listeners) || []);
+  const portsOf = (wanted: string) =>
+    new Set(listeners.flatMap(({ protocol, port }) => (protocol === wanted ? port : [])));
+  return portsOf('HTTP').size > 1 || portsOf('HTTPS').size > 1;
 }
 
 /** Names the settings of a proxy that have no effect, and what is not taken from the real product. */
@@ -141,6 +186,9 @@ function describeProxy(cluster: ClusterInventory, { product, known, container, p
   const parts = [
     'it uses new routes at once, and keeps waiting for a pod after its client has gone',
     ...(ignored.length === 0 ? [] : [`it ignores ${ignored.join(', and ')}`]),
+    ...(withFlags(known, flags).entryPoints === undefined && hasSeveralPorts(cluster, known)
+      ? ['listeners with the same protocol share their routes, whatever their ports']
+      : []),
     ...(known.unsourced === undefined ? [] : [`${known.unsourced} are guessed`]),
   ];
   return { name: 'proxies', subject: product, text: `the proxy ${product} is simplified: ${parts.join('; ')}` };

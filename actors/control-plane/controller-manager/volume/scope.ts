@@ -23,8 +23,8 @@ export const volumeScope: DeclareScope = (cluster) => {
     ...allOf('accessModes capacity claimRef nodeAffinity persistentVolumeReclaimPolicy storageClassName'),
     // Nobody knows which paths a node has.
     hostPath: { path: true, type: only('DirectoryOrCreate', 'FileOrCreate') },
-    local: true as const,
-  };
+    local: true,
+  } as const;
   return {
     kinds: {
       persistentvolumeclaims: { fields: { spec: { ...claim, volumeMode } }, annotations },

@@ -58,10 +58,11 @@ describe('findings', () => {
       spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'ours', resources: { requests: { storage: '1Gi' } } },
     };
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+    const mounts = [{ name: 'data', mountPath: '/data' }];
     const report = await check(
       [
         { name: 'db', kind: 'StatefulSet', set: bare, ...store },
-        { name: 'files', set: { ...bare, 'pod.volumes': volumes }, ...store },
+        { name: 'files', set: { ...bare, 'pod.volumes': volumes, 'container.volumeMounts': mounts }, ...store },
       ],
       [claim],
     );

@@ -74,7 +74,7 @@ story:
         kind: Pod
         metadata: { name: late }
         spec:
-          containers: [{ name: web, image: a }]
+          containers: [{ name: web, image: a, volumeMounts: [{ name: settings, mountPath: /settings }] }]
           volumes: [{ name: settings, configMap: { name: kube-root-ca.crt } }]
   - when: { ready: all }
     within: 30s

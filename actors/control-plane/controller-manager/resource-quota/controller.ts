@@ -13,6 +13,7 @@ import {
 import { isInScopes, namesUsedBy, type ResourceQuota } from '../../../../protocol/kubernetes/quota/scopes.ts';
 
 import { addUsage, deviceClaims, resourceUsing, usageOf } from '../../../../protocol/kubernetes/quota/usage.ts';
+import { findResource } from '../../../../protocol/kubernetes/resources.ts';
 import type {
   ChangeFilter,
   InformerInput,
@@ -88,16 +89,6 @@ const stages: StageTable<QuotaCache, Stages> = {
   }),
 };
 
-/** The resources that it reads from the controller manager's informers. For any other it starts one of its own. */
-const sharedResources = [
-  'pods',
-  'services',
-  'persistentvolumeclaims',
-  'configmaps',
-  'secrets',
-  'replicationcontrollers',
-];
-
 const flags = {
   'concurrent-resource-quota-syncs': number(5, 'ResourceQuotas synced at once.'),
   'resource-quota-sync-period': duration('5m0s', 'How often the usage of every ResourceQuota is recalculated.'),
@@ -114,7 +105,7 @@ export const resourceQuotaReconciler: Reconciler<QuotaCache, typeof flags> = {
   flags,
   component: 'resourcequota-controller',
   watched: ['resourcequotas'],
-  optionalResources: sharedResources,
+  optionalResources: ['pods', 'services', 'persistentvolumeclaims', 'configmaps', 'secrets', 'replicationcontrollers'],
   workers: (config) => config['concurrent-resource-quota-syncs'],
   initialCache: () => ({ quotas: makeStore(), heard: new Set() }),
   onChange: handleChange,
@@ -157,8 +148,9 @@ function recountAfterSync({ state }: ControllerSelf<QuotaCache>, resource: strin
     if (resourcesOf(quota).includes(resource)) add(state.queue, key);
 }
 
+/** The controller manager has informers for the built-in kinds. For a custom one, this controller starts its own. */
 function isShared(resource: string): boolean {
-  return resource === 'resourcequotas' || resource === deviceClaims || sharedResources.includes(resource);
+  return findResource(resource) !== undefined;
 }
 
 function releasesQuota(resource: string, { type, object, old }: ObjectDelta): boolean {

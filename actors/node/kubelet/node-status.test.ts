@@ -33,6 +33,11 @@ describe('the allocatable resources', () => {
     });
   });
 
+  test('exclude huge pages from the memory', () => {
+    const capacity = { ...machine.capacity, 'hugepages-2Mi': '1Gi' };
+    expect(allocatable({ capacity })).toMatchObject({ memory: '7068Mi', 'hugepages-2Mi': '1Gi' });
+  });
+
   test('exclude what the machine and the flags reserve', () => {
     const node = { systemReserved: { cpu: '100m', memory: '500Mi' }, kubeReserved: { cpu: '200m' } };
     const left = allocatable(node, {

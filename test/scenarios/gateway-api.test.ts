@@ -52,7 +52,7 @@ function start(listeners: readonly object[], product: 'traefik' | 'contour' = 't
   create('GatewayClass', 'own', { controllerName: knownControllers[product].gatewayController });
   create('Gateway', 'default/gw', { gatewayClassName: 'own', listeners });
   const { hostname } = new URL(
-    startProxy(cluster, product, { args, ports: [80, 443].map((containerPort) => ({ containerPort })) }),
+    startProxy(cluster, product, { args, ports: [80, 443, 8080].map((containerPort) => ({ containerPort })) }),
   );
   const statusOf = (kind: string, key: string) =>
     cluster.get<KubernetesObject & { status: GatewayStatus }>(resourceOf(kind), key).status;
@@ -207,6 +207,12 @@ test('a listener of Traefik needs an entry point with its port, and has only the
     'ListenersNotValid Programmed',
     '1 !PortUnavailable !Invalid ResolvedRefs',
   ]);
+});
+
+test("a listener can have the port that is otherwise Traefik's own", () => {
+  const { create, ask } = start([{ ...http, port: 8080 }], 'traefik', ['--entryPoints.web.address=:8080']);
+  create('HTTPRoute', 'default/r', routeTo([web], { hostnames: ['a'] }));
+  expect([ask('a', '8080/'), ask('b', '8080/')]).toEqual([200, 404]);
 });
 
 test('rules count by path, then method, then headers, and the older route wins', () => {

@@ -62,6 +62,13 @@ function findTlsProblem(ingress: IngressState, gateway: Gateway, { tls }: Listen
   return tls?.certificateRefs?.map((one) => findCertificateProblem(ingress, gateway, one)).find(Boolean);
 }
 
+/** Returns whether a listener has taken an entry point, such as the one on 8080 that is Traefik's own by default. */
+export function hasListenerOn(ingress: IngressState, port: number): boolean {
+  if (!ingress.known.entryPoints?.includes(port)) return false;
+  const gateways: Gateway[] = [...objectsOf(ingress, gatewayResources.gateways).values()];
+  return gateways.some((one) => isOwnGateway(ingress, one) && one.spec?.listeners?.some((own) => own.port === port));
+}
+
 /** Returns the kinds of routes that a listener takes. */
 export function supportedKindsOf({ protocol = 'HTTP', allowedRoutes }: Listener): readonly string[] {
   const carried = ownField(kindsByProtocol, protocol) ?? [];

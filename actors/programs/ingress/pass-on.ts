@@ -5,6 +5,7 @@ import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
 import type { CallAddress, ServedRequest, WholeCallResult } from '../built-in-program.ts';
 import { endpointsOf, pickBackend } from './backends.ts';
+import { hasListenerOn } from './gateway-listeners.ts';
 import { isServedOn } from './gateway-routes.ts';
 import { type IngressState, isSynced } from './ingress-state.ts';
 import { commandAgent } from './istio/agent.ts';
@@ -24,7 +25,7 @@ export function passOn(process: ProxyProcess, asked: ServedRequest): boolean {
   const { known } = ingress;
   const { payload } = asked.packet;
   if (payload.kind !== 'request') return false;
-  const isOwn = asked.isProbe || known.ownPorts.includes(asked.port);
+  const isOwn = asked.isProbe || (known.ownPorts.includes(asked.port) && !hasListenerOn(ingress, asked.port));
   // The health of a mesh proxy says nothing of its routes.
   if (isOwn && known.isMesh) return false;
   if (isOwn && commandAgent(process, asked)) return true;

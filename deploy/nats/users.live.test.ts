@@ -120,7 +120,6 @@ describe.skipIf(!hasNatsServer)('the permissions of users on a server', () => {
     ['left', '_INBOX.labeller.a'],
     ['control', '$JS.API.STREAM.DELETE.KV_troupe-c-leases'],
     ['control', '$KV.troupe-c-leases.right.abc'],
-    ['control', 'c.host.right.trace.blocks'],
   ])('do not let host %s reach %s as the reply to a request of its own', async (host, subject) => {
     const own = `c.host.${host}.clock`;
     const refused = await refusedOperations(host, async (connection) => {

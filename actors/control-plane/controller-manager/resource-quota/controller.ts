@@ -13,7 +13,13 @@ import {
 import { isInScopes, namesUsedBy, type ResourceQuota } from '../../../../protocol/kubernetes/quota/scopes.ts';
 
 import { addUsage, deviceClaims, resourceUsing, usageOf } from '../../../../protocol/kubernetes/quota/usage.ts';
-import type { ChangeFilter, InformerSubscribe, ObjectDelta } from '../../../../protocol/messages/informer.ts';
+import { findResource } from '../../../../protocol/kubernetes/resources.ts';
+import type {
+  ChangeFilter,
+  InformerInput,
+  InformerSubscribe,
+  ObjectDelta,
+} from '../../../../protocol/messages/informer.ts';
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
@@ -48,7 +54,7 @@ const stages: StageTable<QuotaCache, Stages> = {
       const quota = self.state.known.quotas.objects.get(key);
       if (quota === undefined) return finishSync;
       const resources = resourcesOf(quota);
-      for (const resource of resources) subscribe(self, resource);
+      for (const resource of resources) if (isShared(resource)) subscribe(self, resource);
       return enter('counting', { quota, resources });
     },
   }),
@@ -61,13 +67,15 @@ const stages: StageTable<QuotaCache, Stages> = {
       return resources.map((resource) => listCall({ resource, namespace }));
     },
     after(self, { quota, resources }, answers) {
-      // A kind that is not served has no usage.
+      // A kind that is not served has no usage, until a resync finds it.
       const failure = failureOf(answers, ['NotFound']);
       if (failure !== undefined) return failure;
       const counted = new Map<string, readonly KubernetesObject[]>();
       for (const [index, resource] of resources.entries()) {
         const { object } = answers[index] ?? {};
-        if (object !== undefined) counted.set(resource, object.items);
+        if (object === undefined) continue;
+        counted.set(resource, object.items);
+        subscribe(self, resource);
       }
       const status = countedStatus(quota, counted, self.now());
       const isCurrent = deepEqual(status, { hard: quota.status?.hard, used: quota.status?.used });
@@ -101,6 +109,7 @@ export const resourceQuotaReconciler: Reconciler<QuotaCache, typeof flags> = {
   workers: (config) => config['concurrent-resource-quota-syncs'],
   initialCache: () => ({ quotas: makeStore(), heard: new Set() }),
   onChange: handleChange,
+  onOptionalSynced: recountAfterSync,
   stages,
 };
 
@@ -132,6 +141,18 @@ function queueAffectedQuotas({ state }: ControllerSelf<QuotaCache>, resource: st
   }
 }
 
+/** Counts again for a new informer, which has missed what was deleted between the count and its own list. */
+function recountAfterSync({ state }: ControllerSelf<QuotaCache>, resource: string): void {
+  if (isShared(resource)) return;
+  for (const [key, quota] of state.known.quotas.objects)
+    if (resourcesOf(quota).includes(resource)) add(state.queue, key);
+}
+
+/** The controller manager has informers for the built-in kinds. For a custom one, this controller starts its own. */
+function isShared(resource: string): boolean {
+  return findResource(resource) !== undefined;
+}
+
 function releasesQuota(resource: string, { type, object, old }: ObjectDelta): boolean {
   if (type !== 'MODIFIED') return type === 'DELETED';
   if (resource !== 'pods') return resource in changeFilters;
@@ -150,11 +171,12 @@ function subscribe(self: ControllerSelf<QuotaCache>, resource: string): void {
   if (resource === 'resourcequotas') return;
   // The informer of claims starts with their controllers.
   if (resource === deviceClaims) self.send<ControllersNeeded>(self.parent, 'controllers.needed', 'devices');
-  self.send<InformerSubscribe>(
-    informerAddress(self.parent, resource),
-    'informer.subscribe',
-    changeFilters[resource] ?? deletionsOnly,
-  );
+  const informer = informerAddress(isShared(resource) ? self.parent : self.address, resource);
+  if (!isShared(resource)) {
+    const input: InformerInput = { resource, apiserver: self.state.input.apiserver, isShared: true };
+    self.spawn(informer, 'informer', input);
+  }
+  self.send<InformerSubscribe>(informer, 'informer.subscribe', changeFilters[resource] ?? deletionsOnly);
 }
 
 function untilResync({ state }: ControllerSelf<QuotaCache>) {

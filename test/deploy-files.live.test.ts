@@ -6,14 +6,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nkeys } from 'nats';
-import { afterAll, expect, test } from 'vitest';
+import { connect, nkeys } from 'nats';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { rootCommand } from '../cli/commands.ts';
 import { parseCommandLine } from '../cli/dispatch/command-line.ts';
 import { findCommand } from '../cli/dispatch/command-tree.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { version } from '../deploy/version.ts';
+import { NatsServer } from '../engine/nats/testing/server.ts';
 import { parseStory } from '../lab/story/prepared-story.ts';
 import { runOnce } from '../lab/trial/run-once.ts';
 
@@ -61,6 +62,21 @@ test.skipIf(!isInstalled('nats-server') || !isInstalled('openssl', 'version'))(
       writeUsers(users, () => nkeys.createUser().getPublicKey()),
     );
     run('nats-server', '-t', '-c', join(scratch, 'nats-server.conf'));
+  },
+);
+
+test.skipIf(!isInstalled('nats-server') || !isInstalled('openssl', 'version'))(
+  'a NATS server with that configuration speaks only TLS',
+  async () => {
+    const folder = mkdtempSync(join(scratch, 'tls-'));
+    run(join(deploy, 'nats', 'certificates.sh'), folder, 'server,127.0.0.1');
+    const [block = ''] = /^tls: \{[^}]*\}/m.exec(readFileSync(join(deploy, 'nats', 'nats-server.conf'), 'utf8')) ?? [];
+    const server = await NatsServer.start({ config: block.replaceAll('/etc/nats', folder) });
+    onTestFinished(() => server.dispose());
+    const connection = await connect({ servers: server.url, tls: { caFile: join(folder, 'ca.pem') } });
+    expect(connection.info?.tls_required).toBe(true);
+    await connection.close();
+    await expect(connect({ servers: server.url, tls: null })).rejects.toThrow();
   },
 );
 

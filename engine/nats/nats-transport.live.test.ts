@@ -3,6 +3,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { WireMessage } from '../../protocol/message.ts';
 import type { ExternalActor } from '../external-actor.ts';
+import { headerBytes, LOCATE, writeFrameHeader } from './frame.ts';
 import { connectNats } from './nats-client.ts';
 import type { NatsTransportOptions } from './nats-transport.ts';
 import { TestHost, until } from './testing/hosts.ts';
@@ -58,6 +59,19 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     await until(() => heard.length > 0, 'the message');
     expect(heard).toEqual(['c.node.b.reader']);
     await ear.close();
+  });
+
+  it('answers only to an inbox, so that nobody can write elsewhere with its permissions', async () => {
+    await pair();
+    const other = await connectNats({ servers: [server.url], name: 'other' });
+    const { nats } = other;
+    const question = writeFrameHeader(new Uint8Array(headerBytes), LOCATE);
+    const bucket = nats.subscribe('$KV.keys.pki');
+    nats.publish('c.node.b.reader', question, { reply: '$KV.keys.pki' });
+    // The host answers in order.
+    await nats.request('c.node.b.reader', question, { timeout: 60_000 });
+    expect(bucket.getReceived()).toBe(0);
+    await other.close();
   });
 
   it('sends nothing while its fence is closed, and reports the losses once when it opens', async () => {

@@ -26,7 +26,7 @@ export function readTexts(): { file: string; text: string }[] {
   const below = folders.flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
   );
-  const files = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', ...below].filter((name) =>
+  const files = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'SECURITY.md', ...below].filter((name) =>
     /\.(md|ts|mjs)$/.test(name),
   );
   return files.map((file) => ({ file, text: readFileSync(join(root, file), 'utf8') }));

@@ -69,7 +69,7 @@ test.skipIf(!isInstalled('nats-server') || !isInstalled('openssl', 'version'))(
   'a NATS server with that configuration speaks only TLS',
   async () => {
     const folder = mkdtempSync(join(scratch, 'tls-'));
-    run(join(deploy, 'nats', 'certificates.sh'), folder, 'server,127.0.0.1');
+    run(join(deploy, 'nats', 'certificates.sh'), folder, 'server,localhost,127.0.0.1');
     const [block = ''] = /^tls: \{[^}]*\}/m.exec(readFileSync(join(deploy, 'nats', 'nats-server.conf'), 'utf8')) ?? [];
     const server = await NatsServer.start({ config: block.replaceAll('/etc/nats', folder) });
     onTestFinished(() => server.dispose());

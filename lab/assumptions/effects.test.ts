@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { assumptionsOf, commonAssumptions, linesOf } from './assumption.ts';
 import { deployment, itemsOf, play, service } from './testing/small-app.ts';
 
-const shelf = [deployment('shelf', { image: 'redis' }), service('shelf')];
+const redis = { image: 'redis', ports: [{ containerPort: 6379 }] };
+const shelf = [deployment('shelf', redis), service('shelf', { ports: [{ port: 80, targetPort: 6379 }] })];
 
 test('an undescribed call comes first once its Service was disrupted, and the usual lines become one', () => {
   const desk = deployment('desk', { env: [{ name: 'SHELF_ADDR', value: 'shelf:80' }] });
@@ -40,9 +41,24 @@ test.each([
   expect(itemsOf(play([scripts, caller, ...shelf])).includes('calls:shelf')).toBe(isNamed);
 });
 
+test.each([
+  ['all of a ConfigMap', {}, {}, {}, true],
+  ['another key by its items', {}, { items: [{ key: 'redis.conf', path: 'a' }] }, {}, false],
+  ['another key by its subPath', {}, {}, { subPath: 'redis.conf' }, false],
+  ['the configuration of a proxy, as a database', redis, {}, {}, false],
+])('a container that mounts %s', (_, image, source, mount, isNamed) => {
+  const data = { 'haproxy.cfg': 'server a shelf:80', 'redis.conf': 'port 6379' };
+  const shared = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shared' }, data };
+  const container = { ...image, volumeMounts: [{ name: 'v', mountPath: '/v', ...mount }] };
+  const caller = deployment('caller', container, {
+    volumes: [{ name: 'v', configMap: { name: 'shared', ...source } }],
+  });
+  expect(itemsOf(play([shared, caller, ...shelf])).includes('calls:shelf')).toBe(isNamed);
+});
+
 test('a test of a variable that is not set asks for no file', () => {
   const readinessProbe = { exec: { command: ['bash', '-c', '[[ -f $PASSWORD_FILE ]] && exit 1; true'] } };
-  expect(itemsOf(play([deployment('cache', { image: 'redis', readinessProbe })]))).toEqual([]);
+  expect(itemsOf(play([deployment('cache', { ...redis, readinessProbe })]))).toEqual([]);
 });
 
 test('a sentence counts only what has the same cause, in a run and in a lab', () => {

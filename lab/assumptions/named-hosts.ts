@@ -62,23 +62,35 @@ export class Configuration {
     return [
       ...[...variables].flatMap(([name, variable]) => find(`${name}=${variable.text}`, name, variable)),
       ...find([...command, ...args].join(' '), 'in its arguments', { place: 'args' }),
-      ...this.#mountedOf(candidate).flatMap((holder) => hostsInFiles(holder)),
+      ...this.#mountedOf(candidate).flatMap(({ holder, has }) =>
+        hostsInFiles(holder).filter(({ source }) => has(source)),
+      ),
     ];
   }
 
   /** Returns the text of a key of the ConfigMaps and Secrets that a container mounts. */
   fileOf(candidate: ContainerInPod, key: string): string | undefined {
-    return this.#mountedOf(candidate).flatMap((holder) => ownField(textsOf(holder), key) ?? [])[0];
+    return this.#mountedOf(candidate).flatMap(({ holder }) => ownField(textsOf(holder), key) ?? [])[0];
   }
 
-  #mountedOf({ pod, container: { volumeMounts = [] } }: ContainerInPod): KubernetesObject[] {
-    return (pod.spec.volumes ?? [])
-      .filter(({ name }) => volumeMounts.some((mount) => mount.name === name))
-      .flatMap(({ configMap, secret, projected }) => [
-        this.#find(pod, configMap?.name, secret?.secretName),
-        ...(projected?.sources ?? []).map((one) => this.#find(pod, one.configMap?.name, one.secret?.name)),
-      ])
-      .filter((holder) => holder !== undefined);
+  /** Returns the objects in a container's volumes, and for each whether the container gets a key of it. */
+  #mountedOf({ pod, container: { volumeMounts = [] } }: ContainerInPod) {
+    return (pod.spec.volumes ?? []).flatMap(({ name, configMap, secret, projected }) => {
+      const subPaths = volumeMounts.flatMap((mount) => (mount.name === name ? [mount.subPath] : []));
+      const sources = [
+        { configMap, secret: secret && { ...secret, name: secret.secretName } },
+        ...(projected?.sources ?? []),
+      ];
+      return (subPaths.length === 0 ? [] : sources).flatMap((source) => {
+        const holder = this.#find(pod, source.configMap?.name, source.secret?.name);
+        const { items } = source.configMap ?? source.secret ?? {};
+        const has = (key: string) => {
+          const path = items?.length ? items.find((item) => item.key === key)?.path : key;
+          return path !== undefined && subPaths.some((part) => !part || `${path}/`.startsWith(`${part}/`));
+        };
+        return holder === undefined ? [] : [{ holder, has }];
+      });
+    });
   }
 
   readonly #variablesOf = memoizeByObject(({ pod, container }: ContainerInPod): ReadonlyMap<string, Variable> => {

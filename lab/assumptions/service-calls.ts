@@ -1,5 +1,6 @@
 /** Finds the calls between Services that are not described: no simulated program makes a call unless it is told to. */
 
+import { describingRepository } from '../../actors/programs/mirrors.ts';
 import { targetOf } from '../../actors/programs/workload/dependency.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import { matchesLabels, selectorFromLabels } from '../../protocol/kubernetes/selectors/label-selectors.ts';
@@ -9,6 +10,8 @@ import type { Inventory } from './inventory.ts';
 import { Configuration } from './named-hosts.ts';
 import { runsOnlyTools } from './script-commands.ts';
 import type { ServiceIndex } from './service-index.ts';
+
+const databaseImage = /\/(redis|valkey|postgres|mysql|mariadb|mongo|memcached)$/;
 
 /** Returns the Services that are named and not called, and those that nothing calls. `visited` are the hosts of traffic. */
 export function findUndescribedCalls(
@@ -36,7 +39,10 @@ export function findUndescribedCalls(
       (command !== undefined && runsOnlyTools([...command, ...args], (key) => configuration.fileOf(candidate, key))) ||
       (program.ingressController ?? program.meshProxy ?? program.forward ?? program.program);
     if (!isSimulated && !candidate.isTask && program.dependencies === undefined) callers.add(owner);
-    for (const { host, source } of configuration.hostsOf(candidate)) {
+    const isDatabase = databaseImage.test(describingRepository(candidate.container.image ?? ''));
+    for (const { host, source, place } of configuration.hostsOf(candidate)) {
+      // Its chart often has one ConfigMap for it and for the proxy in front of it.
+      if (isDatabase && place === 'file' && !/\.(conf|cnf)$/.test(source)) continue;
       const service = services.resolve(host, namespace);
       if (service?.spec.selector === undefined || called.includes(service)) continue;
       const isOwn =

@@ -273,7 +273,7 @@ describe('telemetry', () => {
   });
 
   test('without series is a mistake where it is named', () => {
-    const files = filesInMemory({ 'a.yaml': shop, 'measured.json': JSON.stringify(vector()) });
+    const files = filesInMemory({ 'a.yaml': shop, 'measured.json': vector() });
     expect(readApplication(['a.yaml', 'measured.json'], { files }).mistakes).toMatchObject([
       { file: 'measured.json', what: 'the answer of Prometheus has no series' },
     ]);

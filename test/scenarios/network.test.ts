@@ -25,7 +25,7 @@ const nodeOf = ({ spec }: Pod) => spec.nodeName ?? '';
 
 /** Returns whether a request from inside one pod reaches the other. */
 function reaches(cluster: TestCluster, from: Pod, to: Pod): boolean {
-  return cluster.exec(nameOf(from), ['wget', '-qO-', `http://${addressOf(to)}/`]).exitCode === 0;
+  return cluster.exec(nameOf(from), ['wget', '-qO-', '-T', '5', `http://${addressOf(to)}/`]).exitCode === 0;
 }
 
 /** Returns all pairs of different pods. */

@@ -190,7 +190,7 @@ const kernelFiles: ReadonlyMap<string, KernelFile> = new Map([
 ]);
 
 /** The machine of a container whose runtime does not say, as in the traces of earlier releases. */
-const usualMachine: NodeSize = { cores: 4, memoryBytes: 8 * 2 ** 30 };
+export const usualMachine: NodeSize = { cores: 4, memoryBytes: 8 * 2 ** 30 };
 
 /** Returns a file of `/proc` or `/sys`, if it is simulated. */
 export function readProcFile(kernel: Kernel, path: string): string | undefined {

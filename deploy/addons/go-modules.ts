@@ -5,7 +5,7 @@ import { normalize, relative, resolve, sep } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { type BinaryMark, currentInterface, hashOfBinary, readMark } from '../go/build/binary.ts';
+import { type BinaryMark, hashOfBinary, isRunnable, readMark } from '../go/build/binary.ts';
 import { buildGoPackage } from '../go/build/build-package.ts';
 import { cachedBinary, type GoBinary, storeBinary } from '../go/build/cache.ts';
 import { goProgram } from '../go/program.ts';
@@ -67,7 +67,7 @@ function readBinary(path: string): GoBinary {
 
 function checkMark(file: string, shown: string): BinaryMark {
   const mark = readMark(file);
-  if (mark?.hostInterface === currentInterface()) return mark;
+  if (mark !== undefined && isRunnable(mark)) return mark;
   const what = mark === undefined ? 'was not built by Troupe' : 'was built by another version of Troupe';
   throw new InputError([{ file: shown, what, fix: 'build it with this one: troupe generate wasm PACKAGE FILE' }]);
 }

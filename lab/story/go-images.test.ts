@@ -66,6 +66,11 @@ test.each([
   expect(() => read([workload])).toThrow(message);
 });
 
+test('a binary that 0.3.0 has built is accepted', () => {
+  writeBinary('released.wasm', { hostInterface: 'f256ae872d49.2' });
+  expect(read([{ go: 'released.wasm' }]).cluster?.addons).toHaveLength(1);
+});
+
 test("a trace's story gets the recorded binary, and builds nothing", () => {
   const module = readModule();
   rmSync(module.file);

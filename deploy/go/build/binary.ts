@@ -6,7 +6,7 @@ import { overlayHash } from './overlay.ts';
 
 /** What a binary says about itself. */
 export interface BinaryMark {
-  /** The version of the interface between the binary and its host, which must be the same on both sides. */
+  /** The version of the interface between the binary and its host. */
   readonly hostInterface: string;
   /** The import path of its main package. */
   readonly main: string;
@@ -16,6 +16,8 @@ export interface BinaryMark {
 
 /** Raise this when `meterLoops` writes other code. Changes of the overlay are noticed without it. */
 const meteringVersion = 2;
+/** Those of earlier releases, whose frames and calls the host still answers as it did: 0.3.0. */
+const releasedInterfaces = ['f256ae872d49.2'];
 /** The section's name, after its length. */
 const sectionName = '\x06troupe';
 const maxMarkBytes = 4096;
@@ -25,6 +27,11 @@ let current: string | undefined;
 export function currentInterface(): string {
   current ??= `${overlayHash('library')}.${meteringVersion}`;
   return current;
+}
+
+/** Returns whether this Troupe can run a binary. */
+export function isRunnable({ hostInterface }: BinaryMark): boolean {
+  return hostInterface === currentInterface() || releasedInterfaces.includes(hostInterface);
 }
 
 /** Returns a binary with a mark. */

@@ -45,7 +45,7 @@ export function listPackages(go: Toolchain): GoPackage[] {
   if (partial.length === 0) return packages;
   const linux = { ...go, env: { ...go.env, GOOS: 'linux', GOARCH: 'amd64', CGO_ENABLED: '1' } };
   const paths = partial.map(({ ImportPath }) => ImportPath);
-  const onLinux = list<LinuxPackage>(linux, ['-find', '-json=ImportPath,GoFiles,CgoFiles', ...paths]);
+  const onLinux = list<LinuxPackage>(linux, ['-find', '-json=ImportPath,GoFiles,CgoFiles', '--', ...paths]);
   return packages.map((one) => {
     const { GoFiles = [], CgoFiles = [] } = onLinux.find(({ ImportPath }) => ImportPath === one.ImportPath) ?? {};
     return { ...one, linuxFiles: [...GoFiles, ...CgoFiles].filter((file) => one.IgnoredGoFiles?.includes(file)) };

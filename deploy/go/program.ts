@@ -2,6 +2,7 @@
 
 import type { BuiltInProgram } from '../../actors/programs/built-in-program.ts';
 import { apiHandlers, isApiNote } from './api/api-client.ts';
+import { datagramFrame, isOfUdpPort, refusalFrames } from './process/datagrams.ts';
 import { apiClientOf, connectionFrame, lookupFrame, requestFrame, streamOf } from './process/network.ts';
 import type { GoNote, GoProcess, GoState } from './process/state.ts';
 import { GoSteps } from './process/steps.ts';
@@ -40,12 +41,15 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
     onResponse: (process, result, note) => steps.step(process, lookupFrame(note?.stream ?? 0, result)),
     onConnection(process, socket, note) {
       if (isApiNote(note)) api.onConnection?.(process, socket, note);
-      else steps.step(process, connectionFrame(process, socket, note));
+      else if (!isOfUdpPort(socket, note)) steps.step(process, connectionFrame(process, socket, note));
     },
-    onData: (process, socket, body, note) =>
-      steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body }),
+    onData(process, socket, body, note) {
+      if (isOfUdpPort(socket, note)) steps.step(process, datagramFrame(process, socket, body));
+      else steps.step(process, { kind: 'data', id: streamOf(process.state, socket, note), body });
+    },
     onClose(process, socket, error, note) {
       if (isApiNote(note)) api.onClose?.(process, socket, error, note);
+      else if (isOfUdpPort(socket, note)) steps.step(process, ...refusalFrames(process, socket, error));
       else steps.step(process, { kind: 'end', id: streamOf(process.state, socket, note), head: error });
     },
     onFileChanged: (process, path) => steps.step(process, { kind: 'fileChanged', id: 0, head: path }),

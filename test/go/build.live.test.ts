@@ -152,6 +152,19 @@ describe.skipIf(!hasGo)('Troupe', { timeout: 900_000 }, () => {
     expect(run(watcherProject('other'), [{}]).logs('app-0')).toEqual([`${otherGo} [/main] `]);
   });
 
+  test('lets automaxprocs and automemlimit find the limits of the container', () => {
+    const modules = ['go.uber.org/automaxprocs v1.6.0', 'github.com/KimMachineGun/automemlimit v0.7.4'];
+    const imports = modules.map((module) => `import _ "${module.split(' ')[0]}"\n`).join('');
+    const main = 'func main() { println(runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20) }\n';
+    const root = project('limits', {
+      'go.mod': `module a/b\n\ngo 1.26\n${modules.map((module) => `require ${module}\n`).join('')}`,
+      'main.go': `package main\n\nimport "runtime"\nimport "runtime/debug"\n${imports}${main}`,
+    });
+    go(root, 'mod', 'tidy');
+    const cluster = run(root, [{ resources: { limits: { cpu: '1500m', memory: '100Mi' } } }]);
+    expect(cluster.logs('app-0').at(-1)).toBe('1 90');
+  });
+
   test('names the files that only Linux has', () => {
     const files = { 'main.go': 'package main\n\nfunc main() {}\n', 'setup_linux.go': 'package main\n' };
     const root = project('partial', { 'go.mod': 'module a/b\n', 'setup_windows.go': 'package main\n', ...files });

@@ -5,6 +5,7 @@
  * Method: the commands of `probe/` print what they see.
  */
 
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -13,7 +14,9 @@ import { SavedState } from '../../deploy/cluster/saved-state.ts';
 import { buildGoPackage } from '../../deploy/go/build/build-package.ts';
 import { goProgram } from '../../deploy/go/program.ts';
 import { issueServerCertificate, makeAuthority } from '../../gateway/certificates/authority.ts';
-import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import type { Omission } from '../../protocol/assumptions.ts';
+import type { ProcessExit } from '../../protocol/messages/container.ts';
+import type { KubernetesObject, Pod, Service } from '../../protocol/objects.ts';
 import { containerAddress } from '../../protocol/subjects.ts';
 import { conditionOf, startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';
 import { hasGo } from './has-go.ts';
@@ -56,6 +59,25 @@ function serve(cluster: TestCluster, command: string, container: object = {}, sp
   create(cluster, 'Service', command, { spec: { selector: { app: command }, ports } });
   cluster.until('it is Ready', () => cluster.readyPods(`app=${command}`).length === 1);
   cluster.advance(3000);
+}
+
+/** Returns variables, each with a value or with a `resourceFieldRef`. */
+function envOf(variables: object): object[] {
+  return Object.entries(variables).map(([name, value]) =>
+    typeof value === 'string' ? { name, value } : { name, valueFrom: { resourceFieldRef: value } },
+  );
+}
+
+/** Returns a list that gets what a cluster names as not simulated in its containers. */
+function notSimulatedIn(cluster: TestCluster): string[] {
+  const subjects: string[] = [];
+  cluster.engine.record({
+    logged(_address, _level, _message, fields) {
+      const omission = fields?.omission as Omission | undefined;
+      if (omission?.name === 'commands') subjects.push(omission.subject);
+    },
+  });
+  return subjects;
 }
 
 /** Returns the place of the first line of the probe that has a text. */
@@ -130,6 +152,99 @@ describe.skipIf(!hasGo)('a Go program', { timeout: 300_000 }, () => {
     serve(cluster, 'mirror');
     expect(run(cluster, ['talk', 'mirror:80'])).toEqual(['true [0 255 195 169]']);
     expect(cluster.logs('mirror')).toEqual(['listen tcp :80: bind: address already in use']);
+  });
+
+  test.skipIf(process.platform !== 'linux')('gets the types and the errors of package net that Linux gives it', () => {
+    const native = execFileSync('go', ['run', '.', 'sockets'], { cwd: folder, encoding: 'utf8' });
+    expect(run(startCluster(), ['sockets'])).toEqual(native.trimEnd().split('\n'));
+  });
+
+  test('gets an error for what a socket cannot do here, and the run names it', () => {
+    const cluster = startCluster();
+    const named = notSimulatedIn(cluster);
+    const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+    expect(run(cluster, ['descriptors'], { env })).toEqual([
+      'file tcp [::]:80: dup: not implemented on wasip1',
+      'bad file number',
+      'ok true true',
+      'true',
+      'true true',
+    ]);
+    expect(named).toEqual([
+      'the file of a socket',
+      'the reset of a connection after SetLinger(0)',
+      'a port for IPv6',
+      'a Unix socket between processes',
+      'a raw IP socket',
+      'multicast or broadcast',
+    ]);
+  });
+
+  test('has its network while its own packages are initialized', () => {
+    const cluster = startCluster();
+    serve(cluster, 'serve');
+    const env = [{ name: 'EARLY_URL', value: 'http://serve/healthz' }];
+    expect(run(cluster, ['early'], { env })).toEqual(['200 OK']);
+  });
+
+  test('exchanges datagrams through a Service, and with a peer that has started again', () => {
+    const cluster = startCluster();
+    const serviceFor = (app: string) => {
+      create(cluster, 'Service', app, { spec: { selector: { app }, ports: [{ port: 7946, protocol: 'UDP' }] } });
+      return cluster.get<Service>('services', app).spec.clusterIP ?? '';
+    };
+    // So peer-1 hears from the first process, and not from the second.
+    start(cluster, ['gossip', serviceFor('peer-1')], {}, { restartPolicy: 'Always' });
+    cluster.until('it is Ready', () => cluster.readyPods().length === 1);
+    const { status, spec, metadata } = cluster.get<Pod>('pods', 'gossip');
+    const addresses = [serviceFor('gossip'), status?.podIP ?? ''];
+    for (const [i, address] of addresses.entries()) start(cluster, ['gossip', address], {}, {}, `peer-${i}`);
+    const pongsOf = (i: number) => cluster.logs(`peer-${i}`).filter((line) => line.startsWith('pong'));
+    const pongsIn = (ms: number) => {
+      const before = addresses.map((_, i) => pongsOf(i).length);
+      cluster.advance(ms);
+      return addresses.map((_, i) => pongsOf(i).slice(before[i]));
+    };
+    const pongs = addresses.map((address) => Array(2).fill(`pong ${address}:7946`));
+    cluster.until('all are Ready', () => cluster.readyPods().length === 3);
+    cluster.advance(3000);
+    expect(pongsIn(10_000)).toEqual(pongs);
+    cluster.delete('services', 'peer-1');
+    cluster.engine.inject<ProcessExit>(
+      containerAddress('c', spec.nodeName ?? '', metadata.uid ?? '', 'main'),
+      'process.exit',
+      { exitCode: 1 },
+    );
+    cluster.advance(20_000);
+    expect(cluster.get<Pod>('pods', 'gossip').status?.containerStatuses?.[0]?.restartCount).toBe(1);
+    expect(pongsIn(10_000)).toEqual(pongs);
+  });
+
+  test.each([
+    [{}, undefined, 'variable  procs 4 4 of 4', 4],
+    [{ GOMAXPROCS: '16' }, undefined, 'variable 16 procs 16 16 of 4', 4],
+    [{ GOMAXPROCS: 'many' }, '2500m', 'variable many procs 3 3 of 4', 3],
+    [{ GOMAXPROCS: { resource: 'limits.cpu' } }, '500m', 'variable 1 procs 1 1 of 4', 2],
+    [{ GOMAXPROCS: { resource: 'limits.cpu' } }, undefined, 'variable 4 procs 4 4 of 4', 4],
+    [{ GODEBUG: 'containermaxprocs=0' }, '1', 'variable  procs 4 4 of 4', 4],
+  ])('has the GOMAXPROCS of Linux with %j and a CPU limit of %s', (variables, cpu, first, usual) => {
+    const container = { env: envOf(variables), resources: { limits: cpu && { cpu } } };
+    expect(run(startCluster(), ['settings'], container).slice(0, 2)).toEqual([first, `set 7 default ${usual}`]);
+  });
+
+  test('takes the other settings of the runtime', () => {
+    const cluster = startCluster();
+    const named = notSimulatedIn(cluster);
+    const GOMEMLIMIT = { resource: 'limits.memory' };
+    const runWith = (command: string, variables: object) =>
+      run(cluster, [command], { env: envOf(variables), resources: { limits: { memory: '100Mi' } } });
+    expect(runWith('settings', { GOGC: '50', GOMEMLIMIT, GODEBUG: 'fips140=only' }).at(-1)).toBe('gc 50 100 16');
+    expect(runWith('litter', { GOGC: 'off', GOMEMLIMIT })).toEqual(['done']);
+    runWith('litter', { GOGC: 'off', GOMEMLIMIT: '200MiB' });
+    expect(endOf(cluster, 'run-2')?.reason).toBe('OOMKilled');
+    expect(runWith('panic', { GOTRACEBACK: 'crash' }).join()).not.toContain('WebAssembly');
+    expect(endOf(cluster, 'run-3')?.exitCode).toBe(2);
+    expect(named).toEqual(['FIPS 140 mode']);
   });
 
   test('calls simulated servers, and gets the errors of the network', () => {

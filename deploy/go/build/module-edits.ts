@@ -18,6 +18,8 @@ export interface ModuleEdit {
   readonly edits?: readonly SourceEdit[];
 }
 
+const quotaFile = 'internal/runtime/cpu_quota_unsupported.go';
+
 export const moduleEdits: readonly ModuleEdit[] = [
   // Its backends differ with each release, but its API has only grown. So the whole package is replaced.
   { module: 'github.com/fsnotify/fsnotify', omits: /^[^/]*\.go$/ },
@@ -26,7 +28,17 @@ export const moduleEdits: readonly ModuleEdit[] = [
   { module: 'golang.org/x/crypto', fixedIn: 'v0.0.0-20201117144127' },
   // For k8s.io/apiserver, and for moby/term, which k8s.io/component-base and kubectl import.
   { module: 'golang.org/x/sys', omits: /\.s$/ },
-  // For the client of Vault.
-  { module: 'github.com/hashicorp/go-sockaddr' },
+  // For memberlist, and the client of Vault.
+  { module: 'github.com/hashicorp/go-sockaddr', omits: /^route_info_/ },
   { module: 'github.com/sirupsen/logrus', omits: /^terminal_check_/ },
+  // These two find the container's limits only on Linux.
+  {
+    module: 'go.uber.org/automaxprocs',
+    edits: [
+      { file: quotaFile, text: '(_ int', by: '(least int' },
+      { file: quotaFile, text: ', _ func(', by: ', round func(', isOptional: true },
+      { file: quotaFile, text: 'return -1, CPUQuotaUndefined, nil', by: 'return troupeQuota(least, round)' },
+    ],
+  },
+  { module: 'github.com/KimMachineGun/automemlimit' },
 ];

@@ -11,6 +11,7 @@ import { BuildFailure, runGo, type Toolchain } from './toolchain.ts';
 
 const ownFolder = join(import.meta.dirname, '..', 'overlay');
 const modulesFolder = join(ownFolder, 'modules');
+const addedFile = 'zzz_troupe.go';
 /** The last file of package main, so that its `init` runs after all others. */
 const lastFile = 'package main\n\nimport zzz "troupe"\n\nfunc init() { zzz.Initialized() }\n';
 
@@ -29,7 +30,10 @@ export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scra
   const library = join(go.settings.GOROOT, 'src');
   for (const edit of libraryEdits) overlay.edit(library, edit, go.settings.GOVERSION);
   for (const file of libraryFiles()) overlay.files.set(join(library, file), join(ownFolder, file));
-  overlay.write(join(go.folder, 'zzz_troupe.go'), lastFile);
+  // With this import, the user's packages have a network while they are initialized.
+  for (const { Module, Dir, Name, Imports } of packages.slice(0, -1))
+    if (Module?.Main && Dir && Imports) overlay.write(join(Dir, addedFile), `package ${Name}\n\nimport _ "troupe"\n`);
+  overlay.write(join(go.folder, addedFile), lastFile);
 
   const { GOWORK, GOMOD, GOMODCACHE } = go.settings;
   const [verb, list] = GOWORK === '' || GOWORK === 'off' ? ['mod', GOMOD] : ['work', GOWORK];
@@ -99,9 +103,9 @@ class Overlay {
 }
 
 /** Returns an edited text. `owner` names the release that it is from. @throws BuildFailure unless the edit fits once */
-export function applyEdit(source: string, { file, text, by }: SourceEdit, owner: string): string {
+export function applyEdit(source: string, { file, text, by, isOptional }: SourceEdit, owner: string): string {
   const parts = source.split(text);
-  if (parts.length === 2) return parts.join(by);
+  if (parts.length === 2 || (isOptional && parts.length === 1)) return parts.join(by);
   throw new BuildFailure(
     `Troupe does not support ${owner}: ${file} has ${JSON.stringify(text.trim())} ${parts.length - 1} times, not once`,
     'use another version of it, or a newer Troupe',

@@ -17,6 +17,9 @@ const kinds = [
   'lookup',
   'signal',
   'fileChanged',
+  'bind',
+  'unbind',
+  'datagram',
 ] as const;
 
 export interface Frame {

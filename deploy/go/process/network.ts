@@ -4,6 +4,7 @@ import type { ServedRequest, WholeCallResult } from '../../../actors/programs/bu
 import type { Socket } from '../../../actors/programs/program.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { type ApiOutput, GoApiClient } from '../api/api-client.ts';
+import { closeUdpPort, sendDatagram } from './datagrams.ts';
 import { type Frame, formatHead, parseHead } from './frames.ts';
 import type { GoNote, GoProcess, GoState } from './state.ts';
 
@@ -34,14 +35,18 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body }: Fram
     apiClientOf(process).request(id, host, Number(port), { method, url, headers, body: bytes });
   } else if (kind === 'response') respond(process, id, Number(first[0]), headers, decodeBytes(bytes));
   else if (kind === 'dial') {
-    const [protocol, host = '', port] = first as ['tcp' | 'udp', string, string];
-    sockets.set(id, process.connect({ protocol, host, port: Number(port) }, { stream: id }));
+    const [protocol, host, port, from] = first as ['tcp' | 'udp', string, string, string?];
+    const call = { protocol, host, port: Number(port), ...(from && { localPort: Number(from) }) };
+    sockets.set(id, process.connect(call, { stream: id }));
   } else if (kind === 'lookup') {
     const target = { host: head, port: 0, method: 'HOST', path: '', timeoutMs: Number.POSITIVE_INFINITY } as const;
     const result = process.startCall(target, { stream: id });
     if (result !== undefined) process.state.inbox.push(lookupFrame(id, result));
   } else if (kind === 'listen') process.listen(id, 'both', head);
   else if (kind === 'unlisten') process.stopListening(id);
+  else if (kind === 'bind') process.listen(id, 'udp', head);
+  else if (kind === 'unbind') closeUdpPort(process, id);
+  else if (kind === 'datagram') sendDatagram(process, id, head, decodeBytes(bytes));
   else if (socket === undefined) {
     if (kind === 'data') apiClientOf(process).send(id, bytes);
     else if (kind === 'close') apiClientOf(process).cancel(id);

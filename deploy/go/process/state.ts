@@ -18,6 +18,14 @@ export interface OpenFile {
   readonly text?: string | undefined;
 }
 
+/** The sockets between a UDP port and one peer: the one that the peer has opened, and the program's own. */
+export interface UdpPeer {
+  incoming?: Socket | undefined;
+  outgoing?: Socket | undefined;
+  /** When the last datagram came on `incoming`, on the monotonic clock. */
+  heardMs: number;
+}
+
 export interface GoState {
   memory: ProcessMemory;
   heapBytes: number;
@@ -34,6 +42,8 @@ export interface GoState {
   /** The numbers of the connections that it has accepted, by the IDs of their sockets. */
   readonly accepted: Map<string, number>;
   acceptedCount: number;
+  /** By the port and the peer's address. */
+  udpPeers?: Map<string, UdpPeer>;
   readonly api: ApiClientState;
   isHung: boolean;
   hasSignal: boolean;

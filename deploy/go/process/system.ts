@@ -1,5 +1,6 @@
 /** The world as a Go program sees it during one run: clocks, randomness, arguments, output, files and frames. */
 
+import { usualMachine } from '../../../actors/node/container/app/proc-files.ts';
 import { decodeBytes } from '../../../protocol/byte-text.ts';
 import { Exit, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
@@ -13,6 +14,9 @@ const clockStepNs = 100;
 const outputBytesMax = 4 * 1024 * 1024;
 /** The frames that one run may send. A program that sends more never blocks. */
 const sentBytesMax = 256 * 1024 * 1024;
+/** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
+const softLimitPart = 0.8;
+const noSoftLimit = 2n ** 63n - 1n;
 
 /** What a run takes from outside the program. */
 export interface StepInput {
@@ -31,7 +35,7 @@ export interface Effects {
   readonly omissions: Set<string>;
 }
 
-type Call = (...args: readonly (number | bigint)[]) => number | undefined;
+type Call = (...args: readonly (number | bigint)[]) => number | bigint | undefined;
 
 export class GoSystem implements System {
   readonly effects: Effects = { output: [], frames: [], omissions: new Set() };
@@ -46,7 +50,7 @@ export class GoSystem implements System {
     this.#calls = new ProcessCalls(process, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
   }
 
-  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | undefined {
+  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined {
     const calls = name in this.#calls ? this.#calls : this.files;
     const call = (calls as unknown as Record<string, Call | undefined>)[name];
     calls.memory = memory;
@@ -125,6 +129,22 @@ class ProcessCalls {
   }
   proc_exit(code: number) {
     throw new Exit(code & 0xff);
+  }
+
+  cores() {
+    return Math.ceil((this.#process.input.machine ?? usualMachine).cores);
+  }
+  cpuLimit() {
+    return this.#process.input.config.resources.cpuLimitMilli ?? 0;
+  }
+  /** A `GOMEMLIMIT` within the container's limit prevents an OOM kill on Linux. Here the heap has less room than that. */
+  softLimit(bytes: bigint) {
+    const { memoryLimitBytes = Number.POSITIVE_INFINITY } = this.#process.input.config.resources;
+    if (bytes === noSoftLimit || bytes > memoryLimitBytes) return bytes;
+    return BigInt(Math.max(0, Math.floor(Math.min(Number(bytes), this.#input.heapBytesMax * softLimitPart))));
+  }
+  address() {
+    return this.#process.ip.split('.').reduce((all, part) => (all << 8) | Number(part), 0);
   }
 
   idle(untilNs: bigint) {

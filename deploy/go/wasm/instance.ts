@@ -6,7 +6,7 @@ import { type WasmImports, type WasmMemory, type WasmModule, wasm } from './web-
 /** The world during one run. */
 export interface System {
   /** Makes a system call of WASI, or calls the host for the package troupe. */
-  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | undefined;
+  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined;
   /** The most bytes that the heap may have. */
   readonly heapBytesMax: number;
 }

@@ -6,13 +6,17 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"example.com/probe/early"
 )
 
 var commands = map[string]func(args []string){
 	"files": files, "watch-file": watchFile, "clock": clock, "order": order,
+	"settings": settings, "litter": litter, "sockets": sockets, "descriptors": descriptors, "gossip": gossip,
 	"serve": serve, "get": get, "mirror": mirror, "talk": talk,
 	"spin": spin, "churn": churn, "poll": poll, "recurse": recurse, "leak": leak, "panic": crash, "run": run,
-	"idle": func([]string) { time.Sleep(1000 * time.Hour) },
+	"early": func([]string) { say(early.Answer) },
+	"idle":  func([]string) { time.Sleep(1000 * time.Hour) },
 }
 
 func main() { commands[os.Args[1]](os.Args[2:]) }

@@ -1,36 +1,63 @@
-// Connections, ports and names go to the package troupe. Unix sockets stay within the process.
+// Sockets, names and interfaces go to the package troupe. Unix sockets stay within the process.
 
 package net
 
 import (
 	"context"
+	"internal/poll"
 	"runtime"
 	"syscall"
 )
 
 var (
-	TroupeDial   func(ctx context.Context, peer Addr) (Conn, error)
-	TroupeListen func(ctx context.Context, network, address string) (Listener, error)
+	// TroupeOpen connects a socket, or opens a port if remote is nil.
+	TroupeOpen   func(ctx context.Context, network string, local, remote Addr) (TroupeSocket, error)
 	TroupeLookup func(ctx context.Context, host string) ([]IPAddr, error)
+	// TroupeInterfaces has the interfaces of the pod, and TroupeAddresses returns the address of each.
+	TroupeInterfaces []Interface
+	TroupeAddresses  = func() []Addr { return nil }
 )
 
-func troupeIsIP(network string) bool {
-	return len(network) >= 3 && (network[:3] == "tcp" || network[:3] == "udp")
+// TroupeConn returns the connection that a program sees of a socket.
+func TroupeConn(s TroupeSocket) *TCPConn { return &TCPConn{conn{troupeFD("tcp", syscall.AF_INET, s)}} }
+
+func troupeFD(network string, family int, s TroupeSocket) *netFD {
+	fd := &netFD{pfd: poll.FD{Sysfd: syscall.TroupeSocket}, family: family, net: network, troupe: s}
+	if s != nil {
+		fd.laddr, fd.raddr, fd.isConnected = s.LocalAddr(), s.RemoteAddr(), s.RemoteAddr() != nil
+	}
+	return fd
 }
 
-func (sd *sysDialer) dialSingle(ctx context.Context, peer Addr) (Conn, error) {
-	if TroupeDial == nil || !troupeIsIP(sd.network) {
-		return sd.goDialSingle(ctx, peer)
+// socket is behind every way to dial and to listen.
+func socket(ctx context.Context, network string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
+	switch {
+	case family == syscall.AF_UNIX:
+		runtime.TroupeOmit("a Unix socket between processes")
+	case sotype == syscall.SOCK_RAW:
+		runtime.TroupeOmit("a raw IP socket")
+	case TroupeOpen == nil:
+		runtime.TroupeOmit("a socket that a dependency opens in its init")
+	default:
+		if control != nil {
+			address, version := raddr, "4"
+			if raddr == nil {
+				address = laddr
+			}
+			if family == syscall.AF_INET6 {
+				version = "6"
+			}
+			if err := control(ctx, network[:3]+version, address.String(), newRawConn(troupeFD(network, family, nil))); err != nil {
+				return nil, err
+			}
+		}
+		s, err := TroupeOpen(ctx, network, laddr, raddr)
+		if err != nil {
+			return nil, mapErr(err)
+		}
+		return troupeFD(network, family, s), nil
 	}
-	return TroupeDial(ctx, peer)
-}
-
-// Listen opens a port of the pod.
-func (lc *ListenConfig) Listen(ctx context.Context, network, address string) (Listener, error) {
-	if TroupeListen == nil || !troupeIsIP(network) {
-		return lc.goListen(ctx, network, address)
-	}
-	return TroupeListen(ctx, network, address)
+	return goSocket(ctx, network, family, sotype, proto, ipv6only, laddr, raddr, control)
 }
 
 func (r *Resolver) lookupIP(ctx context.Context, network, host string) ([]IPAddr, error) {
@@ -48,12 +75,20 @@ func (r *Resolver) lookupHost(ctx context.Context, host string) (addrs []string,
 	return addrs, err
 }
 
-// socket is what is left: Go's own network within the process.
-func socket(ctx context.Context, network string, family, sotype, proto int, ipv6only bool, laddr, raddr sockaddr, control func(context.Context, string, string, syscall.RawConn) error) (*netFD, error) {
-	if family != syscall.AF_UNIX {
-		runtime.TroupeOmit("a " + network + " socket that is opened with neither net.Dial nor net.Listen")
-	} else {
-		runtime.TroupeOmit("a Unix socket between processes")
+func interfaceTable(index int) (found []Interface, _ error) {
+	for _, one := range TroupeInterfaces {
+		if index == 0 || index == one.Index {
+			found = append(found, one)
+		}
 	}
-	return goSocket(ctx, network, family, sotype, proto, ipv6only, laddr, raddr, control)
+	return found, nil
+}
+
+func interfaceAddrTable(of *Interface) (found []Addr, _ error) {
+	for i, one := range TroupeAddresses() {
+		if of == nil || of.Index == TroupeInterfaces[i].Index {
+			found = append(found, one)
+		}
+	}
+	return found, nil
 }

@@ -127,7 +127,7 @@ func (b *responseBody) Close() error {
 }
 
 // dialAPI returns a connection for a client that speaks HTTP/1.1 itself, to upgrade it to SPDY or a WebSocket.
-func dialAPI(peer *net.TCPAddr) net.Conn {
+func dialAPI(peer *net.TCPAddr) *stream {
 	client, server := pipe(&net.TCPAddr{IP: net.IPv4zero}, peer)
 	plainPeers[peer] = true
 	go func() {

@@ -1,4 +1,4 @@
-// The pod's network: names, connections and ports.
+// The pod's network: names and connections.
 
 package troupe
 
@@ -8,24 +8,21 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	mathrand "math/rand/v2"
 	"net"
 	"net/netip"
 	"os"
 	"runtime"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 )
 
-var (
-	listeners = map[int]*listener{}
-	// plainPeers has the addresses of the open connections to simulated servers, which speak no TLS.
-	plainPeers = map[net.Addr]bool{}
-)
+// plainPeers has the addresses of the open connections to simulated servers, which speak no TLS.
+var plainPeers = map[net.Addr]bool{}
 
 func init() {
-	net.TroupeLookup, net.TroupeDial, net.TroupeListen, tls.TroupeClient = lookup, dial, listen, endTLS
+	net.TroupeLookup, net.TroupeOpen, tls.TroupeClient = lookup, openSocket, endTLS
 }
 
 func lookup(ctx context.Context, host string) (found []net.IPAddr, _ error) {
@@ -49,41 +46,49 @@ func tcpAddr(text string) *net.TCPAddr {
 	return net.TCPAddrFromAddrPort(address)
 }
 
-// dialError returns the error of a connection that could not be opened.
-func dialError(peer net.Addr, err error) error {
+// connectError returns an error of the network in the words of the system call.
+func connectError(err error) error {
 	if errno, ok := err.(syscall.Errno); ok {
-		err = os.NewSyscallError("connect", errno)
-	} else if err == context.DeadlineExceeded {
-		err = os.ErrDeadlineExceeded
+		return os.NewSyscallError("connect", errno)
 	}
-	return &net.OpError{Op: "dial", Net: peer.Network(), Addr: peer, Err: err}
+	return err
 }
 
-func dial(ctx context.Context, peer net.Addr) (net.Conn, error) {
-	host, port, _ := net.SplitHostPort(peer.String())
-	switch ip := net.ParseIP(host); {
-	case host == "" || ip.IsUnspecified():
-		host = "127.0.0.1"
-	case ip.To4() == nil:
-		return nil, dialError(peer, syscall.ENETUNREACH)
+// dialError returns the error of a connection that could not be opened.
+func dialError(peer net.Addr, err error) error {
+	if err == context.DeadlineExceeded {
+		err = os.ErrDeadlineExceeded
 	}
-	if peer.Network() == "udp" && port == "53" {
-		runtime.TroupeOmit("a DNS query for anything but addresses")
-		return nil, dialError(peer, syscall.ECONNREFUSED)
+	return &net.OpError{Op: "dial", Net: peer.Network(), Addr: peer, Err: connectError(err)}
+}
+
+func openSocket(ctx context.Context, network string, local, remote net.Addr) (net.TroupeSocket, error) {
+	if peer, ok := remote.(interface{ AddrPort() netip.AddrPort }); ok && !peer.AddrPort().Addr().Unmap().Is4() {
+		return nil, connectError(syscall.ENETUNREACH)
 	}
-	if peer.Network() == "tcp" && isAPI(host, port) {
+	if strings.HasPrefix(network, "udp") {
+		return openUDP(network, local.(*net.UDPAddr), remote)
+	} else if remote == nil {
+		return listen(network, local.(*net.TCPAddr))
+	}
+	return dial(ctx, local.(*net.TCPAddr), remote.(*net.TCPAddr))
+}
+
+func dial(ctx context.Context, from, peer *net.TCPAddr) (net.TroupeSocket, error) {
+	host, port := peer.IP.String(), strconv.Itoa(peer.Port)
+	if isAPI(host, port) {
 		return dialAPI(tcpAddr(host + ":" + port)), nil
 	}
-	s := open(frameDial, peer.Network()+" "+host+" "+port, nil)
+	head := "tcp " + host + " " + port
+	if from != nil && from.Port != 0 {
+		head += " " + strconv.Itoa(from.Port)
+	}
+	s := open(frameDial, head, nil)
 	answer, err := s.answer(ctx)
 	if err != nil {
-		return nil, dialError(peer, err)
+		return nil, connectError(err)
 	}
 	local, kind, _ := strings.Cut(answer, " ")
-	if peer.Network() == "udp" {
-		s.local, s.remote = net.UDPAddrFromAddrPort(tcpAddr(local).AddrPort()), peer
-		return s, nil
-	}
 	s.local, s.remote = tcpAddr(local), tcpAddr(host+":"+port)
 	if kind == "http" {
 		plainPeers[s.remote] = true
@@ -131,86 +136,5 @@ func endTLS(conn net.Conn, config *tls.Config) (net.Conn, *tls.Config) {
 		name = config.ServerName
 	}
 	go splice(tls.Server(server, standIn(name)), conn)
-	return client, standIn(name)
+	return net.TroupeConn(client), standIn(name)
 }
-
-// A listener is an open port.
-type listener struct {
-	address  *net.TCPAddr
-	waiting  []net.Conn
-	isClosed bool
-	notifier
-}
-
-func listen(ctx context.Context, network, text string) (net.Listener, error) {
-	address, err := net.ResolveTCPAddr(network, text)
-	if err != nil {
-		return nil, &net.OpError{Op: "listen", Net: network, Err: err}
-	}
-	if listeners[address.Port] != nil {
-		return nil, &net.OpError{Op: "listen", Net: network, Addr: address, Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
-	}
-	for address.Port == 0 || listeners[address.Port] != nil {
-		address.Port = 32768 + mathrand.IntN(28000)
-	}
-	ip := "0.0.0.0"
-	if address.IP.IsLoopback() && address.IP.To4() == nil {
-		ip = "127.0.0.1"
-	} else if address.IP == nil || address.IP.IsUnspecified() {
-		address.IP = net.IPv6unspecified
-	} else {
-		ip = address.IP.String()
-	}
-	l := &listener{address: address}
-	listeners[address.Port] = l
-	send(frameListen, uint32(address.Port), ip, nil)
-	return l, nil
-}
-
-// accept takes a connection from the host, whose head has its local address and that of its client.
-func accept(id uint32, head string) {
-	local, remote, _ := strings.Cut(head, " ")
-	s := &stream{id: id, local: tcpAddr(local), remote: tcpAddr(remote)}
-	streams[id] = s
-	if !enqueue(s) {
-		s.Close()
-	}
-}
-
-// enqueue hands a connection to the listener of its local port, if there is one.
-func enqueue(s *stream) bool {
-	l := listeners[s.local.(*net.TCPAddr).Port]
-	if l != nil {
-		l.waiting = append(l.waiting, s)
-		l.wake()
-	}
-	return l != nil
-}
-
-func (l *listener) Accept() (net.Conn, error) {
-	for len(l.waiting) == 0 {
-		if l.isClosed {
-			return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.address, Err: net.ErrClosed}
-		}
-		<-l.changes()
-	}
-	conn := l.waiting[0]
-	l.waiting = l.waiting[1:]
-	return conn, nil
-}
-
-func (l *listener) Close() error {
-	if l.isClosed {
-		return &net.OpError{Op: "close", Net: "tcp", Addr: l.address, Err: net.ErrClosed}
-	}
-	for _, conn := range l.waiting {
-		conn.Close()
-	}
-	l.waiting, l.isClosed = nil, true
-	l.wake()
-	delete(listeners, l.address.Port)
-	send(frameUnlisten, uint32(l.address.Port), "", nil)
-	return nil
-}
-
-func (l *listener) Addr() net.Addr { return l.address }

@@ -108,7 +108,7 @@ func newTransport(to route) *http.Transport {
 			if !enqueue(server) {
 				return nil, dialError(client.remote, syscall.ECONNREFUSED)
 			}
-			return client, nil
+			return net.TroupeConn(client), nil
 		},
 	}
 	if to.IsGRPC {

@@ -8,8 +8,8 @@ import (
 	"io"
 	"net"
 	"os"
+	"runtime"
 	"syscall"
-	"time"
 )
 
 var (
@@ -39,9 +39,10 @@ type stream struct {
 	head                        *string
 	chunks                      [][]byte
 	err                         error
-	isClosed, hasEnded          bool
-	readDeadline, writeDeadline time.Time
-	notifier
+	hasEnded, hasStoppedReading bool
+	// resets says that the program has asked for a reset in place of an orderly end.
+	resets bool
+	waits
 }
 
 // open sends the first frame of a new stream.
@@ -84,23 +85,6 @@ func (s *stream) send(kind uint32, body []byte) {
 	}
 }
 
-// A notifier wakes all who wait for a change.
-type notifier struct{ changed chan struct{} }
-
-func (s *notifier) wake() {
-	if s.changed != nil {
-		close(s.changed)
-		s.changed = nil
-	}
-}
-
-func (s *notifier) changes() <-chan struct{} {
-	if s.changed == nil {
-		s.changed = make(chan struct{})
-	}
-	return s.changed
-}
-
 // answer waits for the host's answer to the first frame. Without one it closes the stream.
 func (s *stream) answer(ctx context.Context) (string, error) {
 	for s.head == nil && s.err == nil && ctx.Err() == nil {
@@ -119,53 +103,34 @@ func (s *stream) answer(ctx context.Context) (string, error) {
 	return "", ctx.Err()
 }
 
-// failure returns an error in the words of a real socket.
-func (s *stream) failure(op string, err error) error {
-	if err == io.EOF || s.remote == nil {
-		return err
+// failure returns an error in the words of a system call, unless the stream is a request to the API.
+func (s *stream) failure(call string, err error) error {
+	if errno, ok := err.(syscall.Errno); ok && s.remote != nil {
+		return os.NewSyscallError(call, errno)
 	}
-	if errno, ok := err.(syscall.Errno); ok {
-		err = os.NewSyscallError(op, errno)
-	}
-	return &net.OpError{Op: op, Net: s.remote.Network(), Source: s.local, Addr: s.remote, Err: err}
+	return err
 }
 
-func isPast(deadline time.Time) bool { return !deadline.IsZero() && time.Until(deadline) <= 0 }
-
 func (s *stream) Read(into []byte) (int, error) {
-	for {
-		switch {
-		case s.isClosed:
-			return 0, s.failure("read", net.ErrClosed)
-		case isPast(s.readDeadline):
-			return 0, s.failure("read", os.ErrDeadlineExceeded)
-		case len(s.chunks) > 0:
-			count := copy(into, s.chunks[0])
-			if s.chunks[0] = s.chunks[0][count:]; len(s.chunks[0]) == 0 {
-				s.chunks[0], s.chunks = nil, s.chunks[1:]
-			}
-			return count, nil
-		case s.err != nil:
-			return 0, s.failure("read", s.err)
-		case s.readDeadline.IsZero():
-			<-s.changes()
-		default:
-			timer := time.NewTimer(time.Until(s.readDeadline))
-			select {
-			case <-s.changes():
-			case <-timer.C:
-			}
-			timer.Stop()
+	switch err := s.await(func() bool { return len(s.chunks) > 0 || s.err != nil || s.hasStoppedReading }); {
+	case err != nil:
+		return 0, err
+	case len(s.chunks) > 0:
+		count := copy(into, s.chunks[0])
+		if s.chunks[0] = s.chunks[0][count:]; len(s.chunks[0]) == 0 {
+			s.chunks[0], s.chunks = nil, s.chunks[1:]
 		}
+		return count, nil
+	case s.err != nil:
+		return 0, s.failure("read", s.err)
 	}
+	return 0, io.EOF
 }
 
 func (s *stream) Write(bytes []byte) (int, error) {
-	switch {
-	case s.isClosed:
-		return 0, s.failure("write", net.ErrClosed)
-	case isPast(s.writeDeadline):
-		return 0, s.failure("write", os.ErrDeadlineExceeded)
+	switch err := s.check(s.writeDeadline); {
+	case err != nil:
+		return 0, err
 	case s.hasEnded || (s.err != nil && s.err != io.EOF) || (s.peer != nil && s.peer.isClosed):
 		return 0, s.failure("write", syscall.EPIPE)
 	case len(bytes) > 0:
@@ -174,44 +139,45 @@ func (s *stream) Write(bytes []byte) (int, error) {
 	return len(bytes), nil
 }
 
+// CloseRead keeps reads from waiting. As on Linux, data still arrives.
+func (s *stream) CloseRead() error {
+	if s.isClosed {
+		return net.ErrClosed
+	}
+	s.hasStoppedReading = true
+	s.wake()
+	return nil
+}
+
 func (s *stream) CloseWrite() error {
-	if !s.hasEnded && !s.isClosed {
+	if s.isClosed {
+		return net.ErrClosed
+	}
+	if !s.hasEnded {
 		s.hasEnded = true
 		s.send(frameEnd, nil)
 	}
 	return nil
 }
 
+func (s *stream) SetLinger(seconds int) { s.resets = seconds == 0 }
+
 func (s *stream) Close() error {
 	if s.isClosed {
-		return s.failure("close", net.ErrClosed)
+		return net.ErrClosed
 	}
-	s.isClosed = true
+	if s.resets {
+		runtime.TroupeOmit("the reset of a connection after SetLinger(0)")
+	}
 	delete(streams, s.id)
 	delete(plainPeers, s.remote)
 	s.send(frameClose, nil)
-	s.wake()
+	s.close()
 	return nil
 }
 
 func (s *stream) LocalAddr() net.Addr  { return s.local }
 func (s *stream) RemoteAddr() net.Addr { return s.remote }
-
-func (s *stream) SetDeadline(t time.Time) error {
-	s.writeDeadline = t
-	return s.SetReadDeadline(t)
-}
-
-func (s *stream) SetReadDeadline(t time.Time) error {
-	s.readDeadline = t
-	s.wake()
-	return nil
-}
-
-func (s *stream) SetWriteDeadline(t time.Time) error {
-	s.writeDeadline = t
-	return nil
-}
 
 // splice copies bytes both ways until one side ends.
 func splice(a, b io.ReadWriteCloser) {

@@ -27,6 +27,9 @@ const (
 	frameLookup
 	frameSignal
 	frameFileChanged
+	frameBind
+	frameUnbind
+	frameDatagram
 )
 
 //go:wasmimport troupe send
@@ -39,6 +42,9 @@ func hostTake(into unsafe.Pointer)
 
 //go:wasmimport troupe writable
 func hostWritable(from uint32)
+
+//go:wasmimport troupe idle
+func hostIdle(until int64)
 
 // hostTick is called by the loops of all functions: see wasm/metering.ts.
 //
@@ -57,7 +63,11 @@ func init() {
 }
 
 // Initialized is called after all packages are initialized. The host may keep this moment, and start from it again.
-func Initialized() { runtime.TroupeRestart() }
+func Initialized() {
+	// If a package has waited for something, the host takes this pause for an ordinary one, and needs a time to go on.
+	hostIdle(1)
+	runtime.TroupeRestart()
+}
 
 func readFrames() {
 	for {
@@ -79,6 +89,8 @@ func readFrames() {
 			go serve(id, head, body)
 		case frameAccept:
 			accept(id, head)
+		case frameDatagram:
+			receiveDatagram(int(id), head, body)
 		default:
 			if s := streams[id]; s != nil {
 				s.receive(kind, head, body)

@@ -9,7 +9,8 @@ import (
 var Answer = get()
 
 func get() string {
-	response, err := http.Get(os.Getenv("EARLY_URL"))
+	// Other commands configure the default transport, which must not have been used by then.
+	response, err := (&http.Client{Transport: &http.Transport{}}).Get(os.Getenv("EARLY_URL"))
 	if err != nil {
 		return err.Error()
 	}

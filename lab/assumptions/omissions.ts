@@ -11,6 +11,7 @@ import { istioScope } from '../../actors/programs/ingress/istio/scope.ts';
 import { ingressScope } from '../../actors/programs/ingress/scope.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
+import { withoutVersion } from '../../protocol/image-reference.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';
 import type { DeclareScope } from '../../protocol/model-scope.ts';
 import { scopeWithAddons } from './addon-scopes.ts';
@@ -53,18 +54,39 @@ export function findOmissions(
 ): Omission[] {
   const { modelsOf, omissions } = scopeOf(inventory);
   const services = new ServiceIndex(inventory);
+  const programs = new Set(
+    inventory.containers.flatMap(({ container: { image = '' }, program }) =>
+      program.program === undefined ? [] : (withoutVersion(image).split('/').at(-1) ?? []),
+    ),
+  );
   const isWatched = watched.has('ingresses.networking.k8s.io');
   return [
-    ...findUndeclared(inventory.entries, modelsOf, watched).filter((one) => !isKeyOfOperator(one, watched)),
+    ...findUndeclared(inventory.entries, modelsOf, watched).filter((one) => !isKeyOfOperator(one, watched, programs)),
     ...omissions.filter(({ subject, owner = subject }) => !(isWatched && owner.startsWith('Ingress/'))),
     ...findUndescribedCalls(inventory, services, visited),
     ...findGuesses(inventory, services),
   ];
 }
 
-/** Returns whether an omission is a label or annotation in the domain of a custom resource that is watched. */
-function isKeyOfOperator({ name, subject }: Omission, watched: ReadonlySet<string>): boolean {
+/**
+ * Returns whether an omission is a label or annotation for the user's own code: its domain is that of a custom resource
+ * that is watched, or has the name of the image of one of the `programs`.
+ */
+function isKeyOfOperator(
+  { name, subject }: Omission,
+  watched: ReadonlySet<string>,
+  programs: ReadonlySet<string>,
+): boolean {
   if (name !== 'labels' && name !== 'annotations') return false;
+  const [domain = ''] = subject.split('/', 1);
+  if (
+    !/(kubernetes|k8s)\.io$/.test(domain) &&
+    domain
+      .split('.')
+      .slice(0, -1)
+      .some((part) => programs.has(part))
+  )
+    return true;
   return [...watched].some(
     (resource) => !findResource(resource) && `.${subject}`.includes(`${resource.slice(resource.indexOf('.'))}/`),
   );

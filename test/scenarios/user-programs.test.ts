@@ -266,3 +266,11 @@ describe('a story is refused if its program', () => {
     expect(read(...workloads())).toThrow(message);
   });
 });
+
+test('an annotation in a domain with the name of a program is not said to be without effect', () => {
+  const world = clusterWith('reloader.ts', { reloader: '' });
+  const annotations = { 'reloader.example.com/auto': 'true', 'other.example.com/auto': 'true' };
+  world.apply(podOf('reloader', {}, {}, { annotations }));
+  const items = world.assumptions.flatMap(({ name, items }) => (name === 'annotations' ? items : []));
+  expect(items.map(({ name }) => name)).toEqual(['annotations:other.example.com/auto']);
+});

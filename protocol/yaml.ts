@@ -45,7 +45,14 @@ function mergingAsGo(tag: Tags[number]): Tags[number] {
 /** `!!binary` is a text in base64. */
 const binaryTag: ScalarTag = {
   tag: 'tag:yaml.org,2002:binary',
-  resolve: (text) => decodeBytes(Uint8Array.from(atob(text), (character) => character.charCodeAt(0))),
+  resolve(text, refuse) {
+    try {
+      return decodeBytes(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
+    } catch {
+      refuse('a !!binary value must be base64');
+      return text;
+    }
+  },
 };
 
 const decimal = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?$/;

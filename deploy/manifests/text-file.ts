@@ -4,6 +4,9 @@ import { countLines } from '../../protocol/texts.ts';
 import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 
+/** A string of V8 ends just below 512 MiB, and a device may never end. */
+const lengthMax = 500 * 2 ** 20;
+
 /** Reads a text file. @throws FileError where it cannot be read, or is no text */
 export function readTextFile(path: string, files = disk): string {
   return decodeTextFile(path, files.read(path));
@@ -13,7 +16,10 @@ export function readTextFile(path: string, files = disk): string {
 export function decodeTextFile(path: string, parts: Iterable<Uint8Array>): string {
   const decoder = new FileDecoder(path);
   let text = '';
-  for (const part of parts) text += decoder.decode(part);
+  for (const part of parts) {
+    text += decoder.decode(part);
+    if (text.length > lengthMax) throw new FileError(path, `is larger than ${lengthMax / 2 ** 20} MiB`, 'split it');
+  }
   return text + decoder.end();
 }
 

@@ -1,6 +1,6 @@
 /** The files of a chart as Helm gets them: without links, and with its local dependencies. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { readTar, type TarFile, writeTar } from '../../../actors/programs/shell/tar-format.ts';
@@ -65,7 +65,7 @@ function absentDependencies(chart: string, files: Files): string[] {
       return [];
     const refusal = files.refusalOf?.(folder, chart);
     if (refusal !== undefined) throw refusal;
-    return files.kindOf(join(folder, chartFile)) === 'file' ? [folder] : [];
+    return existsSync(join(folder, chartFile)) ? [folder] : [];
   });
 }
 

@@ -10,3 +10,14 @@ const inboxForm = /^_(?:INBOX|R_)[^\s*>]{1,250}$/;
 export function isInbox(subject: string | undefined): subject is string {
   return subject !== undefined && inboxForm.test(subject);
 }
+
+/** Returns whether a subject is where another transport waits for a reply: as `own`, but of any host, and with a number. */
+export function isTransportInbox(subject: string | undefined, own: string): boolean {
+  const [tokens, ownTokens] = [subject?.split('.') ?? [], own.split('.')];
+  const hostIndex = ownTokens.length - 2;
+  return (
+    tokens.length === ownTokens.length + 1 &&
+    ownTokens.every((token, index) => index === hostIndex || token === tokens[index]) &&
+    /^\d+$/.test(tokens.at(-1) ?? '')
+  );
+}

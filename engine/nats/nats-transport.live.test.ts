@@ -61,7 +61,7 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     await ear.close();
   });
 
-  it('answers only to an inbox, so that nobody can write elsewhere with its permissions', async () => {
+  it('answers only to the inbox of a transport, so that nobody can write elsewhere with its permissions', async () => {
     await pair();
     const other = await connectNats({ servers: [server.url], name: 'other' });
     const { nats } = other;
@@ -69,7 +69,7 @@ describe.skipIf(!hasNatsServer)('the NATS transport', () => {
     const bucket = nats.subscribe('$KV.keys.pki');
     nats.publish('c.node.b.reader', question, { reply: '$KV.keys.pki' });
     // The host answers in order.
-    await nats.request('c.node.b.reader', question, { timeout: 60_000 });
+    await nats.request('c.node.b.reader', question, { timeout: 60_000, reply: 'c.host.other.wire.1', noMux: true });
     expect(bucket.getReceived()).toBe(0);
     await other.close();
   });

@@ -14,7 +14,7 @@ import { every } from '../event-loop/clock.ts';
 import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
-import { isInbox } from './inboxes.ts';
+import { isTransportInbox } from './inboxes.ts';
 import { LossCounter, type LossReason, type LossReport } from './loss-counter.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
 import { ReceiveQueue } from './receive-queue.ts';
@@ -111,6 +111,7 @@ export class NatsTransport implements Transport {
    * The prefix of the subjects for replies to this transport, and the subject for fragments of large requests to its
    * groups.
    */
+  readonly #inbox: string;
   readonly #replyPrefix: string;
   readonly #fragmentSubject: string;
   readonly #stopMaintaining: () => void;
@@ -164,6 +165,7 @@ export class NatsTransport implements Transport {
     this.#subscriptions = new NatsSubscriptions(client.nats, isShared, (message, isFirst) =>
       this.#receive(message, isFirst),
     );
+    this.#inbox = inbox;
     this.#replyPrefix = `${inbox}.`;
     this.#fragmentSubject = `${inbox}.pieces`;
     for (const pattern of [...options.ownSubjects, `${inbox}.*`]) this.addLocalPattern(pattern);
@@ -284,7 +286,8 @@ export class NatsTransport implements Transport {
     const { kind, content } = readFrameHeader(message.data);
     if (!isFirst(kind === BROADCAST || kind === BROADCAST_FRAGMENT)) return;
     if (kind === LOCATE) {
-      if (isInbox(message.reply)) message.respond(new TextEncoder().encode(this.#fragmentSubject));
+      if (isTransportInbox(message.reply, this.#inbox))
+        message.respond(new TextEncoder().encode(this.#fragmentSubject));
     } else if (kind === FRAGMENT || kind === BROADCAST_FRAGMENT) {
       const { frame, lost } = this.#reassembly.add(readFragment(content), this.#client.clock.now());
       this.#losses.add('incomplete', lost, `a large frame to ${message.subject}`);

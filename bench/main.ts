@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { heapOptions, stopPretenuring } from '../deploy/heap-limit.ts';
+import { heapOptions, stopPretenuring } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';

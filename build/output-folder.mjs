@@ -19,7 +19,7 @@ import { dirname, join, relative, sep } from 'node:path';
 /** Folders that no build reads. Hidden ones are left out too. */
 const unreadFolders = new Set(['dist', 'docs', 'experiments', 'node_modules', 'test']);
 const isUnread = /\.test\.ts$|\.md$|(^|\/)\./;
-/** The folder of a build where its processes leave their ids (`deploy/running-build.ts`). No package contains it. */
+/** The folder of a build where its processes leave their ids (`engine/process/running-build.ts`). No package contains it. */
 const processFolder = 'processes';
 /** The file with the id of the newest build. */
 const newest = 'newest';

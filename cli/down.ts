@@ -1,8 +1,8 @@
 /** `troupe down`: stops a cluster that `troupe up` runs, and waits until its process has ended. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { InputError } from '../deploy/input-error.ts';
 import { isRunning } from '../deploy/live/run-file.ts';
+import { InputError } from '../protocol/text/input-error.ts';
 import { findRun, noRunMessage, runArgs } from './live/find-runs.ts';
 import { defineCommand, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';

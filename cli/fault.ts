@@ -6,7 +6,7 @@ import { type FaultKind, faultCatalog, faultKinds } from '../deploy/faults/fault
 import { type FaultClient, prepareCommand } from '../deploy/faults/fault-client.ts';
 import { optionName } from '../deploy/faults/fault-definition.ts';
 import { FaultError } from '../deploy/faults/fault-error.ts';
-import { InputError } from '../deploy/input-error.ts';
+import { InputError } from '../protocol/text/input-error.ts';
 import { connectHosts } from './fault/fault-client.ts';
 import { durationArgs, faultArguments, parseFaultArguments, readUsage } from './fault/fault-options.ts';
 import { makeFaultCommand, sendFault } from './fault/send-fault.ts';

@@ -3,9 +3,9 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { filesInMemory } from '../deploy/files/files.ts';
-import { InputError } from '../deploy/input-error.ts';
 import { loadManifests } from '../deploy/manifests/manifests.ts';
-import { shellQuote } from '../deploy/text/shell-quote.ts';
+import { InputError } from '../protocol/text/input-error.ts';
+import { shellQuote } from '../protocol/text/shell-quote.ts';
 import { firstFiles, sampleFile, storyFile } from './init/first-files.ts';
 import { askForFacts, type OutageAnswers, withQuestions } from './init/outage-questions.ts';
 import { triggerNames } from './init/outage-triggers.ts';

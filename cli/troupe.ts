@@ -2,12 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { currentCode, describeCode } from '../deploy/code-version.ts';
-import { FileError } from '../deploy/file-error.ts';
-import { InputError } from '../deploy/input-error.ts';
-import { shellQuote } from '../deploy/text/shell-quote.ts';
-import { version } from '../deploy/version.ts';
+import { currentCode, describeCode } from '../engine/process/code-version.ts';
+import { version } from '../engine/process/version.ts';
 import { packageFolder, pathFromHere } from '../lab/story/shipped-experiments.ts';
+import { FileError } from '../protocol/text/file-error.ts';
+import { InputError } from '../protocol/text/input-error.ts';
+import { shellQuote } from '../protocol/text/shell-quote.ts';
 import { rootCommand } from './commands.ts';
 import { parseCommandLine } from './dispatch/command-line.ts';
 import { findCommand } from './dispatch/command-tree.ts';

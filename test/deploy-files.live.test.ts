@@ -13,8 +13,8 @@ import { rootCommand } from '../cli/commands.ts';
 import { parseCommandLine } from '../cli/dispatch/command-line.ts';
 import { findCommand } from '../cli/dispatch/command-tree.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
-import { version } from '../deploy/version.ts';
 import { NatsServer } from '../engine/nats/testing/server.ts';
+import { version } from '../engine/process/version.ts';
 import { parseStory } from '../lab/story/prepared-story.ts';
 import { runOnce } from '../lab/trial/run-once.ts';
 

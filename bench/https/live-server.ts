@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import { heapOptions } from '../../deploy/heap-limit.ts';
+import { heapOptions } from '../../engine/process/heap-limit.ts';
 
 /** The port and the credentials of a server; certificates and keys are PEM. */
 export interface ServerAccess {

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { heapOptions } from '../../deploy/heap-limit.ts';
+import { heapOptions } from '../../engine/process/heap-limit.ts';
 
 const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 

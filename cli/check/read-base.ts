@@ -1,7 +1,7 @@
 /** The base of `--base`: its manifests from git, and its reports from the cache. */
 
 import { createHash } from 'node:crypto';
-import { currentFingerprint } from '../../deploy/code-version.ts';
+import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { type CheckInput, checkApplication } from '../../lab/check/check-application.ts';
 import type { PullRequestBase } from '../../lab/check/pull-request.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';

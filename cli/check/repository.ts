@@ -5,7 +5,7 @@ import { cpSync, existsSync, lstatSync, mkdirSync, mkdtempSync, realpathSync, rm
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { workTreeOf } from '../../deploy/files/repository-disk.ts';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** A repository that was unpacked or committed as files has its own configuration, which can name programs. */
 const safeSettings = [

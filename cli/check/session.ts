@@ -1,8 +1,6 @@
 /** One check, from the files to the exit code. */
 
 import { writeFileSync } from 'node:fs';
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { type ComparedReport, conclusionOf, failingFindings } from '../../lab/check/base.ts';
 import { type CheckInput, checkApplication } from '../../lab/check/check-application.ts';
 import { type FixPlan, planFixes } from '../../lab/check/edit/fix-plan.ts';
@@ -11,6 +9,8 @@ import { checkPullRequest } from '../../lab/check/pull-request.ts';
 import { clusterLike } from '../../lab/check/setup/nodes.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { checkOutputFile } from '../shared/output-files.ts';

@@ -2,7 +2,7 @@
 
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 export const workFolder = '.troupe';
 const storyMark = '# Written by troupe check, which replaces or removes it next time. Copy it to keep it.\n';

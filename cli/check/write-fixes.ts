@@ -1,8 +1,8 @@
 /** Writes the edits of `--fix`: all files or none. */
 
 import { accessSync, constants, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { FileError } from '../../deploy/file-error.ts';
 import type { FileEdit } from '../../lab/check/edit/fix-plan.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Writes the files in place, so that their modes, owners and links stay. @throws FileError, after which none has changed */
 export function writeEdits(edits: readonly FileEdit[]): void {

@@ -1,12 +1,7 @@
 /** Prints the result of a check, and writes the reports that were asked for. */
 
 import { writeFileSync } from 'node:fs';
-import { FileError } from '../../deploy/file-error.ts';
-import type { InputError } from '../../deploy/input-error.ts';
-import { plural } from '../../deploy/text/counts.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import type { TextOutput } from '../../deploy/text/text-output.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../lab/check/base.ts';
 import type { FixPlan } from '../../lab/check/edit/fix-plan.ts';
 import { listChanges, listWords } from '../../lab/check/output/fix-text.ts';
@@ -15,6 +10,11 @@ import { checkJunitOf } from '../../lab/check/output/junit.ts';
 import { sarifOf } from '../../lab/check/output/sarif.ts';
 import { describeConclusion } from '../../lab/check/output/sentences.ts';
 import { printCheckReport, printParagraph, printYaml } from '../../lab/check/output/terminal.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import type { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { printJson, printNote, terminalOutput } from '../shared/terminal.ts';
 import { type CheckCommandOptions, filesOfCheck } from './options.ts';
 import { reportPageOf } from './page.ts';

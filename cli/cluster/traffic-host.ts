@@ -5,8 +5,8 @@ import type { NatsConnection } from 'nats';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { trafficSubject } from '../../deploy/hosts/host-traffic.ts';
 import { olderHosts } from '../../deploy/hosts/version-skew.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { TrafficCommand } from '../../deploy/live/live-traffic.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { ClusterArgs } from '../nats/reach-cluster.ts';
 import { withCluster } from '../nats/visit.ts';
 

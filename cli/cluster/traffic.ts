@@ -1,7 +1,6 @@
 /** `troupe cluster traffic`: sends requests to a Service of a live cluster, as its users would, and prints the results. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { InputError } from '../../deploy/input-error.ts';
 import {
   ratePerSecondMax,
   type TrafficCommand,
@@ -10,6 +9,7 @@ import {
 } from '../../deploy/live/live-traffic.ts';
 import { parseRate } from '../../lab/story/value-formats.ts';
 import { trafficMethods } from '../../protocol/messages/traffic.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { askRun, clusterArgs, isOverNats } from '../nats/reach-cluster.ts';

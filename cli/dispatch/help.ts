@@ -1,6 +1,6 @@
 /** Writes the help of `troupe`, of its groups and of its commands. */
 
-import { wrap } from '../../deploy/text/text-output.ts';
+import { wrap } from '../../protocol/text/text-output.ts';
 import type { Argument, Arguments } from '../shared/cli-command.ts';
 import type { CommandTable, FoundCommand } from './command-tree.ts';
 

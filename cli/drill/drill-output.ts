@@ -1,7 +1,7 @@
 /** Shows a drill in the terminal, the log and the page. What is hidden is kept, and shown at the end. */
 
 import type { Log } from '../../deploy/log/log.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { LiveStoryReporter } from '../../lab/live/play-live.ts';
 import type { BegunStory } from '../../lab/live/story-protocol.ts';
 import type { ClientChange, RunOutcome } from '../../lab/story/outcome.ts';

@@ -3,8 +3,6 @@
 import { once } from 'node:events';
 import { localHost } from '../../deploy/faults/make-inventory.ts';
 import { controlTime } from '../../deploy/live/time-control.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { playBaseline } from '../../lab/live/drill/baseline.ts';
 import { type DrillPlan, planDrill, signalDrill } from '../../lab/live/drill/drill-plan.ts';
 import { playLive } from '../../lab/live/play-live.ts';
@@ -16,6 +14,8 @@ import { consoleReporter } from '../../lab/story/report/console-reporter.ts';
 import { isIncomplete } from '../../lab/story/report/drill-lines.ts';
 import { jsonReporter } from '../../lab/story/report/json-reporter.ts';
 import { clusterSpecOf, nodeCountOf } from '../../lab/story/story-cluster.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { type StartUpOutput, whenAborted } from '../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { type DrillSite, type UpOptions, UpSession } from '../live/up-session.ts';

@@ -8,7 +8,7 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { PreparedFile } from '../shared/write-files.ts';
 import { parentVariable } from './end-with-parent.ts';
 

@@ -16,8 +16,8 @@ import {
 import { optionName } from '../../deploy/faults/fault-definition.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
 import { makeFaultId } from '../../deploy/faults/host-faults.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';
 
 /** The most names of processes and machines on one line. */

@@ -2,9 +2,9 @@
 
 import { askAllHosts, type ClusterFault, type FaultClient, mergeFaults } from '../../deploy/faults/fault-client.ts';
 import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { printJson, printLine } from '../shared/terminal.ts';
 

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { FileError } from '../../deploy/file-error.ts';
 import { hashOf, type SiteFile, siteFiles } from '../../page/site/site-files.ts';
 import { parseRelease, releaseFile } from '../../page/site/site-release.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';

@@ -1,9 +1,9 @@
 /** Finds the cluster on NATS that the options of a command choose, or the only one there. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { clustersOn } from '../../deploy/nats/cluster-buckets.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { currentContext, currentContextOf } from '../live/kubeconfig-contexts.ts';
 import { printWarning } from '../shared/terminal.ts';
 

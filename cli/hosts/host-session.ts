@@ -5,7 +5,6 @@ import { join, resolve } from 'node:path';
 import { type AddonModule, describeModule } from '../../deploy/addons/addon-module.ts';
 import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
 import { groupMachinesMax, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { currentCode } from '../../deploy/code-version.ts';
 import { clockOf } from '../../deploy/hosts/cluster-clock.ts';
 import {
   addonHashesOf,
@@ -24,10 +23,11 @@ import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
-import { version } from '../../deploy/version.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
+import { currentCode } from '../../engine/process/code-version.ts';
+import { version } from '../../engine/process/version.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { openEgress } from '../../gateway/egress/egress.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';

@@ -3,12 +3,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { plural } from '../../deploy/text/counts.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { formatExperimentStory } from '../../lab/import/chaos/chaos-story.ts';
 import { readExperiments } from '../../lab/import/chaos/read-experiments.ts';
 import type { RecordingFile } from '../../lab/import/source.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 
 /** The options of the import. */
 interface ExperimentOptions {

@@ -1,11 +1,11 @@
 /** Reports what was imported, and what was left out and why. */
 
 import { defaultCapacity, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { plural } from '../../deploy/text/counts.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { ImportResult } from '../../lab/import/import.ts';
 import type { ImportedRecording, ObjectVersion } from '../../lab/import/recording.ts';
 import { formatDuration } from '../../protocol/flags.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { WrittenImport } from './write-import.ts';
 
 /** Options of the import that the report mentions. */

@@ -2,8 +2,8 @@
 
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import type { ImportResult } from '../../lab/import/import.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** The paths of the two files. */
 export interface ImportFiles {

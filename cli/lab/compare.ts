@@ -1,7 +1,5 @@
 /** `troupe lab compare`: compares finished labs, seed by seed. */
 
-import { InputError } from '../../deploy/input-error.ts';
-import type { TextOutput } from '../../deploy/text/text-output.ts';
 import { commonAssumptions } from '../../lab/assumptions/assumption.ts';
 import {
   type ComparedMeasure,
@@ -16,6 +14,8 @@ import { seedsUntilPrecise } from '../../lab/compare/precision.ts';
 import { chooseMeasure } from '../../lab/compare/winner.ts';
 import type { StudySource } from '../../lab/figures/citation.ts';
 import { commonWarnings } from '../../lab/story/report/warning-lines.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { defineCommand, flag, positional } from '../shared/cli-command.ts';
 import { printJson, terminalOutput } from '../shared/terminal.ts';
 import { printComparison, printRows } from './comparison-report.ts';

@@ -1,6 +1,5 @@
 /** Prints a comparison of labs: each measure, the best lab, and what it costs. */
 
-import type { TextOutput } from '../../deploy/text/text-output.ts';
 import { commonAssumptions, linesOf } from '../../lab/assumptions/assumption.ts';
 import {
   type ComparedMeasure,
@@ -16,6 +15,7 @@ import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { commonWarnings, printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { formatTable, type Rows } from '../../lab/story/tables/table.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 
 /** Prints all measures, and which lab is the best by one of them. */
 export function printComparison(

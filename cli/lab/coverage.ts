@@ -1,7 +1,6 @@
 /** Prints how many states and transitions of the statecharts were exercised, and which were never seen. */
 
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import type { TextOutput } from '../../deploy/text/text-output.ts';
 import {
   type ComponentCoverage,
   type CoverageCount,
@@ -10,6 +9,7 @@ import {
 import type { Story } from '../../lab/story/format/story.ts';
 import { formatTable } from '../../lab/story/tables/table.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 

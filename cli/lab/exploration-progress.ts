@@ -1,8 +1,6 @@
 /** Prints the progress of an exploration, and its results at the end. */
 
 import type { Log } from '../../deploy/log/log.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed, type TextOutput, wrap } from '../../deploy/text/text-output.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/assumptions/assumption.ts';
 import { countTransitions } from '../../lab/coverage/component-coverage.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
@@ -12,6 +10,8 @@ import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printWarnings } from '../../lab/story/report/warning-lines.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { StatusLine, type StatusOutput } from './status-line.ts';
 
 /** The limits of an exploration: its time, and the number of runs. */

@@ -1,11 +1,11 @@
 /** Prints the results of a lab: the faults, the measurements and the failures. */
 
-import { formatElapsed, formatLength, type TextOutput, wrap } from '../../deploy/text/text-output.ts';
 import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
 import { shortNumber } from '../../lab/story/report/measure-rows.ts';
 import { formatTable } from '../../lab/story/tables/table.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import type { Distribution, FailureGroup, Summary } from '../../lab/trial/summary.ts';
+import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 
 /** The most groups of failures that are printed. Nobody reads a hundred of them. */
 const maxGroups = 10;

@@ -2,13 +2,13 @@
 
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
-import { plural } from '../../deploy/text/counts.ts';
-import { wrap } from '../../deploy/text/text-output.ts';
 import { type ShrinkResult, shrink as shrinkStory } from '../../lab/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { wrap } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
 import { defineCommand, option, positional } from '../shared/cli-command.ts';

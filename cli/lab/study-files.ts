@@ -2,18 +2,18 @@
 
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { currentFingerprint } from '../../deploy/code-version.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { formatCsv } from '../../deploy/text/csv.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import type { TextOutput } from '../../deploy/text/text-output.ts';
-import { version } from '../../deploy/version.ts';
+import { currentFingerprint } from '../../engine/process/code-version.ts';
+import { version } from '../../engine/process/version.ts';
 import { compareLabs } from '../../lab/compare/comparison.ts';
 import { chooseMeasure } from '../../lab/compare/winner.ts';
 import { describeSource, formatBibtex, type StudySource } from '../../lab/figures/citation.ts';
 import { type Study, seedTable } from '../../lab/figures/study.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
+import { formatCsv } from '../../protocol/text/csv.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import type { StudyOptions } from './study-options.ts';

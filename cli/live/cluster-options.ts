@@ -5,8 +5,6 @@ import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
 import { readAddonModule } from '../../deploy/addons/load-addons.ts';
 import type { ClusterSpec, NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { FileError } from '../../deploy/file-error.ts';
-import { describeMistake, InputError, type Mistake } from '../../deploy/input-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
 import { refuseFastForward } from '../../lab/story/fast-forward.ts';
@@ -18,6 +16,8 @@ import { loadImages } from '../../lab/story/story-images.ts';
 import { isNodeResource, nodeResources } from '../../lab/story/validation/node-objects.ts';
 import { suggestWord } from '../../lab/story/validation/story-validator.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { describeMistake, InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 
 /** The options that describe the cluster; undefined if not given. */

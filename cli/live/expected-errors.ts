@@ -1,14 +1,14 @@
 /** Converts the expected errors of a live cluster to messages with a fix for the command line. */
 
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { InUseError } from '../../deploy/live/run-file.ts';
 import { ManifestError } from '../../deploy/manifests/manifests.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import { FolderError } from '../../engine/disk/folder.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import { mistakeOfProblem } from '../../lab/story/story-manifests.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 
 /** Returns an `InputError` for an expected error, and any other error unchanged. */
 export function explainError(error: unknown): unknown {

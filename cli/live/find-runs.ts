@@ -1,8 +1,8 @@
 /** Finds the clusters that run on this machine, and the one that the options of a command choose. */
 
 import { resolve } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import { isRunning, type RunState, readRunFile, runFolder, runningIn } from '../../deploy/live/run-file.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
 import { currentContext, currentContextOf } from './kubeconfig-contexts.ts';

@@ -1,9 +1,9 @@
 /** The folders in which the flight recorders on this machine keep their records. */
 
 import { join, resolve } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import { runFolder, runningIn } from '../../deploy/live/run-file.ts';
 import type { FlightOptions } from '../../deploy/trace/flight/flight-folder.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** How much a flight recorder keeps. */
 export type FlightLimits = Omit<FlightOptions, 'folder'>;

@@ -1,12 +1,12 @@
 /** The options of the API gateway for authentication and audit logs. */
 
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { AuditLogFile } from '../../gateway/audit/log-file.ts';
 import { type AuditPolicy, AuditPolicyError, defaultPolicy, parsePolicy } from '../../gateway/audit/policy.ts';
 import { parseTokenFile, TokenFileError } from '../../gateway/authentication/static-tokens.ts';
 import type { LiveGatewayOptions } from '../../gateway/live/live-gateway.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** The files named on the command line. */
 export interface GatewayFiles {

@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { InputError } from '../../deploy/input-error.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { type InspectionSink, inspectionRecorder } from '../../replay/export/inspection-recorder.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';
 import type { InspectOptions } from './inspect-options.ts';

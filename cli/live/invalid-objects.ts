@@ -1,7 +1,6 @@
 /** Names the objects that another version has stored, and that this one would refuse. */
 
 import { setTimeout } from 'node:timers/promises';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { formatFieldErrors } from '../../protocol/kubernetes/field-errors.ts';
 import { strategyOf } from '../../protocol/kubernetes/kinds/registry.ts';
@@ -9,6 +8,7 @@ import { extensionKinds, groupResource, storedKinds } from '../../protocol/kuber
 import { storedErrors } from '../../protocol/kubernetes/validation/ratcheting.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KubernetesObject, Status } from '../../protocol/objects.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 
 /** The most objects of one resource that get a warning each. */
 const namedMax = 10;

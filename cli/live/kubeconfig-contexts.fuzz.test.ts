@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { currentContextOf } from './kubeconfig-contexts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-kubeconfig-'));

@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { fieldsOf, findFormError, listOf, text, withoutNulls } from '../../lab/import/record-form.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** A context of a kubeconfig. */
 export interface KubeconfigContext {

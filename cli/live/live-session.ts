@@ -6,7 +6,7 @@ import { type ControlHandler, type LiveStatus, serveControl } from '../../deploy
 import { type InitialRunState, RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import type { FlightOptions } from '../../deploy/trace/flight/flight-folder.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { serversReady } from '../../gateway/live/readiness.ts';
 import { describeFlight, type FlightLimits, flightOptionsOf } from './flight-folders.ts';

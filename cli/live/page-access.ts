@@ -1,8 +1,8 @@
 /** The options of commands that serve the live page. */
 
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { PageRecording } from '../../page/snapshot/recording-requests.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';

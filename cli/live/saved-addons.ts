@@ -3,9 +3,9 @@
 import { basename } from 'node:path';
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { ownField } from '../../protocol/copy-object.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { type ClusterOptions, parseClusterOptions } from './cluster-options.ts';
 
 /** A saved cluster with the add-ons of this start, and what differs from the last one. */

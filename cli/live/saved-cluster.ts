@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { groupMachinesMax } from '../../deploy/cluster/cluster-spec.ts';
 import type { DataFolder } from '../../deploy/live/data-folder.ts';
-import { plural } from '../../deploy/text/counts.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { prepareHeapFor } from '../shared/larger-heap.ts';
 import { type ClusterOptions, parseClusterOptions, type RequestedCluster } from './cluster-options.ts';
 import { withPresentAddons } from './saved-addons.ts';

@@ -5,7 +5,6 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { InputError } from '../../deploy/input-error.ts';
 import { readHostMetrics } from '../../deploy/metrics/host-metrics.ts';
 import type { HostView } from '../../deploy/metrics/host-view.ts';
 import type { MetricFamily } from '../../deploy/metrics/metric-family.ts';
@@ -14,9 +13,10 @@ import { MetricsExport } from '../../deploy/metrics/otlp/metrics-export.ts';
 import { OtlpSender } from '../../deploy/metrics/otlp/sender.ts';
 import { type OtlpEndpoint, type OtlpSettings, readOtlpSettings } from '../../deploy/metrics/otlp/settings.ts';
 import { processMetrics } from '../../deploy/metrics/process-metrics.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { NodeStates } from '../../gateway/live/node-states.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { RequestTracer } from '../../replay/export/otlp/request-tracer.ts';
 import type { MetricsAddress } from './metrics-address.ts';
 

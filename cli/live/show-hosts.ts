@@ -1,8 +1,8 @@
 /** `troupe up --nats … --page`: serves the page of the whole cluster from its first host. */
 
-import { version } from '../../deploy/version.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
+import { version } from '../../engine/process/version.ts';
 import { RestClient } from '../../harness/cluster/rest-client.ts';
 import { HostsPage, type HostsPageOptions } from '../../page/live/hosts-page.ts';
 import type { KubernetesList } from '../../protocol/messages/api.ts';

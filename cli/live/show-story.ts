@@ -1,6 +1,6 @@
 /** `troupe run --page`: plays a story while its page is served, and goes on serving until Ctrl-C. */
 
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { StoryPage } from '../../page/recorded/story-page.ts';
 import { printLine } from '../shared/terminal.ts';

@@ -1,14 +1,14 @@
 /** The steps for starting a live cluster, or the part of it on one host; each step prints what it does. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { hookEventsOf, isReleaseHook } from '../../deploy/manifests/helm-release.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { ApplyError, applyObject } from '../../gateway/live/apply-manifest.ts';
 import type { LiveGateway } from '../../gateway/live/live-gateway.ts';
 import { nodesReady } from '../../gateway/live/readiness.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { CommandOutput } from '../shared/command-log.ts';
 
 /** Receives the messages of a start. */

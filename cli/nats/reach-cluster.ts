@@ -1,7 +1,7 @@
 /** How a command reaches a running cluster: through a process on this machine, or over NATS. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { requestControl } from '../../deploy/live/control.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { type ClusterRun, findRuns, type RunArgs, runArgs } from '../live/find-runs.ts';
 import { isOnNats, type NatsArgs, natsArgs } from './options.ts';
 

@@ -1,11 +1,11 @@
 /** `troupe run --live`: plays a story on a live cluster, and reports, records and shows it. */
 
-import { currentCode } from '../../deploy/code-version.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { MergedTrace } from '../../deploy/trace/hosts/merged-trace.ts';
 import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
-import { version } from '../../deploy/version.ts';
+import { currentCode } from '../../engine/process/code-version.ts';
+import { version } from '../../engine/process/version.ts';
 import { type LiveStoryReporter, playLive, type StoryHosts } from '../../lab/live/play-live.ts';
 import type { LiveStoryOptions } from '../../lab/live/runner/play-on-hosts.ts';
 import type { BegunStory } from '../../lab/live/story-protocol.ts';

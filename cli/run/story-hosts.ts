@@ -3,11 +3,11 @@
 import { localHost } from '../../deploy/faults/make-inventory.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { checkHostsAreCurrent } from '../../deploy/hosts/version-skew.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { requestControl } from '../../deploy/live/control.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import type { StoryHosts } from '../../lab/live/play-live.ts';
 import { decodeAnswer, encodeRequest, storiesSubject } from '../../lab/live/story-service.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { chooseCluster } from '../hosts/find-cluster.ts';
 import { findRun, noRunMessage } from '../live/find-runs.ts';
 import { parseNatsOptions } from '../nats/options.ts';

@@ -1,6 +1,6 @@
 /** Formats the tables that commands print. */
 
-import { padColumns } from '../../deploy/text/columns.ts';
+import { padColumns } from '../../protocol/text/columns.ts';
 
 /** Formats rows as lines without spaces at their ends. */
 export function formatColumns(rows: readonly (readonly string[])[]): string[] {

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { fitsIntoHeap, heapOptions, isHeapSizeGiven, stopPretenuring } from '../../deploy/heap-limit.ts';
+import { fitsIntoHeap, heapOptions, isHeapSizeGiven, stopPretenuring } from '../../engine/process/heap-limit.ts';
 
 /** The command is to be started again with these options of Node. It has not begun anything yet. */
 export class LargerHeapNeeded extends Error {

@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
 import { writeBelow } from '../../deploy/live/data-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Checks the file of an option; undefined without the option. @throws FileError where it cannot be made */
 export function checkOutputFile(path: string | undefined): void {

@@ -1,8 +1,8 @@
 /** Prints for all commands. A text cannot control the terminal, and only a terminal gets colours. */
 
 import pc from 'picocolors';
-import type { TextOutput } from '../../deploy/text/text-output.ts';
-import { escapeJsonControls, showControls, textOnly, visibleText } from '../../deploy/text/visible-text.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
+import { escapeJsonControls, showControls, textOnly, visibleText } from '../../protocol/text/visible-text.ts';
 
 /**
  * Returns whether a stream gets colours: a terminal does, a file or a pipe does not. `NO_COLOR` and `FORCE_COLOR`

@@ -2,8 +2,8 @@
 
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
 import { writeBelow } from '../../deploy/live/data-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** A file to write. */
 export interface PreparedFile {

@@ -2,9 +2,9 @@
 
 import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
 import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Checks that there is a program that can be started. @throws FileError */
 export function checkProgram({ program, env }: Pick<ControllerCommand, 'program' | 'env'>): void {

@@ -1,12 +1,12 @@
 /** The options of `troupe test controller`. */
 
 import { resolve } from 'node:path';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { AttachedCommand, ControllerTest } from '../../harness/controller/controller-test.ts';
 import type { Isolation } from '../../harness/controller/isolated-process.ts';
 import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/patterns.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';

@@ -2,7 +2,6 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import type { ControllerTest } from '../../harness/controller/controller-test.ts';
 import { defaultJobs, plansForEachJob, virtualJobs } from '../../harness/controller/default-jobs.ts';
 import { GoCoverage } from '../../harness/controller/go-coverage.ts';
@@ -23,6 +22,7 @@ import { type PassedHandler, type PlanResult, playPlans } from '../../lab/contro
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
 import { controllerJunit, describeCauses, selectPatterns } from '../../lab/controller/report.ts';
 import { livenessProperties } from '../../lab/invariants/cluster/built-in.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';
 import { interruptedExitCode } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';

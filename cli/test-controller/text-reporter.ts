@@ -1,6 +1,5 @@
 /** Tells a test to people. Plans that pass are only counted. */
 
-import type { TextOutput } from '../../deploy/text/text-output.ts';
 import type { ProgramCoverage } from '../../harness/controller/go-coverage.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { detailOf, listPlans, planName, sortPlans, type TestPlan } from '../../lab/controller/plan.ts';
@@ -15,6 +14,7 @@ import {
   describeWarnings,
   wordForTest,
 } from '../../lab/controller/report.ts';
+import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { formatColumns } from '../shared/columns.ts';
 import type { TestOutcome, TestReporter } from './test-reporter.ts';
 

@@ -1,10 +1,10 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { InputError } from '../../deploy/input-error.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { formats as dataFormats, exportTrace } from '../../replay/export/export.ts';
 import type { ExportSelection } from '../../replay/export/export-selection.ts';
 import { ExportError, type ExportFormat } from '../../replay/export/format.ts';

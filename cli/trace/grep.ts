@@ -1,7 +1,7 @@
 /** `troupe trace grep`: searches the messages of a trace. */
 
 import { existsSync } from 'node:fs';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, positional } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';

@@ -2,12 +2,12 @@
 
 import { rmSync } from 'node:fs';
 import { join, parse } from 'node:path';
-import { plural } from '../../deploy/text/counts.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { describeRate } from '../../lab/story/traffic-rate.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { type Comparison, tolerances } from '../../replay/incident/agreement.ts';
 import type { IncidentFault } from '../../replay/incident/fault-steps.ts';
 import type { StoryTarget } from '../../replay/incident/incident-story.ts';

@@ -1,17 +1,17 @@
 /** `troupe trace record`: records a running cluster of several hosts in one trace, or fetches what was recorded. */
 
-import { currentCode } from '../../deploy/code-version.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { clusterTimeOf } from '../../deploy/hosts/cluster-clock.ts';
 import { specOf } from '../../deploy/hosts/cluster-document.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { mergedHeader, type TraceHeader } from '../../deploy/trace/header.ts';
 import type { MergedCounts } from '../../deploy/trace/hosts/merged-trace.ts';
 import { RecordingSession } from '../../deploy/trace/hosts/recording-session.ts';
 import { fetchRecording } from '../../deploy/trace/hosts/stored-recording.ts';
 import { defaultStreamLimits, type StreamLimits } from '../../deploy/trace/hosts/trace-stream.ts';
-import { version } from '../../deploy/version.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
+import { currentCode } from '../../engine/process/code-version.ts';
+import { version } from '../../engine/process/version.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
 import { chooseCluster } from '../hosts/find-cluster.ts';
 import { untilSignal } from '../live/until-signal.ts';

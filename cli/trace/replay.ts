@@ -1,12 +1,12 @@
 /** `troupe trace replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { ActorOutput } from '../../engine/core/actor-output.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { ActorReplayer, OutputDifference } from '../../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';

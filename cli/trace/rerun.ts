@@ -1,14 +1,14 @@
 /** `troupe trace rerun`: plays a recorded run again, and checks that it is the same. */
 
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import { FileError } from '../../deploy/file-error.ts';
 import { type CauseId, causeChainOf } from '../../deploy/trace/causality.ts';
 import { messageOf } from '../../deploy/trace/record-filter.ts';
 import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { version } from '../../deploy/version.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { version } from '../../engine/process/version.ts';
 import { messageId } from '../../protocol/message.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { rerunAndCompare } from '../../replay/rerun/compared-rerun.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';

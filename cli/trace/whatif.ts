@@ -2,14 +2,14 @@
 
 import { rmSync } from 'node:fs';
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { version } from '../../deploy/version.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { version } from '../../engine/process/version.ts';
 import { StoryError } from '../../lab/story/play/story-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { checkChangeable, explainRerunError, isOneOfHosts } from '../../replay/rerun/other-troupe.ts';
 import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { type Branch, canBranch } from '../../replay/rerun/rerun.ts';

@@ -5,7 +5,7 @@ import type { Addon } from '../../actors/addons/addon.ts';
 import { scheduler } from '../../actors/control-plane/scheduler/actor.ts';
 import { schedulerWith } from '../../actors/control-plane/scheduler/added-plugins.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
-import { InputError } from '../input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 import { addonsOfModule } from './load-addons.ts';
 

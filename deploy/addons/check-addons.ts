@@ -4,7 +4,7 @@ import { type Addon, replaceable } from '../../actors/addons/addon.ts';
 import { assertSupported } from '../../engine/statechart/supported-features.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { InputError, type Mistake } from '../input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { partChecks } from './check-parts.ts';
 import { guardActor } from './guards/guard-actor.ts';
 import { guardFunctions } from './guards/guard-functions.ts';

@@ -4,7 +4,7 @@ import type { Addon } from '../../actors/addons/addon.ts';
 import { profile } from '../../actors/control-plane/scheduler/profile.ts';
 import { defaultsOf } from '../../protocol/flags.ts';
 import { findByAnyName } from '../../protocol/kubernetes/resources.ts';
-import type { Mistake } from '../input-error.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 
 type Problem = Pick<Mistake, 'what' | 'fix'>;
 type Fields = Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@
 import type { Addon } from '../../actors/addons/addon.ts';
 import { type Program, programMark } from '../../actors/programs/program.ts';
 import { closestWord } from '../../protocol/spelling.ts';
-import { InputError, type Mistake } from '../input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { programNameOf } from './addon-module.ts';
 import { guardProgram } from './guards/guard-program.ts';
 import type { LoadedModule } from './guards/load-guarded.ts';

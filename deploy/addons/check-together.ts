@@ -2,7 +2,7 @@
 
 import { type Addon, replaceable } from '../../actors/addons/addon.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
-import { InputError, type Mistake } from '../input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 
 /** What Troupe's own components have taken. */
 export interface TakenNames {

@@ -5,12 +5,12 @@ import { normalize, relative, resolve, sep } from 'node:path';
 import type { Addon } from '../../actors/addons/addon.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type BinaryMark, hashOfBinary, isRunnable, readMark } from '../go/build/binary.ts';
 import { buildGoPackage } from '../go/build/build-package.ts';
 import { cachedBinary, type GoBinary, storeBinary } from '../go/build/cache.ts';
 import { goProgram } from '../go/program.ts';
-import { InputError } from '../input-error.ts';
-import { shellQuote } from '../text/shell-quote.ts';
 import { type AddonModule, describeModule, goDefaults } from './addon-module.ts';
 import { isOwnFile, recordedPathsOf } from './recorded-modules.ts';
 

@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { InputError, type Mistake } from '../input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 import { checkAddons } from './check-addons.ts';
 import { checkPrograms, isProgram } from './check-programs.ts';

@@ -1,6 +1,6 @@
 /** Stands for `load-addons.ts` and all that needs users' add-ons in browsers, which load no modules of users. */
 
-import { InputError } from '../input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { AddonModule } from './addon-module.ts';
 
 function refuse(file: string, subject: string): never {

@@ -6,8 +6,8 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path';
-import { InputError } from '../input-error.ts';
-import { shellQuote } from '../text/shell-quote.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { type AddonModule, describeModule } from './addon-module.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** A WeakMap that `SavedState` can restore, although nobody can list its entries. */
 
-import { SavesItself } from '../saves-itself.ts';
+import { SavesItself } from '../../engine/saves-itself.ts';
 
 /** The entries that were written between two saves. A deleted one is `undefined`. */
 interface Layer<Key extends object, Value> {

@@ -8,8 +8,8 @@
  */
 
 import { Envelope } from '../../engine/core/envelope.ts';
+import { type SavedObject, SavesItself } from '../../engine/saves-itself.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { type SavedObject, SavesItself } from '../saves-itself.ts';
 
 /** The fields of requests and actors whose values never change, although another value may take their place. */
 const constantFields: readonly string[] = ['body', 'chartState'];

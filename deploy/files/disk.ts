@@ -2,7 +2,7 @@
 
 import { closeSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import type { Files } from './files.ts';
 
 const partBytes = 1 << 16;

@@ -1,7 +1,7 @@
 /** Files that stories and manifests are read from: those of a disk, or texts in memory. */
 
 import { normalize } from 'node:path';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** A tree of files. Paths are those of POSIX, absolute or relative. */
 export interface Files {

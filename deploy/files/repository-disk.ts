@@ -3,7 +3,7 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { dirname, isAbsolute, join, parse, relative, resolve, sep } from 'node:path';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { disk, isSpecialFile } from './disk.ts';
 import type { Files } from './files.ts';
 

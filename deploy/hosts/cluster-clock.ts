@@ -1,6 +1,6 @@
 /** The time of a cluster on several hosts, read from its document. All functions are pure. */
 
-import type { CodeVersion } from '../code-version.ts';
+import type { CodeVersion } from '../../engine/process/code-version.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { type ClusterClock, type ClusterDocument, documentFormatWithClock } from './cluster-document.ts';
 import { checkHostsAreCurrent } from './version-skew.ts';

@@ -3,7 +3,7 @@
  * functions are pure.
  */
 
-import type { CodeVersion } from '../code-version.ts';
+import type { CodeVersion } from '../../engine/process/code-version.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   type ClusterDocument,

@@ -1,7 +1,7 @@
 /** The error for data on a disk that cannot be used, for people. */
 
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Thrown when data cannot be used. */
 export class DataError extends FileError {

@@ -5,7 +5,7 @@
 
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { destination } from 'pino';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 
 /** How much waits while a disk is full, in bytes. What comes after that is lost. */
 const waitingMax = 4 * 1024 * 1024;

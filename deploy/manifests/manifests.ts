@@ -2,7 +2,7 @@
 
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { disk } from '../files/disk.ts';
 import type { Files } from '../files/files.ts';
 import { filesOf } from './files.ts';

@@ -3,7 +3,7 @@
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import { FileError } from '../file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { disk } from '../files/disk.ts';
 import type { Files } from '../files/files.ts';
 import { readTextFile } from './text-file.ts';

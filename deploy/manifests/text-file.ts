@@ -1,7 +1,7 @@
 /** Text files that users bring: in UTF-8 or UTF-16, with or without a byte order mark, with line ends of any system. */
 
+import { FileError } from '../../protocol/text/file-error.ts';
 import { countLines } from '../../protocol/texts.ts';
-import { FileError } from '../file-error.ts';
 import { disk } from '../files/disk.ts';
 
 /** A string of V8 ends just below 512 MiB, and a device may never end. */

@@ -3,7 +3,7 @@
  * then the references to objects that come again, which counted from the beginning of the block before.
  */
 
-import { describeCode } from '../code-version.ts';
+import { describeCode } from '../../engine/process/code-version.ts';
 import { BlockScan } from './block-scan.ts';
 import { readRecords } from './format/block-reader.ts';
 import { decodeHeader } from './format/header-block.ts';

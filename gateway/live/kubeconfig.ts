@@ -6,8 +6,8 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
-import { FileError } from '../../deploy/file-error.ts';
 import { parseSmallDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 
 /** A cluster and the credentials of its user. */

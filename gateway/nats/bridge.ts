@@ -13,12 +13,12 @@
  *   c.master.bridge.leader            the host that has the joined actors
  */
 
-import { visibleText } from '../../deploy/text/visible-text.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { every } from '../../engine/event-loop/clock.ts';
 import { isInbox } from '../../engine/nats/inboxes.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
+import { visibleText } from '../../protocol/text/visible-text.ts';
 import { actorNameForm, readMessage } from './allowed-messages.ts';
 import type { IncomingMessage, RequestOutcome } from './connection.ts';
 import { type BridgingHost, JoinedActor, type ReplyTo } from './joined-actor.ts';

@@ -5,7 +5,7 @@ import { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { etcdAddresses, LiveCluster } from '../../deploy/live/live-cluster.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { StaticToken } from '../../gateway/authentication/static-tokens.ts';
 import { issueClientCertificate, type KeyedCertificate } from '../../gateway/certificates/authority.ts';
 import { makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';

@@ -1,10 +1,10 @@
 /** The main module of the process that runs the live cluster of a test. It ends with the process that started it. */
 
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { applyObject } from '../../gateway/live/apply-manifest.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import { clusterSpecOf, dnsManifestsOf } from '../../lab/story/story-cluster.ts';
 import { type LiveFault, TestFaults } from '../../lab/world/test-faults.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { EphemeralCluster } from './ephemeral-cluster.ts';
 import { QuietWatch } from './quiet-cluster.ts';
 import type { RestAccess } from './rest-client.ts';

@@ -5,11 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { InputError } from '../../deploy/input-error.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import type { LiveFault } from '../../lab/world/test-faults.ts';
 import { parseDuration } from '../../protocol/flags.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { type RestAccess, RestClient } from './rest-client.ts';
 import type { TestClusterMessage, TestClusterReply, TestClusterTask } from './test-cluster-process.ts';
 

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { runFolder } from '../../deploy/live/run-file.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import { planName } from '../../lab/controller/plan.ts';
 import type { PlanResult } from '../../lab/controller/play.ts';
 import type { ControllerTest } from './controller-test.ts';

@@ -1,9 +1,9 @@
 /** Processes that play the runs of a controller's test, as many at a time as there are jobs. */
 
 import type { ChildProcess } from 'node:child_process';
-import { InputError } from '../../deploy/input-error.ts';
 import type { PassedHandler } from '../../lab/controller/play.ts';
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
 import { type Isolation, startTrialProcess } from './isolated-process.ts';
 import type { TrialMessage, TrialProgress, TrialReply } from './trial-process.ts';

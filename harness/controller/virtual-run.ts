@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
 import type { Reference } from '../../lab/controller/learn.ts';
 import type { TestPlan } from '../../lab/controller/plan.ts';

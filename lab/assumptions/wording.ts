@@ -1,8 +1,8 @@
 /** The sentences of assumptions. Each names a few of its subjects and counts the rest, so that it stays short. */
 
-import { plural } from '../../deploy/text/counts.ts';
 import type { AssumptionName, Omission } from '../../protocol/assumptions.ts';
 import { groupBy } from '../../protocol/multimap.ts';
+import { plural } from '../../protocol/text/counts.ts';
 
 /** The line above the assumptions of a run. */
 export const assumptionsHeading = 'Not simulated, so the result may differ on a real cluster:';

@@ -1,6 +1,6 @@
 /** Formats the values of measures and their differences for people. */
 
-import { formatLength } from '../../deploy/text/text-output.ts';
+import { formatLength } from '../../protocol/text/text-output.ts';
 import { shortNumber } from '../story/report/measure-rows.ts';
 import type { ComparedMeasure } from './comparison.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the results of a finished lab, whatever story and version of Troupe they are from. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { LabFileHeader } from '../trial/results-file.ts';
 import type { Trial } from '../trial/run-trial.ts';
 

@@ -1,7 +1,7 @@
 /** How precise an answer must be: `--precision 1%` ends a comparison when the intervals of its measure are narrower. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { parseDuration } from '../../protocol/flags.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { type ComparedLab, type ComparedMeasure, commonSeeds, compareLabs } from './comparison.ts';
 
 /** The widest interval: a share, a time or a number. */

@@ -1,7 +1,7 @@
 /** Reads what a study varies: fields of a story, each with the values to try, and the combinations of these. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { pathOf } from '../story/field-path.ts';
 import { loadStory } from '../story/load-story.ts';
 import { isBuiltIn, pathFromTop } from '../story/override.ts';

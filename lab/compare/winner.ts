@@ -1,7 +1,7 @@
 /** Decides which lab of a comparison is the best, and what that costs elsewhere. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import {
   type ComparedLab,
   type ComparedMeasure,

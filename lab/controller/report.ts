@@ -1,7 +1,7 @@
 /** Tells the results of a controller's test: as lines for people, and as a JUnit report for CI systems. */
 
-import { plural } from '../../deploy/text/counts.ts';
 import { appendTo } from '../../protocol/multimap.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { escapeXml } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';

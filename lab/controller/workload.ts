@@ -3,9 +3,7 @@
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { FileError } from '../../deploy/file-error.ts';
 import { disk } from '../../deploy/files/disk.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { problemOfFile, readManifestFile } from '../../deploy/manifests/render/read-manifest-file.ts';
@@ -13,6 +11,8 @@ import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { findResource, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import { compile } from '../invariants/custom/expression.ts';
 import { subresourceIfAny } from '../story/actions/patch.ts';

@@ -8,9 +8,9 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { storyText } from '../shrink/story-text.ts';
 import type { Story } from '../story/format/story.ts';
 import { type BaseStory, manifestsText, storyOf } from './base-story.ts';

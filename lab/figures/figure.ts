@@ -1,8 +1,8 @@
 /** A figure: its plot, and the numbers that it shows. */
 
 import { type Markish, type PlotOptions, type ScaleOptions, type TextOptions, text } from '@observablehq/plot';
-import type { CsvCell } from '../../deploy/text/csv.ts';
-import { wrap } from '../../deploy/text/text-output.ts';
+import type { CsvCell } from '../../protocol/text/csv.ts';
+import { wrap } from '../../protocol/text/text-output.ts';
 import { type ComparedMeasure, effectOf, lostSuffix, type MeasureResult } from '../compare/comparison.ts';
 
 /** A figure that can be drawn. */

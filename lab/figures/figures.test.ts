@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatCsv } from '../../deploy/text/csv.ts';
+import { formatCsv } from '../../protocol/text/csv.ts';
 import { compareLabs } from '../compare/comparison.ts';
 import { trialThatLost } from '../compare/testing/made-up-trials.ts';
 import { describeSource, fingerprintOf, formatBibtex } from './citation.ts';

@@ -1,6 +1,6 @@
 /** A study with its results, as the files and plots show it. */
 
-import type { CsvCell } from '../../deploy/text/csv.ts';
+import type { CsvCell } from '../../protocol/text/csv.ts';
 import type { ComparedLab, ComparedMeasure, Comparison } from '../compare/comparison.ts';
 
 /** A field that tells the labs of a study apart, with its value in each of them. */

@@ -4,10 +4,10 @@ import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { LineSplitter, type TextLine } from '../../deploy/manifests/text-file.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 
 /** A file with its first bytes. */
 export interface RecordingFile {

@@ -1,7 +1,7 @@
 /** The thread that plays a story on a live cluster. It blocks while the main thread talks to the hosts. */
 
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from '../story/prepared-story.ts';
 import type { WorkerData, WorkerMessage } from './play-live.ts';
 import type { BlockingTransport } from './runner/host-link.ts';

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { parse } from 'yaml';
-import { InputError } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { Outage, Story } from '../story/format/story.ts';
 import { loadStory } from '../story/load-story.ts';
 import { outageNames, pathFromHere, shippedFile } from '../story/shipped-experiments.ts';

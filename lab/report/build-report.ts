@@ -1,6 +1,6 @@
 /** The steps that build a lab's report: detailed reruns of some seeds, and the smallest stories that still fail. */
 
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
 import type { Trial } from '../trial/run-trial.ts';

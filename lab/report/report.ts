@@ -1,6 +1,6 @@
 /** The report of a lab: everything that its page shows, as plain data. */
 
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { FailureGroup, Summary } from '../trial/summary.ts';
 import type { CoverageSummary } from './coverage-summary.ts';

@@ -1,7 +1,7 @@
 /** The test of delta debugging: finds the first of several smaller stories that still fails for the same reason. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { Story } from '../story/format/story.ts';
 import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
 import { writtenStory } from '../story/story-addons.ts';

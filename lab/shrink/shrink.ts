@@ -1,8 +1,8 @@
 /** Finds a minimal story that fails like the original: fewer and weaker faults, fewer objects and nodes, less time. */
 
 import { relative, resolve } from 'node:path';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { isReference } from '../story/code/reference.ts';
 import type { YamlPath } from '../story/field-path.ts';
 import type { Story } from '../story/format/story.ts';

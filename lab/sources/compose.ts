@@ -1,12 +1,12 @@
 /** Reads the services of Compose files: their names, what they depend on, and their variables. */
 
 import { dirname, isAbsolute, join, normalize } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
 import type { Files } from '../../deploy/files/files.ts';
 import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import type { ComposeService } from '../application/learn/sources.ts';
 
 /** Returns whether a document is a Compose file. Helm values with `services` have images that are maps, or other fields. */

@@ -9,7 +9,6 @@ import {
   type ManifestProblem,
 } from '../../deploy/manifests/manifests.ts';
 import { flattenList, readObject } from '../../deploy/manifests/object.ts';
-import { joinNames } from '../../deploy/text/lists.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
@@ -17,6 +16,7 @@ import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
 import { type SourceManifest, withoutNullFields } from '../application/learn/sources.ts';
 import { describePlaceholders, withPlaceholders } from '../import/placeholder-objects.ts';
 import { hasRightTypes, keyOf } from '../import/recording.ts';

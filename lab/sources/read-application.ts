@@ -3,11 +3,11 @@
 import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
 import { disk } from '../../deploy/files/disk.ts';
 import type { Files } from '../../deploy/files/files.ts';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
-import { joinNames } from '../../deploy/text/lists.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
 import type { Application } from '../application/application.ts';
 import { updateApplicationFile } from '../application/file/update-file.ts';
 import { learnApplication } from '../application/learn/learn-application.ts';

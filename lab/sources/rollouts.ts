@@ -1,9 +1,9 @@
 /** Turns Argo Rollouts into the Deployments that they are played as. */
 
 import type { Manifest } from '../../deploy/manifests/manifests.ts';
-import { joinNames } from '../../deploy/text/lists.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { joinNames } from '../../protocol/text/lists.ts';
 import type { SourceManifest } from '../application/learn/sources.ts';
 
 /** An object with a kind and a name, of which nothing else is checked yet. */

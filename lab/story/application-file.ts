@@ -1,10 +1,10 @@
 /** Reads an application file, and finds its mistakes. */
 
-import { FileError } from '../../deploy/file-error.ts';
 import type { Files } from '../../deploy/files/files.ts';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { applicationFileSchema } from '../application/file/file-format.ts';
 import { type KnownFacts, knownFactsOf } from '../application/file/known-facts.ts';
 import { checkAgainst } from './schema-check.ts';

@@ -1,7 +1,7 @@
 /** Tests of stories that define kinds of their own, and use them. */
 
 import { describe, expect, test } from 'vitest';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { runOnce } from '../trial/run-once.ts';
 import { cluster } from '../world/cluster.ts';
 import { parseStory } from './prepared-story.ts';

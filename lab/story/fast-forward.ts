@@ -1,7 +1,7 @@
 /** Decides whether a story that asks for `fastForward` can have it, and says so if its run turns out not to. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import { conditionFields } from './story-conditions.ts';
 import type { TimelineEvent } from './timeline/timeline-event.ts';

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { filesInMemory } from '../../deploy/files/files.ts';
-import type { InputError } from '../../deploy/input-error.ts';
 import { formatProblem, readManifests } from '../../deploy/manifests/manifests.ts';
+import type { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from './prepared-story.ts';
 
 const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`;

@@ -3,11 +3,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { isMap, stringify } from 'yaml';
-import { FileError } from '../../deploy/file-error.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { readTextFile } from '../../deploy/manifests/manifests.ts';
 import { projectFolderAt } from '../../deploy/manifests/project.ts';
 import { parseDocuments } from '../../deploy/manifests/yaml-parser.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { ShownTable } from './actions/show.ts';
 import { exportsOf, isModule } from './code/modules.ts';
 import { fieldOf } from './field-path.ts';

@@ -1,6 +1,6 @@
 /** Stands for `story-application.ts` in browsers. The site loads the code that learns an application only for a check. */
 
-import type { Mistake } from '../../deploy/input-error.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { Story } from './format/story.ts';
 import type { StoryManifests } from './story-manifests.ts';
 import type { YamlSource } from './yaml-source.ts';

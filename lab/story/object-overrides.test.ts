@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from './prepared-story.ts';
 
 const container = '{name: web, image: nginx, env: [{name: MODE, value: a}]}';

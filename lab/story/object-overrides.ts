@@ -1,11 +1,11 @@
 /** Changes fields of the objects in a story's manifests: `--set deployment/web.spec.replicas=5`. */
 
-import type { Mistake } from '../../deploy/input-error.ts';
 import type { Manifest } from '../../deploy/manifests/object.ts';
 import { ownField, setField } from '../../protocol/copy-object.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';
 import type { ChangePlace } from './yaml-source.ts';
 

@@ -1,7 +1,7 @@
 /** Stories and options that no data can be made of are refused, and nothing hangs. */
 
 import { expect, test } from 'vitest';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from './prepared-story.ts';
 
 const story = 'name: a\nstory:\n  - at: 5s\n    heal: all\n';

@@ -1,9 +1,9 @@
 /** Changes fields of a story, for an option of the command line or a variant: `--set cluster.nodes=20`. */
 
 import { componentFlags } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';
 import type { Override } from './object-overrides.ts';
 import { storySchema } from './schema/story.ts';

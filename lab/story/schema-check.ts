@@ -2,9 +2,9 @@
 
 import { stringify } from 'yaml';
 import { suggestFault } from '../../deploy/faults/suggest-fault.ts';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { findViolations } from '../../protocol/json-schema.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { YamlPath } from './field-path.ts';
 import { type SchemaPart, type Violation, violationsIn } from './schema/validator.ts';
 import type { YamlSource } from './yaml-source.ts';

@@ -3,8 +3,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
-import { InputError } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 /** The folder of Troupe's own package, with `experiments/` and `docs/`. */
 export const packageFolder = dirname(createRequire(import.meta.url).resolve('troupe/package.json'));

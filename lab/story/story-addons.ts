@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import { type AddonModule, goDefaults } from '../../deploy/addons/addon-module.ts';
 import { findAddonModule } from '../../deploy/addons/load-addons.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import type { YamlSource } from './yaml-source.ts';
 

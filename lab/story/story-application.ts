@@ -1,8 +1,8 @@
 /** Gives the workloads of a story the calls and start times that its application file describes. */
 
 import { isAbsolute, join } from 'node:path';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { programAnnotation } from '../../protocol/container-program.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { learnApplication } from '../application/learn/learn-application.ts';
 import { withApplication } from '../application/play/programs.ts';
 import { findWorkloads, keyOfObject, objectNameOf } from '../application/play/workloads.ts';

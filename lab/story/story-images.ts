@@ -2,13 +2,13 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
-import { FileError } from '../../deploy/file-error.ts';
 import { disk } from '../../deploy/files/disk.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { filesOf } from '../../deploy/manifests/files.ts';
 import { readManifestFile, readYaml } from '../../deploy/manifests/manifests.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { ManifestSources } from './format/basic-values.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import { checkSchema } from './schema-check.ts';

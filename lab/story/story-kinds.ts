@@ -1,10 +1,10 @@
 /** The kinds that a story names: the built-in ones, those that it defines, and those that come while it runs. */
 
-import type { Mistake } from '../../deploy/input-error.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { findResource, groupResource, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { ChangesFile } from './changes/changes-file.ts';
 import type { LeftOutObject, StoryManifests } from './story-manifests.ts';
 import type { KindUse } from './validation/story-validator.ts';

@@ -1,7 +1,6 @@
 /** Reads the objects of a story and validates them with a dry run, in the order in which the story applies them. */
 
 import type { Settings } from '../../deploy/cluster/components.ts';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
 import {
   describeProblem,
@@ -13,6 +12,7 @@ import {
 } from '../../deploy/manifests/manifests.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { readVersion } from '../../protocol/versions.ts';
 import type { YamlPath } from './field-path.ts';
 import type { ManifestSources } from './format/basic-values.ts';

@@ -3,8 +3,8 @@
 import { isAbsolute, join } from 'node:path';
 import { type AddonModule, programNameOf } from '../../deploy/addons/addon-module.ts';
 import { loadGoImage, readProgramModule } from '../../deploy/addons/load-addons.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { StoryCluster } from './format/story.ts';
 
 const servers = ['go', 'program', 'forward', 'ingressController', 'meshProxy', 'dnsServer', 'dnsCache'] as const;

@@ -1,8 +1,8 @@
 /** The variants of a story: changes of it that have a name, such as the fix of an outage. */
 
 import { isMap, isScalar } from 'yaml';
-import { InputError } from '../../deploy/input-error.ts';
 import { closestWord } from '../../protocol/spelling.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { Story } from './format/story.ts';
 import { isObjectOverride, type Override } from './object-overrides.ts';
 import { isBuiltIn, overrideField, parseOverride } from './override.ts';

@@ -17,9 +17,9 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { type LocatedValue, locateIn, yamlOptions } from '../../deploy/manifests/manifests.ts';
 import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { fieldOf, type YamlPath } from './field-path.ts';
 
 /** Where a change is written: an option, or a line of the story. Mistakes in its value are there. */

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync, truncateSync } from 'node:fs';
 import { describeModule } from '../../deploy/addons/addon-module.ts';
-import { currentFingerprint } from '../../deploy/code-version.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { version } from '../../deploy/version.ts';
+import { currentFingerprint } from '../../engine/process/code-version.ts';
+import { version } from '../../engine/process/version.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { Story } from '../story/format/story.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { Trial } from './run-trial.ts';

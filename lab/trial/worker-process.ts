@@ -1,7 +1,7 @@
 /** A worker process that runs trials one at a time. If it crashes, only its trial fails. */
 
 import { type ChildProcess, fork } from 'node:child_process';
-import { heapOptions } from '../../deploy/heap-limit.ts';
+import { heapOptions } from '../../engine/process/heap-limit.ts';
 import { reasonOfText } from './reasons.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob, WorkerMessage } from './worker.ts';

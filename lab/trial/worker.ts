@@ -3,7 +3,7 @@
  * trial.
  */
 
-import { stopPretenuring } from '../../deploy/heap-limit.ts';
+import { stopPretenuring } from '../../engine/process/heap-limit.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';
 import { TrialPlayer } from './trial-player.ts';

@@ -10,7 +10,7 @@ import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AddonModule } from '../../deploy/addons/addon-module.ts';
 import { binaryOf } from '../../deploy/addons/go-modules.ts';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';
 import type { TrialJob } from '../trial/worker.ts';

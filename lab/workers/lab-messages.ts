@@ -8,7 +8,7 @@
  *   troupe-lab.<lab>.trial       requests of workers with a result; the reply confirms it
  */
 
-import type { CodeVersion } from '../../deploy/code-version.ts';
+import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { TrialProof } from './trial-proof.ts';
 
 /** The version of these messages. Every version can read `format` in a report, and a refusal. */

@@ -1,6 +1,6 @@
 /** The workers of a lab: who may play, who has left, and what people are told about it. */
 
-import type { CodeVersion } from '../../deploy/code-version.ts';
+import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import {
   messageFormat,

@@ -2,7 +2,7 @@
 
 import type { Addon } from '../../actors/addons/addon.ts';
 import { moduleOfAddon, readAddonModule } from '../../deploy/addons/load-addons.ts';
-import { InputError } from '../../deploy/input-error.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
 import type {
   CheckFunction,

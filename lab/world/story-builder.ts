@@ -2,9 +2,9 @@
 
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import { yamlOptions } from '../../deploy/manifests/manifests.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { ChangesFile } from '../story/changes/changes-file.ts';
 import type { Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';

@@ -11,10 +11,10 @@ import { HostFaults, type HostFaultsOptions } from '../../deploy/faults/host-fau
 import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
 import { parseFault, parseFaultKind } from '../../deploy/faults/parse-command.ts';
 import { fieldsOfText } from '../../deploy/faults/parse-target.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import type { WrittenActions } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';

@@ -5,8 +5,8 @@ import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pc from 'picocolors';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { formatLine } from '../story/timeline/print.ts';
 import type { TimelineLine } from '../story/timeline/timeline-grouping.ts';
 

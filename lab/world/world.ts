@@ -1,15 +1,15 @@
 /** A cluster in a test: changed, broken and checked step by step, in virtual time. */
 
 import { componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
-import { version } from '../../deploy/version.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
+import { version } from '../../engine/process/version.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { parseDuration } from '../../protocol/flags.ts';
 import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
 import { controllerActors, startController } from '../controller/virtual/controller-process.ts';

@@ -1,8 +1,8 @@
 /** A run that a worker of this tab plays: its story, its terminal, and what the page shows of it besides the cluster. */
 
 import { signal } from '@preact/signals';
-import type { Mistake } from '../../deploy/input-error.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { Completion } from '../kubectl/kubectl-context.ts';
 import type { PageMessage } from '../snapshot/page-messages.ts';
 import type { FromTabWorker, PlayRequest, StoryIntroduction, ToTabWorker, ViewerInput } from '../tab/tab-messages.ts';

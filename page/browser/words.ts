@@ -1,6 +1,6 @@
 /** How the page writes times, numbers and names. */
 
-import { formatElapsed } from '../../deploy/text/text-output.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { TrackLine } from '../snapshot/cluster-change.ts';
 
 /** Writes a time since the start: `2:37.6`. */

@@ -1,8 +1,8 @@
 /** Answers the requests of the page's editor. */
 
-import { FileError } from '../../deploy/file-error.ts';
-import type { Mistake } from '../../deploy/input-error.ts';
 import { decodeTextFile } from '../../deploy/manifests/text-file.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import { checkManifests, checkStory } from './checked-texts.ts';
 import type { EditingAnswer, EditingRequest, ReadFiles, ReadTextFile } from './editing-requests.ts';
 import { suggestWords } from './suggested-words.ts';

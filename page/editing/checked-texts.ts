@@ -1,11 +1,11 @@
 /** Checks a story and manifests while they are written, with the words of `troupe run` and `kubectl apply`. */
 
 import { filesInMemory } from '../../deploy/files/files.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
 import { type ManifestProblem, readManifests } from '../../deploy/manifests/manifests.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { mistakeOfProblem } from '../../lab/story/story-manifests.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { CheckedTexts, FoundMistake } from './editing-requests.ts';
 import type { StoryFiles } from './story-files.ts';
 

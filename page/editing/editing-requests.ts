@@ -1,6 +1,6 @@
 /** What the page's editor asks the worker, which has all schemas: to check texts, to complete them, and to read files. */
 
-import type { Mistake } from '../../deploy/input-error.ts';
+import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { StoryFiles } from './story-files.ts';
 import type { Suggestions } from './suggested-words.ts';
 

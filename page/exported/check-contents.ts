@@ -1,6 +1,5 @@
 /** The report of a check as its page has it: all sentences are written, so that the page only draws them. */
 
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { Application } from '../../lab/application/application.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../lab/check/base.ts';
 import { type ScenarioName, type ScenarioResult, scenarioNames } from '../../lab/check/check-report.ts';
@@ -15,6 +14,7 @@ import {
   scenarioRules,
 } from '../../lab/check/output/sentences.ts';
 import { parseMs } from '../../lab/story/value-formats.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 
 /** All that the page of a check shows. */
 export interface CheckContents {

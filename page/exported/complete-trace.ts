@@ -5,11 +5,11 @@
 
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { version } from '../../deploy/version.ts';
 import { RunFailure } from '../../engine/core/actor-failure.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
+import { version } from '../../engine/process/version.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import { runOnce } from '../../lab/trial/run-once.ts';

@@ -1,9 +1,9 @@
 /** The export of a trace as the page: one HTML file with the run, its messages, and the states of its actors. */
 
 import { basename } from 'node:path';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { drawnRecords } from '../../replay/export/drawn-records.ts';
 import { describeMissing, type ExportRequest } from '../../replay/export/export.ts';

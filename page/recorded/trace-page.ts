@@ -3,13 +3,13 @@
 import { readFileSync } from 'node:fs';
 import { isOwnFile } from '../../deploy/addons/recorded-modules.ts';
 import { disk } from '../../deploy/files/disk.ts';
-import { shellQuote } from '../../deploy/text/shell-quote.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
 import { filesOfRecorded, isRendered } from '../../lab/story/record.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';

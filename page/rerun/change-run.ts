@@ -1,7 +1,7 @@
 /** Plays a recorded run with the change that the viewer has chosen, as `troupe trace whatif` does. */
 
-import { InputError } from '../../deploy/input-error.ts';
 import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { type RunChange, settingChange, stepChange } from '../../replay/whatif/change.ts';
 import { definedObjects, nodeNames } from '../../replay/whatif/names.ts';

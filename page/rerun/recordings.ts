@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { version } from '../../deploy/version.ts';
+import { version } from '../../engine/process/version.ts';
 import { checkChangeable, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import type { RecordingTask } from '../snapshot/recording-requests.ts';

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError } from '../../deploy/file-error.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
 import { builtFolder } from '../server/page-files.ts';
 import { shippedExperiments } from './shipped-list.ts';
 import { formatRelease, releaseFile } from './site-release.ts';

@@ -1,9 +1,9 @@
 /** Plays one story after the other for the page of the same tab. */
 
 import { filesInMemory } from '../../deploy/files/files.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
 import { choiceOf } from '../../lab/story/variant-choice.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { answerEditing } from '../editing/answer-editing.ts';
 import { hasAction, PlayedRun, type RunSurroundings } from './played-run.ts';
 import type { PlayRequest, StoryIntroduction, ToTabWorker } from './tab-messages.ts';

@@ -1,6 +1,5 @@
 /** The CSV export of a trace (RFC 4180): one line per record, for spreadsheets and data frames. */
 
-import { formatCsvText } from '../../deploy/text/csv.ts';
 import {
   CONTROL,
   PUBLISHED,
@@ -13,6 +12,7 @@ import {
 } from '../../engine/core/envelope.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import { causeId, messageId } from '../../protocol/message.ts';
+import { formatCsvText } from '../../protocol/text/csv.ts';
 import { toRfc3339Micro } from '../../protocol/time.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';

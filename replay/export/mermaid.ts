@@ -5,12 +5,12 @@
  * one.
  */
 
-import { showControls } from '../../deploy/text/visible-text.ts';
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/tracks/track-groups.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
+import { showControls } from '../../protocol/text/visible-text.ts';
 import type { FaultRecorded, MessageDelivered, MessageDropped } from '../../protocol/trace/records.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';

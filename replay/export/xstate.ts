@@ -1,8 +1,8 @@
 /** The export of a trace as XState's inspection events. */
 
 import { actorDefinitions, componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import { isOwnTrace } from '../rerun/other-troupe.ts';
 import type { ExportContext, ExportFormat } from './format.ts';

@@ -1,7 +1,7 @@
 /** Compares the course of a story with that of the trace that it was imported from. */
 
-import { plural } from '../../deploy/text/counts.ts';
-import { formatElapsed } from '../../deploy/text/text-output.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import { type FlowCourse, fewestOf, type RunCourse, type Series, valueAt, type WorkloadCourse } from './course.ts';
 
 /** One thing that was compared. */

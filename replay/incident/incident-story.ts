@@ -2,9 +2,6 @@
 
 import { basename, join } from 'node:path';
 import { filesInMemory } from '../../deploy/files/files.ts';
-import { InputError } from '../../deploy/input-error.ts';
-import { plural } from '../../deploy/text/counts.ts';
-import { listNames } from '../../deploy/text/lists.ts';
 import { linesOf } from '../../lab/import/import.ts';
 import { describePlaceholders } from '../../lab/import/placeholder-objects.ts';
 import { type ObjectVersion, SkippedObjects } from '../../lab/import/recording.ts';
@@ -18,6 +15,9 @@ import { formatMs, parseMs } from '../../lab/story/value-formats.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import { workloadOf } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import type { Pod } from '../../protocol/objects.ts';
+import { plural } from '../../protocol/text/counts.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
+import { listNames } from '../../protocol/text/lists.ts';
 import { fromRfc3339, toRfc3339 } from '../../protocol/time.ts';
 import { clientChangesOf, type TimedStep } from './client-changes.ts';
 import { flowNames, type RunCourse } from './course.ts';

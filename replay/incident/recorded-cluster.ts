@@ -9,7 +9,6 @@ import {
   singleControlPlane,
 } from '../../deploy/cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
-import { listNames } from '../../deploy/text/lists.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../lab/story/format/story.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
@@ -17,6 +16,7 @@ import { getOrCreate } from '../../protocol/memoize.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import { groupLabel, type NodeConfig } from '../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../protocol/objects.ts';
+import { listNames } from '../../protocol/text/lists.ts';
 import type { Incident } from './incident.ts';
 import type { Writer } from './object-log.ts';
 

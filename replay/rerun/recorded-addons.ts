@@ -2,8 +2,8 @@
 
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { type Components, componentsOf } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 
 type Recorded = { readonly cluster: Pick<ClusterSpec, 'addons'> | undefined } | undefined;
 

@@ -3,13 +3,13 @@
 import type { Addon } from '../../actors/addons/addon.ts';
 import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { componentsOf, parseSettings, type Settings } from '../../deploy/cluster/components.ts';
-import { InputError } from '../../deploy/input-error.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { performAction, reportText } from '../../lab/story/play/actions/perform-action.ts';
 import type { ActionContext } from '../../lab/story/play/run-context.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';
 import { unservedIn } from '../../lab/story/story-kinds.ts';
+import { InputError } from '../../protocol/text/input-error.ts';
 import type { RequestedSetting, RequestedStep } from './requested-change.ts';
 
 /** A change of a run. */

@@ -4,7 +4,6 @@ import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
 import { suggestFault } from '../../deploy/faults/suggest-fault.ts';
 import { disk } from '../../deploy/files/disk.ts';
-import { InputError, type Mistake } from '../../deploy/input-error.ts';
 import type { YamlPath } from '../../lab/story/field-path.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story } from '../../lab/story/format/story.ts';
@@ -19,6 +18,7 @@ import { actionNameOf, checkSteps } from '../../lab/story/validation/steps.ts';
 import { StoryValidator } from '../../lab/story/validation/story-validator.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 
 /** Fields of a step that cannot be used here, with the reason. */
 const unusableFields: Readonly<Partial<Record<keyof Step, string>>> = {

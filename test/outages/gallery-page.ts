@@ -1,7 +1,7 @@
 /** Makes the page of the gallery from the stories and their runs. */
 
-import { formatElapsed } from '../../deploy/text/text-output.ts';
 import { outageThemes, type ShippedOutage } from '../../lab/outages/shipped-outages.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { PlayedOutage } from './played-outage.ts';
 
 /** An outage with what came of it. */

@@ -9,10 +9,10 @@ import {
   isForwarded,
   restorePatch,
 } from '../../../deploy/forward/forwarded-service.ts';
-import { InputError } from '../../../deploy/input-error.ts';
 import { type RestClient, RestError } from '../../../harness/cluster/rest-client.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 
 /** The Service, and its port if it has several. */
 export interface ForwardTarget {

@@ -2,8 +2,8 @@
 
 import { hostname } from 'node:os';
 import { type ClusterDocument, nodesOfHost } from '../../../deploy/hosts/cluster-document.ts';
-import { InputError } from '../../../deploy/input-error.ts';
 import { isThisMachine, parseAddress } from '../../../gateway/egress/reachable-hosts.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { findRun, findRuns, noRunMessage } from '../../live/find-runs.ts';
 import {
   contextFor,

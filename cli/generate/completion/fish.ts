@@ -1,6 +1,6 @@
 /** The completion script for fish. */
 
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { type CompletedCommand, type CompletedOption, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. */

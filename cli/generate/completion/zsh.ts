@@ -1,6 +1,6 @@
 /** The completion script for zsh. */
 
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { type CompletedCommand, type CompletedOption, findCommandLines, nextCommands } from './completed-commands.ts';
 
 /** Returns the script. It can be sourced, or saved as `_troupe` in a folder of `fpath`. */

@@ -1,9 +1,9 @@
 /** Checks outages with many seeds, and prints a line for each. */
 
-import { plural } from '../../../deploy/text/counts.ts';
-import type { TextOutput } from '../../../deploy/text/text-output.ts';
 import { type OutageResult, playOutage } from '../../../lab/outages/outage-trials.ts';
 import type { OutageStory } from '../../../lab/outages/shipped-outages.ts';
+import { plural } from '../../../protocol/text/counts.ts';
+import type { TextOutput } from '../../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../../live/until-signal.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import { terminalOutput } from '../../shared/terminal.ts';

@@ -1,8 +1,6 @@
 /** Plays one outage: tells what it is and what it cost, and serves the page on which it plays in the browser. */
 
 import { resolve } from 'node:path';
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
-import { type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
 import { playOutage } from '../../../lab/outages/outage-trials.ts';
 import type { OutageStory } from '../../../lab/outages/shipped-outages.ts';
 import { printOutage } from '../../../lab/story/report/console-reporter.ts';
@@ -12,6 +10,8 @@ import { builtFolder } from '../../../page/server/page-files.ts';
 import { shippedExperiments } from '../../../page/site/shipped-list.ts';
 import { siteFiles } from '../../../page/site/site-files.ts';
 import { serveSite } from '../../../page/site/site-server.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import { openPage } from '../../live/page-access.ts';
 import { whenAborted } from '../../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../../live/until-signal.ts';

@@ -1,8 +1,8 @@
 /** Compares two traces and prints the result. */
 
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { TraceError } from '../../../deploy/trace/trace-error.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
 import { compareTraces, type TraceDifference } from '../../../replay/diff/compare.ts';
 import { describeRerun } from '../../../replay/rerun/other-troupe.ts';

@@ -2,12 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
 import { shortKind } from '../../../lab/story/timeline/events.ts';
 import type { LineCategory } from '../../../lab/story/timeline/timeline-event.ts';
 import { messageId } from '../../../protocol/message.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { type ActorDifference, significanceOf } from '../../../replay/diff/actor-differences.ts';

@@ -1,8 +1,8 @@
 /** `troupe trace record --last`: takes a trace from flight recorders, over NATS, from folders, or both. */
 
-import { InputError } from '../../../deploy/input-error.ts';
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
 import { connectNats } from '../../../engine/nats/nats-client.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { chooseCluster } from '../../hosts/find-cluster.ts';
 import type { RunArgs } from '../../live/find-runs.ts';
 import { untilSignal } from '../../live/until-signal.ts';

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
-import { InputError } from '../../../deploy/input-error.ts';
 import { keepEarlierTrace } from '../../../deploy/trace/earlier-trace.ts';
 import { flushAfterMs } from '../../../deploy/trace/flight/flight-recorder.ts';
 import {
@@ -17,6 +16,7 @@ import {
 import { type TakeOptions, takeTrace } from '../../../deploy/trace/flight/take-trace.ts';
 import type { TraceHeader } from '../../../deploy/trace/header.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
 import { findRun, noRunMessage, type RunArgs } from '../../live/find-runs.ts';
 import { defaultFlightFolder, flightFolderName, isRecordingTo } from '../../live/flight-folders.ts';

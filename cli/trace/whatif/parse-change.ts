@@ -1,10 +1,10 @@
 /** Parses the change of `troupe trace whatif` and its time. */
 
-import { InputError } from '../../../deploy/input-error.ts';
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
 import { causeChainOf } from '../../../deploy/trace/causality.ts';
 import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { RecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { lossChange, type RunChange, settingChange, stepChange } from '../../../replay/whatif/change.ts';
 import { definedObjects, nodeNames } from '../../../replay/whatif/names.ts';

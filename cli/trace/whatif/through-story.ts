@@ -1,12 +1,12 @@
 /** `troupe trace whatif` for the trace of several hosts, or of one of them: it imports the trace, and changes its story. */
 
 import { rmSync } from 'node:fs';
-import { InputError } from '../../../deploy/input-error.ts';
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { type RecordingOptions, RunRecorder } from '../../../deploy/trace/run-recorder.ts';
-import { version } from '../../../deploy/version.ts';
+import { version } from '../../../engine/process/version.ts';
 import { formatMs } from '../../../lab/story/value-formats.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { compareCourses } from '../../../replay/incident/agreement.ts';
 import type { IncidentFault } from '../../../replay/incident/fault-steps.ts';
 import { compareWithPlay, courseOfPlay, playImported } from '../../../replay/incident/trace-import.ts';

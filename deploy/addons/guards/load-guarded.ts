@@ -1,7 +1,7 @@
 /** Loads the module of an add-on, with the checks of its source. */
 
 import { createRequire } from 'node:module';
-import { InputError, type Mistake } from '../../input-error.ts';
+import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
 import * as runningChecks from './running-checks.ts';
 import { runningChecksModule, sourceChecks } from './source-checks.ts';
 import { type AddonFiles, blame, shownPath } from './user-code.ts';

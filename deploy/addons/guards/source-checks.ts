@@ -3,7 +3,7 @@
  * any code runs, and adds the calls of `running-checks.ts` to loops and to changes of the module's variables.
  */
 
-import type { Mistake } from '../../input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { type Impurity, impureGlobals, impurityOfImport, realClock } from './impure-names.ts';
 
 /** The name under which the added calls import their functions. */

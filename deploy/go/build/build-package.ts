@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { InputError } from '../../input-error.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { meterLoops } from '../wasm/metering.ts';
 import { currentInterface, withMark } from './binary.ts';
 import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';

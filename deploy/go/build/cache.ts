@@ -3,8 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { cacheFolder } from '../../files/cache-folder.ts';
-import { InputError } from '../../input-error.ts';
 import { hashOfBinary } from './binary.ts';
 
 /** A binary, and the hash of its content. */

@@ -1,6 +1,6 @@
 /** The memory of a Go process: the one part of a run that is not plain data. Processes share a few instances. */
 
-import { SavesItself } from '../../saves-itself.ts';
+import { SavesItself } from '../../../engine/saves-itself.ts';
 import { GoInstance, type Image } from './instance.ts';
 import type { WasmModule } from './web-assembly.ts';
 

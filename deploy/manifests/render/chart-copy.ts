@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { readTar, type TarFile, writeTar } from '../../../actors/programs/shell/tar-format.ts';
-import { FileError } from '../../file-error.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
 import { disk } from '../../files/disk.ts';
 import type { Files } from '../../files/files.ts';
 import { chartFile, readChart } from '../project.ts';

@@ -3,7 +3,7 @@
 import { isAbsolute, join } from 'node:path';
 import { isJsonObject } from '../../../protocol/json-object.ts';
 import { listOf } from '../../../protocol/kubernetes/tables/fields.ts';
-import { FileError } from '../../file-error.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
 import type { Files } from '../../files/files.ts';
 import { kustomizeFiles } from '../project.ts';
 import { readTextFile } from '../text-file.ts';

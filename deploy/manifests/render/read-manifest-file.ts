@@ -1,10 +1,10 @@
 /** Reads a manifest file, or renders the folder of a project, and says what is wrong if that fails. */
 
 import { getOrCreate } from '../../../protocol/memoize.ts';
-import { FileError } from '../../file-error.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { disk } from '../../files/disk.ts';
 import type { Files } from '../../files/files.ts';
-import { shellQuote } from '../../text/shell-quote.ts';
 import type { ManifestProblem } from '../problem.ts';
 import { chartFile, mainFileIn, readChart } from '../project.ts';
 import { readTextFile } from '../text-file.ts';

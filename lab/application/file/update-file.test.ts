@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { filesInMemory } from '../../../deploy/files/files.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { callsOf, learn, workload } from '../../sources/testing/small-files.ts';
 import { readApplicationFile } from '../../story/application-file.ts';
 import { updateApplicationFile } from './update-file.ts';

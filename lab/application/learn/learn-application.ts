@@ -1,8 +1,8 @@
 /** Learns an application from its manifests, Compose files and telemetry, and applies the team's corrections. */
 
-import { joinNames } from '../../../deploy/text/lists.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { joinNames } from '../../../protocol/text/lists.ts';
 import type { Application, AppWorkload, Entry, ManifestName, ServiceCall, WrongAddress } from '../application.ts';
 import { bestClues, type Clue, originOf } from './clue.ts';
 import { Corrections } from './corrections.ts';

@@ -1,6 +1,5 @@
 /** The calls that manifests show: addresses in the configuration of containers, and NetworkPolicies. */
 
-import { joinNames } from '../../../deploy/text/lists.ts';
 import { ownField } from '../../../protocol/copy-object.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
@@ -8,6 +7,7 @@ import type { InventoryContainer } from '../../../protocol/model-scope.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, LabelSelector, NetworkPolicy } from '../../../protocol/objects.ts';
 import { editsBetween } from '../../../protocol/spelling.ts';
+import { joinNames } from '../../../protocol/text/lists.ts';
 import type { Address, NamedHost } from '../../assumptions/named-hosts.ts';
 import type { WrongAddress } from '../application.ts';
 import { type Clue, type FactOrigin, seenIn } from './clue.ts';

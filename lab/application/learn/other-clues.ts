@@ -1,8 +1,8 @@
 /** The calls that Compose files and telemetry show. */
 
-import { joinNames } from '../../../deploy/text/lists.ts';
 import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
+import { joinNames } from '../../../protocol/text/lists.ts';
 import { addressesIn } from '../../assumptions/named-hosts.ts';
 import type { Clue } from './clue.ts';
 import { protocolOf } from './manifest-clues.ts';

@@ -1,7 +1,6 @@
 /** Finds where an object is written that Kustomize or Helm rendered: its file in a base, or its template. */
 
 import { join } from 'node:path';
-import { FileError } from '../../../deploy/file-error.ts';
 import type { Files } from '../../../deploy/files/files.ts';
 import { pathOf } from '../../../deploy/manifests/field-path.ts';
 import { flattenList } from '../../../deploy/manifests/object.ts';
@@ -11,6 +10,7 @@ import { readTextFile } from '../../../deploy/manifests/text-file.ts';
 import { type LocatedValue, readYaml } from '../../../deploy/manifests/yaml-text.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { listOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
 import type { ManifestName } from '../../application/application.ts';
 import type { CheckFinding, CheckReport } from '../check-report.ts';
 import { type FieldPath, fieldAt } from './field-values.ts';

@@ -1,6 +1,6 @@
 /** The sentences that all outputs of a check share. */
 
-import { plural } from '../../../deploy/text/counts.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import { type ComparedFinding, type ComparedReport, failingFindings } from '../base.ts';
 import type { Obstacle, ScenarioName, ScenarioResult } from '../check-report.ts';
 import { describeFix, formatLine, listWords } from './fix-text.ts';

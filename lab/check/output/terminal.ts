@@ -1,6 +1,6 @@
 /** Prints the report of a check for people: the weakest point in full, the rest in short. */
 
-import { type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../base.ts';
 import type { CaptionedYaml } from '../edit/patches.ts';
 import { groupFindings } from './finding-groups.ts';

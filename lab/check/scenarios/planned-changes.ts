@@ -1,7 +1,7 @@
 /** The scenarios in which pods end in an orderly way: a rollout, a deleted pod, and drained nodes. */
 
-import { listNames } from '../../../deploy/text/lists.ts';
 import type { StatefulSet } from '../../../protocol/objects.ts';
+import { listNames } from '../../../protocol/text/lists.ts';
 import { type DeployedWorkload, objectNameOf } from '../../application/play/workloads.ts';
 import type { Step } from '../../story/format/step.ts';
 import { formatMs } from '../../story/value-formats.ts';

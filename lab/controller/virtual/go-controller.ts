@@ -1,8 +1,8 @@
 /** A controller in Go, as a test in virtual time runs it. */
 
 import { readGoModule } from '../../../deploy/addons/go-modules.ts';
-import { InputError } from '../../../deploy/input-error.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import type { ControllerCommand } from '../controller-command.ts';
 import type { Workload } from '../workload.ts';
 import type { ControllerProgram } from './program-launcher.ts';

@@ -1,6 +1,6 @@
 /** `testController` of `troupe/testing`: the plans of `troupe test controller`, in virtual time. */
 
-import { InputError } from '../../../deploy/input-error.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { maskOf } from '../differences.ts';
 import { learnReference, type Reference, unfinishedFields } from '../learn.ts';
 import { findPlan, makePlans, planName, suggestPlan, type TestPlan } from '../plan.ts';

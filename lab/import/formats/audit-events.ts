@@ -1,6 +1,6 @@
 /** Finds the audit Events in a log as clouds hand it out: bare, in lists, or as text inside their own records. */
 
-import { parseJson } from '../../../deploy/text/parse-json.ts';
+import { parseJson } from '../../../protocol/text/parse-json.ts';
 import { anyValue, fieldsOf, findFormError, number, text, withoutNulls } from '../record-form.ts';
 import type { AuditEvent } from './audit-event.ts';
 import { gkeEntryForm, readGkeEntry } from './gke-audit.ts';

@@ -1,7 +1,6 @@
 /** Reads an audit log of kube-apiserver: audit.k8s.io Events in JSON. Only writes count. */
 
 import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
-import { parseJson } from '../../../deploy/text/parse-json.ts';
 import {
   apiVersionOf,
   findResource,
@@ -11,6 +10,7 @@ import {
 } from '../../../protocol/kubernetes/resources.ts';
 import { isSelected, selectionOf } from '../../../protocol/kubernetes/storage/selection.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
+import { parseJson } from '../../../protocol/text/parse-json.ts';
 import { fromRfc3339, isRfc3339 } from '../../../protocol/time.ts';
 import type { ObjectName } from '../../story/value-formats.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';

@@ -1,8 +1,8 @@
 /** The formats that can be imported, and the detection of a file's format. */
 
-import { InputError } from '../../../deploy/input-error.ts';
 import { decodeBeginning } from '../../../deploy/manifests/text-file.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { foreignExperiment } from '../../story/foreign-experiments.ts';
 import type { ImportedRecording } from '../recording.ts';
 import { importError, type RecordingFile } from '../source.ts';

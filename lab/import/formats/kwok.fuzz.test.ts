@@ -1,7 +1,7 @@
 /** Recordings of kwokctl that are damaged are refused with the line. */
 
 import { expect, test } from 'vitest';
-import { InputError } from '../../../deploy/input-error.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { readKwok } from './kwok.ts';
 
 test.each([

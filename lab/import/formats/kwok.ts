@@ -1,16 +1,16 @@
 /** Reads a recording of kwokctl: YAML documents, first all objects, then every change with its time. */
 
-import { InputError } from '../../../deploy/input-error.ts';
 import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
 import { yamlOptions } from '../../../deploy/manifests/manifests.ts';
 import { decodeBeginning, type TextLine } from '../../../deploy/manifests/text-file.ts';
 import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
 import { explainParserError } from '../../../deploy/manifests/yaml-text.ts';
-import { parseJson } from '../../../deploy/text/parse-json.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { QuantityError } from '../../../protocol/kubernetes/quantity.ts';
 import { apiVersionOf, findResource } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { parseJson } from '../../../protocol/text/parse-json.ts';
 import { toRfc3339Micro } from '../../../protocol/time.ts';
 import { applyRecordedPatch } from '../apply-patch.ts';
 import { isPrintedUse, type PodMetrics, podUseOf, readPrintedUse } from '../pod-use.ts';

@@ -1,7 +1,7 @@
 /** Reads a record of kube-scheduler-simulator: JSON lines, each with an object that was added, updated or deleted. */
 
-import { parseJson } from '../../../deploy/text/parse-json.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { parseJson } from '../../../protocol/text/parse-json.ts';
 import { fromRfc3339, isRfc3339 } from '../../../protocol/time.ts';
 import { anyMap, fieldsOf, findFormError, text as textForm } from '../record-form.ts';
 import { ImportedRecording } from '../recording.ts';

@@ -2,7 +2,7 @@
 
 import { Packr } from 'msgpackr';
 import { expect, test } from 'vitest';
-import { InputError } from '../../../deploy/input-error.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { readRecording } from './formats.ts';
 
 function read(from: string, content: string | Uint8Array) {

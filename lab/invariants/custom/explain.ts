@@ -1,6 +1,5 @@
 /** Explains the result of an expression: the two sides of a comparison, and the objects that decide it. */
 
-import { byName, listNames } from '../../../deploy/text/lists.ts';
 import { formatDuration } from '../../../protocol/flags.ts';
 import type { CheckedExpression } from '../../../protocol/kubernetes/cel/checker.ts';
 import type { CostTracker } from '../../../protocol/kubernetes/cel/evaluation-error.ts';
@@ -16,6 +15,7 @@ import {
   Uint,
   type Value,
 } from '../../../protocol/kubernetes/cel/value.ts';
+import { byName, listNames } from '../../../protocol/text/lists.ts';
 import type { Variables } from './activation.ts';
 
 /** Explains why a program evaluates to `holds`. @throws EvaluationError, CostExceeded */

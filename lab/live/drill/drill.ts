@@ -1,7 +1,7 @@
 /** What a story's runner does besides in a drill: it alerts, skips steps that no longer apply, and compares. */
 
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { describeCondition, evaluateCondition, fetchResults } from '../../story/conditions/conditions.ts';
 import type { CustomMeasure, ExpectationResult, LiveRun, RunOutcome } from '../../story/outcome.ts';
 import { addToTimeline, elapsed, type RunContext } from '../../story/play/run-context.ts';

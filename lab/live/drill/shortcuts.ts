@@ -1,7 +1,7 @@
 /** Finds the ways to meet a story's expectations without keeping its application running. */
 
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import type { Story } from '../../story/format/story.ts';
 import type { ExpectationResult } from '../../story/outcome.ts';
 import { parseObjectName } from '../../story/value-formats.ts';

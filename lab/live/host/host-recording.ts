@@ -1,11 +1,11 @@
 /** Records a host while a story plays. Its blocks go to the runner, which merges those of all hosts. */
 
-import { currentCode } from '../../../deploy/code-version.ts';
 import { encodeBlock } from '../../../deploy/trace/format/frame.ts';
 import type { PublishedBlock } from '../../../deploy/trace/hosts/received-blocks.ts';
 import { TraceRecorder } from '../../../deploy/trace/trace-recorder.ts';
-import { version } from '../../../deploy/version.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { currentCode } from '../../../engine/process/code-version.ts';
+import { version } from '../../../engine/process/version.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
 import { realNow } from '../story-protocol.ts';
 

@@ -5,7 +5,7 @@
 
 import { deserialize, serialize } from 'node:v8';
 import { versionAt } from '../../../deploy/cluster/upgrades.ts';
-import { version } from '../../../deploy/version.ts';
+import { version } from '../../../engine/process/version.ts';
 import {
   type HostDescription,
   realNow,

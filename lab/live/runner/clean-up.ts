@@ -2,9 +2,9 @@
 
 import { KubectlError } from '../../../deploy/kubectl/kubectl.ts';
 import { passTimeOf } from '../../../deploy/kubectl/pass-time.ts';
-import { listNames } from '../../../deploy/text/lists.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { storageKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
+import { listNames } from '../../../protocol/text/lists.ts';
 import type { RunContext } from '../../story/play/run-context.ts';
 import type { FoundCluster, LiveSite } from './live-site.ts';
 

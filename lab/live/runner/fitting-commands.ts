@@ -1,7 +1,7 @@
 /** Writes the refusal of a story, with the commands that start a cluster on which it can play. */
 
-import { InputError } from '../../../deploy/input-error.ts';
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { controlPlaneOf } from '../../story/story-cluster.ts';
 import { variantIn } from '../../story/variant-choice.ts';

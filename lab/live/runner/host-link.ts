@@ -1,7 +1,7 @@
 /** The runner's connection to the hosts. A story is played by blocking calls, so each request waits for its answers. */
 
 import { deserialize, serialize } from 'node:v8';
-import { version } from '../../../deploy/version.ts';
+import { version } from '../../../engine/process/version.ts';
 import type { RequestBody, StoryAnswer, StoryRequest } from '../story-protocol.ts';
 
 /** Carries bytes to the agents of the hosts. */

@@ -1,6 +1,6 @@
 /** The action `play`: a user makes the changes of a file while the story continues. */
 
-import { plural } from '../../../deploy/text/counts.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import { addToTimeline } from '../play/run-context.ts';
 import { textSchema } from '../schema/schema-builders.ts';
 import type { ActionDefinition } from './definition.ts';

@@ -1,6 +1,5 @@
 /** One line of a file of changes: a JSON object with a time and what a user does then, in the words of story steps. */
 
-import { parseJson } from '../../../deploy/text/parse-json.ts';
 import type { ContainerProgram } from '../../../protocol/container-program.ts';
 import { findSchemaError } from '../../../protocol/find-schema-error.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
@@ -9,6 +8,7 @@ import type { ObjectChange } from '../../../protocol/messages/user.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseProgram } from '../../../protocol/parse-program.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import { parseJson } from '../../../protocol/text/parse-json.ts';
 import { findObjectName, formatMs, kindWordOf, maxStoryMs, parseMs, valuePatterns } from '../value-formats.ts';
 
 /** A line as it is written. Besides `at` it has one field, or none where only time passes. */

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { InputError } from '../../../deploy/input-error.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import { playStory } from '../play/play-story.ts';
 import type { RunReporter } from '../play/run-reporter.ts';
 import { parseStory } from '../prepared-story.ts';

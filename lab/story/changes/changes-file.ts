@@ -1,12 +1,12 @@
 /** Reads a file of changes line by line, since it may be larger than memory. */
 
-import { FileError } from '../../../deploy/file-error.ts';
 import { disk } from '../../../deploy/files/disk.ts';
 import type { Files } from '../../../deploy/files/files.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { LineSplitter, type TextLine } from '../../../deploy/manifests/text-file.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { type ChangeEntry, LineError, readChangeLine } from './change-line.ts';
 
 /** A file that was checked. */

@@ -4,7 +4,7 @@
  */
 
 import { exportsOf } from '../../../deploy/addons/module-loader.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
 import { pathOf } from '../field-path.ts';
 import { splitReference } from './reference.ts';

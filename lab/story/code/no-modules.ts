@@ -1,6 +1,6 @@
 /** Stands for the modules of stories in browsers, where stories have no functions from files. */
 
-import type { Mistake } from '../../../deploy/input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CheckFunction } from '../../invariants/custom/check-code.ts';
 
 export function functionAt(reference: string): CheckFunction | undefined {

@@ -1,9 +1,9 @@
 /** What conditions on a number of objects or messages share: their selector, their result and their words. */
 
-import { plural } from '../../../deploy/text/counts.ts';
-import { byName, listNames } from '../../../deploy/text/lists.ts';
 import { matchesLabels, parseSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { KubernetesObject, Labels } from '../../../protocol/objects.ts';
+import { plural } from '../../../protocol/text/counts.ts';
+import { byName, listNames } from '../../../protocol/text/lists.ts';
 import type { ConditionResult } from '../../invariants/condition-result.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { parseComparison, satisfies } from '../value-formats.ts';

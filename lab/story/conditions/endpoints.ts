@@ -1,6 +1,6 @@
 /** The condition `endpoints`: how many ready addresses Services have. */
 
-import { plural } from '../../../deploy/text/counts.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import { combineResults } from '../../invariants/condition-result.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { slicesResource } from '../play/cluster-view.ts';

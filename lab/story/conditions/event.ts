@@ -1,6 +1,6 @@
 /** The condition `event`: how often components recorded an Event. */
 
-import { plural } from '../../../deploy/text/counts.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { count, type FieldSchemas, objectSchema, textSchema } from '../schema/schema-builders.ts';
 import { describeComparison, findObjectName, parseComparison, satisfies } from '../value-formats.ts';

@@ -1,7 +1,7 @@
 /** The condition `messages`: how many messages were delivered since the beginning of the run. */
 
-import { plural } from '../../../deploy/text/counts.ts';
 import type { Message } from '../../../protocol/message.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import type { Target } from '../format/target.ts';
 import type { ActionContext } from '../play/run-context.ts';

@@ -2,7 +2,7 @@
  * The condition `played`: how many recorded changes are left or refused, and whether as many pods ran as recorded.
  */
 
-import { formatPercent, plural } from '../../../deploy/text/counts.ts';
+import { formatPercent, plural } from '../../../protocol/text/counts.ts';
 import { type ConditionResult, combineResults } from '../../invariants/condition-result.ts';
 import type { CountComparison, DurationText } from '../format/basic-values.ts';
 import { matchingShare } from '../play/pod-counts.ts';

@@ -1,8 +1,8 @@
 /** The condition `stable`: everything is ready, and has run for long enough that crashes and probes would have shown. */
 
-import { plural } from '../../../deploy/text/counts.ts';
 import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Container, ContainerStatus, Pod, Probe } from '../../../protocol/objects.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import type { DurationText } from '../format/basic-values.ts';
 import type { EventLog } from '../play/event-log.ts';

@@ -1,6 +1,6 @@
 /** The condition `traffic`: the results of the requests that a story sends from outside. */
 
-import { formatPercent } from '../../../deploy/text/counts.ts';
+import { formatPercent } from '../../../protocol/text/counts.ts';
 import type { ConditionResult } from '../../invariants/condition-result.ts';
 import type { CountComparison } from '../format/basic-values.ts';
 import { type Phase, phases } from '../format/condition.ts';

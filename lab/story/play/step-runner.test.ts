@@ -1,7 +1,7 @@
 /** Steps that run in parallel, repeatedly, at random times, or for one target after the other. */
 
 import { expect, test } from 'vitest';
-import type { InputError } from '../../../deploy/input-error.ts';
+import type { InputError } from '../../../protocol/text/input-error.ts';
 import { parseStory } from '../prepared-story.ts';
 import { playStory } from './play-story.ts';
 import { silentReporter } from './run-reporter.ts';

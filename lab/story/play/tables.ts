@@ -1,12 +1,12 @@
 /** Makes the tables that a story shows, as kubectl prints them. */
 
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import { ownField } from '../../../protocol/copy-object.ts';
 import {
   type CustomResourceDefinition,
   crdResource,
 } from '../../../protocol/kubernetes/custom-resources/definition.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { getTable } from '../tables/get.ts';
 import { describeUnknownKind } from '../value-formats.ts';
 import { isFollowed } from './cluster-view.ts';

@@ -1,8 +1,8 @@
 /** The table of traffic results: one row for each flow and phase, split at rollouts, drains and other changes. */
 
-import { formatPercent } from '../../../deploy/text/counts.ts';
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
 import type { FailureKind } from '../../../protocol/messages/traffic.ts';
+import { formatPercent } from '../../../protocol/text/counts.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { faultPhaseNames } from '../format/condition.ts';
 import type { TrafficPart, TrafficResult, TrafficRow } from '../outcome.ts';
 import { describeCauses, sumCauses } from './causes/cause-counts.ts';

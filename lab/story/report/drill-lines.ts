@@ -1,7 +1,7 @@
 /** The lines that the verdict of a drill has besides: what was done, and what would have happened without it. */
 
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
-import { formatElapsed, type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { formatElapsed, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import type { DrillResult, OutageImpact, RunOutcome } from '../outcome.ts';
 import { describeImpact } from './impact-sentence.ts';
 

@@ -1,6 +1,6 @@
 /** Says in a sentence what an outage has cost, and what it costs with the fix. */
 
-import { plural } from '../../../deploy/text/counts.ts';
+import { plural } from '../../../protocol/text/counts.ts';
 import type { CustomMeasure, FlowImpact, OutageImpact } from '../outcome.ts';
 import { shortNumber } from './measure-rows.ts';
 

@@ -1,6 +1,6 @@
 /** The table of the measures that a story defines. */
 
-import { formatLength } from '../../../deploy/text/text-output.ts';
+import { formatLength } from '../../../protocol/text/text-output.ts';
 import type { CustomMeasure } from '../outcome.ts';
 
 /** Formats the measures as cells, with a header. */

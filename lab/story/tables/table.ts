@@ -1,9 +1,9 @@
 /** Formats tables as kubectl does: columns as wide as their widest cell, separated by three spaces. */
 
-import { padColumns } from '../../../deploy/text/columns.ts';
-import { showControls } from '../../../deploy/text/visible-text.ts';
 import type { KindTable } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { padColumns } from '../../../protocol/text/columns.ts';
+import { showControls } from '../../../protocol/text/visible-text.ts';
 import { formatCell } from '../../../protocol/texts.ts';
 
 /** Options of a table. */

@@ -1,6 +1,6 @@
 /** Formats the lines of the timeline for a terminal: time, component, event. */
 
-import { formatElapsed, type TextOutput, wrap } from '../../../deploy/text/text-output.ts';
+import { formatElapsed, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
 import type { LineCategory } from './timeline-event.ts';
 import type { TimelineLine } from './timeline-grouping.ts';
 

@@ -1,7 +1,7 @@
 /** Groups similar events within a second into one line, and repeated lines into one with their number. */
 
-import { byName, listNames } from '../../../deploy/text/lists.ts';
 import { humanDuration } from '../../../protocol/kubernetes/tables/age.ts';
+import { byName, listNames } from '../../../protocol/text/lists.ts';
 import type { LineCategory, TimelineEvent } from './timeline-event.ts';
 
 /** A line of the timeline. */

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
-import { listNames } from '../../../deploy/text/lists.ts';
-import { formatElapsed } from '../../../deploy/text/text-output.ts';
+import { listNames } from '../../../protocol/text/lists.ts';
+import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { formatLine } from './print.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import { TimelineGrouping, type TimelineLine } from './timeline-grouping.ts';

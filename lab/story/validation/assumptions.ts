@@ -1,9 +1,9 @@
 /** Checks the names of the assumptions that a story accepts. */
 
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { assumptionNames } from '../../../protocol/assumptions.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { Story } from '../format/story.ts';
 import type { YamlSource } from '../yaml-source.ts';
 

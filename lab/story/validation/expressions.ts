@@ -1,6 +1,6 @@
 /** Checks the expressions of a story, once everything that they can name is known. */
 
-import type { Mistake } from '../../../deploy/input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CelEnvironment } from '../../invariants/custom/environment.ts';
 import { compile } from '../../invariants/custom/expression.ts';
 import { problemOfFunction, sourcesOf } from '../code/modules.ts';

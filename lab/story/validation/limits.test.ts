@@ -1,7 +1,7 @@
 /** Tests of the limits of a story. */
 
 import { describe, expect, test } from 'vitest';
-import { describeMistake, InputError } from '../../../deploy/input-error.ts';
+import { describeMistake, InputError } from '../../../protocol/text/input-error.ts';
 import { cluster } from '../../world/cluster.ts';
 import { parseStory, type StoryOptions } from '../prepared-story.ts';
 

@@ -3,8 +3,8 @@
  * schema cannot express.
  */
 
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { longestDurationMs } from '../../../protocol/flags.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Step, StoryAction } from '../format/step.ts';
 import type { Story } from '../format/story.ts';

@@ -1,7 +1,7 @@
 /** Tests that a story is refused exactly where the API server would refuse its nodes. */
 
 import { describe, expect, test } from 'vitest';
-import { describeMistake } from '../../../deploy/input-error.ts';
+import { describeMistake } from '../../../protocol/text/input-error.ts';
 import { playStory } from '../play/play-story.ts';
 import type { RunReporter } from '../play/run-reporter.ts';
 import { parseStory, type StoryOptions } from '../prepared-story.ts';

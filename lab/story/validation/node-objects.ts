@@ -1,11 +1,11 @@
 /** Checks what the machines of a story write into their Node objects. */
 
 import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { labelValue, qualifiedName } from '../../../protocol/kubernetes/names.ts';
 import { QuantityError } from '../../../protocol/kubernetes/quantity.ts';
 import { validateAmount } from '../../../protocol/kubernetes/validation/resource-validation.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story, StoryNodeGroup } from '../format/story.ts';
 import { allActions } from '../story-actions.ts';

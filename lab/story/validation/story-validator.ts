@@ -2,10 +2,10 @@
 
 import { type Components, componentsOf } from '../../../deploy/cluster/components.ts';
 import { type ComponentTable, componentTableOf } from '../../../deploy/faults/component-table.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { parseSelector, SelectorError } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { ExpressionType } from '../../invariants/custom/expression.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';

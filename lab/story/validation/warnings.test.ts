@@ -1,7 +1,7 @@
 /** Tests of the warnings about names that stand for nothing. */
 
 import { expect, test } from 'vitest';
-import { describeMistake } from '../../../deploy/input-error.ts';
+import { describeMistake } from '../../../protocol/text/input-error.ts';
 import { parseStory } from '../prepared-story.ts';
 
 const story = `

@@ -3,12 +3,12 @@
 import { fullNameOf, outsideAddress } from '../../../actors/network/resolver/outside-names.ts';
 import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
-import type { Mistake } from '../../../deploy/input-error.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { isIPv4 } from '../../../protocol/kubernetes/validation/ip-address.ts';
 import type { Service } from '../../../protocol/objects.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { whyNoFastForward } from '../fast-forward.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Story } from '../format/story.ts';

@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Mistake } from '../../../deploy/input-error.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CheckContents } from '../../exported/check-contents.ts';
 import type { CheckDownload } from '../../tab/check/check-messages.ts';
 import { Command } from '../command.tsx';

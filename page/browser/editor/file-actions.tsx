@@ -1,6 +1,6 @@
 /** What can be done with a file of the editor: played, applied, or given back to the command that waits for it. */
 
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import { togglePart } from '../page-parts.tsx';
 import { enter } from '../terminal/terminal-session.ts';
 import { changeFile, closeFile, type OpenFile, openFiles, saveAnswer } from './open-files.ts';

@@ -1,6 +1,6 @@
 /** The commands that play a run again with a change, as the page does. */
 
-import { shellQuote } from '../../../deploy/text/shell-quote.ts';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { ShownRecording } from '../../snapshot/page-messages.ts';
 
 /** A change at a moment; without a fault and a setting, the fault that began then is left out. */

@@ -3,9 +3,7 @@
 import { basename } from 'node:path';
 import { zipSync } from 'fflate';
 import { type Files, filesInMemory } from '../../../deploy/files/files.ts';
-import { InputError, type Mistake } from '../../../deploy/input-error.ts';
 import { ManifestError } from '../../../deploy/manifests/problem.ts';
-import { plural } from '../../../deploy/text/counts.ts';
 import { applicationFileName } from '../../../lab/application/file/file-format.ts';
 import { failingFindings } from '../../../lab/check/base.ts';
 import { type CheckInput, checkApplication } from '../../../lab/check/check-application.ts';
@@ -15,6 +13,8 @@ import { RenderedSources } from '../../../lab/check/edit/rendered-sources.ts';
 import { clusterLike } from '../../../lab/check/setup/nodes.ts';
 import { type ApplicationRead, readApplication } from '../../../lab/sources/read-application.ts';
 import { mistakeOfProblem } from '../../../lab/story/story-manifests.ts';
+import { plural } from '../../../protocol/text/counts.ts';
+import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
 import { checkContentsOf } from '../../exported/check-contents.ts';
 import type { CheckDownload, CheckRequest, FromCheckWorker } from './check-messages.ts';
 

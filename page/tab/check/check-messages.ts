@@ -1,7 +1,7 @@
 /** The messages between the page and the worker that checks an application. */
 
-import type { Mistake } from '../../../deploy/input-error.ts';
 import type { CheckProgress } from '../../../lab/check/scenarios/scenario-player.ts';
+import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CheckContents } from '../../exported/check-contents.ts';
 
 /** From the page. A worker does one check. */

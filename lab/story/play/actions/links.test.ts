@@ -1,7 +1,7 @@
 /** The messages that faults on links affect, found by the losses during each fault. */
 
 import { expect, test } from 'vitest';
-import type { InputError } from '../../../../deploy/input-error.ts';
+import type { InputError } from '../../../../protocol/text/input-error.ts';
 import { parseStory } from '../../prepared-story.ts';
 import { playStory } from '../play-story.ts';
 

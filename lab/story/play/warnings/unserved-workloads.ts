@@ -1,11 +1,11 @@
 /** Finds the workloads that have never served in a run: whatever the story claims about them was not tested. */
 
-import { plural } from '../../../../deploy/text/counts.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
 import { summarizePod } from '../../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../../protocol/kubernetes/meta.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
 import type { DaemonSet, Deployment, KubernetesObject, Pod } from '../../../../protocol/objects.ts';
+import { plural } from '../../../../protocol/text/counts.ts';
 import type { Story } from '../../format/story.ts';
 import type { RunWarning } from '../../outcome.ts';
 import { allConditions } from '../../story-conditions.ts';

@@ -1,6 +1,6 @@
 /** Formats rows as a table with columns, as kubectl does. */
 
-import { lengthOf } from '../../protocol/texts.ts';
+import { lengthOf } from '../texts.ts';
 
 /** The spaces between two columns. */
 const gap = 3;

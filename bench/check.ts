@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { filesInMemory } from '../deploy/files/files.ts';
+import { filesInMemory } from '../cluster/files/files.ts';
 import { checkApplication } from '../lab/check/check-application.ts';
 import { readApplication } from '../lab/sources/read-application.ts';
 import { throwMistakes } from '../lab/story/prepared-story.ts';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import { servePage } from '../cli/live/serve-page.ts';
-import type { Cluster } from '../deploy/cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { startServer } from './https/live-server.ts';
 import { type Figures, measure } from './shared/measure.ts';
 import { type Size, startEmpty, startPods, startTraffic } from './whole-cluster.ts';

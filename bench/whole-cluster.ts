@@ -1,10 +1,10 @@
 /** A whole cluster: from empty machines until all pods are Ready, then at rest, then with traffic. */
 
 import { maxRetries } from '../actors/client-go/rest.ts';
-import { Cluster } from '../deploy/cluster/cluster.ts';
-import { externalMachine } from '../deploy/cluster/cluster-part.ts';
-import { nodesOf, singleControlPlane } from '../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions, type Settings } from '../deploy/cluster/components.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { externalMachine } from '../cluster/cluster-part.ts';
+import { nodesOf, singleControlPlane } from '../cluster/cluster-spec.ts';
+import { actorDefinitions, type Settings } from '../cluster/components.ts';
 import { Engine, type EngineOptions } from '../engine/engine.ts';
 import { withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import type { KubernetesList, ObjectCreate, ObjectList, RequestSucceeded } from '../protocol/messages/api.ts';

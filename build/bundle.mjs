@@ -20,7 +20,7 @@ const innerEntries = [
   'bench/soak/clock',
   'cli/troupe',
   'engine/process/code-version',
-  'deploy/go/program',
+  'cluster/extensions/go/program',
   'engine/process/running-build',
   'lab/live/worker',
   'lab/trial/worker',
@@ -54,7 +54,9 @@ const ownPlaces = {
 const lazyGo = {
   name: 'lazy-go',
   resolveId: (source, importer) =>
-    importer !== undefined && source.endsWith('/go/program.ts') ? join(root, 'deploy/go/lazy-program.ts') : null,
+    importer !== undefined && source.endsWith('/go/program.ts')
+      ? join(root, 'cluster/extensions/go/lazy-program.ts')
+      : null,
 };
 
 /** Bundles the program, and returns the ids of its modules. Packages stay outside. */
@@ -72,7 +74,9 @@ async function bundleProgram(folder, entries) {
     entryFileNames: '[name].js',
     chunkFileNames: 'shared/[name]-[hash].js',
   });
-  cpSync(join(root, 'deploy/go/overlay'), join(folder, 'deploy/go/overlay'), { recursive: true });
+  cpSync(join(root, 'cluster/extensions/go/overlay'), join(folder, 'cluster/extensions/go/overlay'), {
+    recursive: true,
+  });
   return modulesOf(written);
 }
 

@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { filesInMemory } from '../deploy/files/files.ts';
-import { loadManifests } from '../deploy/manifests/manifests.ts';
+import { filesInMemory } from '../cluster/files/files.ts';
+import { loadManifests } from '../cluster/manifests/manifests.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
 import { firstFiles, sampleFile, storyFile } from './init/first-files.ts';

@@ -1,10 +1,10 @@
 /** `troupe up`: starts a live cluster with an API server for kubectl, and runs it until the process is asked to end. */
 
 import { hostname } from 'node:os';
-import type { ControlPlane } from '../deploy/cluster/cluster-spec.ts';
+import type { ControlPlane } from '../cluster/cluster-spec.ts';
+import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts';
 import type { InitialCluster } from '../deploy/hosts/cluster-document.ts';
 import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
-import { loadManifests, ManifestError } from '../deploy/manifests/manifests.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { apiservers, TestApiServers } from '../actors/control-plane/apiserver/testing/test-api-servers.ts';
-import { actorDefinitions } from '../deploy/cluster/components.ts';
+import { actorDefinitions } from '../cluster/components.ts';
 import { Engine } from '../engine/engine.ts';
 import { exceptionCaught } from '../protocol/caught-exception.ts';
 import { apiVersionOf, groupResource, type ResourceKind, resourceKinds } from '../protocol/kubernetes/resources.ts';

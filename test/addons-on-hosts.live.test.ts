@@ -23,7 +23,7 @@ const main = join(builtProgram(), 'cli', 'main.js');
 const folder = mkdtempSync(join(tmpdir(), 'troupe-addons-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const modules = ['examples/scheduler/bin-packer.ts', 'deploy/testing/census-addons.ts'];
+const modules = ['examples/scheduler/bin-packer.ts', 'cluster/testing/census-addons.ts'];
 const addons = modules.flatMap((path) => ['--addon', resolve(path)]);
 const pods = '/api/v1/namespaces/default/pods';
 const users = `

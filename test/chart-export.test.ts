@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import * as xstate from 'xstate';
-import { actorDefinitions } from '../deploy/cluster/components.ts';
+import { actorDefinitions } from '../cluster/components.ts';
 import { outlineOf } from '../engine/statechart/chart-outline.ts';
 import { stateDiagramOf } from '../engine/statechart/export/state-diagram.ts';
 import { xstateModuleOf } from '../engine/statechart/export/xstate-module.ts';

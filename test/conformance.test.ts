@@ -3,7 +3,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { actorDefinitions } from '../deploy/cluster/components.ts';
+import { actorDefinitions } from '../cluster/components.ts';
 import { assertConforms } from '../engine/statechart/testing/conformance.ts';
 import { unreachableStates } from '../engine/statechart/testing/reachable.ts';
 

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { actorDefinitions } from '../deploy/cluster/components.ts';
+import { actorDefinitions } from '../cluster/components.ts';
 import { loadStory } from '../lab/story/load-story.ts';
 import type { RunOutcome } from '../lab/story/outcome.ts';
 import type { RunObserver } from '../lab/story/play/run-observer.ts';

@@ -1,7 +1,7 @@
 /** What can fail a probe that has passed for a while, and a run of one node in which that happens. */
 
-import { nodeAddressOf } from '../deploy/cluster/cluster-spec.ts';
-import type { Settings } from '../deploy/cluster/components.ts';
+import { nodeAddressOf } from '../cluster/cluster-spec.ts';
+import type { Settings } from '../cluster/components.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type ContainerProgram, programAnnotation } from '../protocol/container-program.ts';
 import type { EventOccurred } from '../protocol/messages/pod-worker.ts';

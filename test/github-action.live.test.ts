@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { temporaryTree } from '../deploy/testing/temporary-tree.ts';
+import { temporaryTree } from '../cluster/testing/temporary-tree.ts';
 
 interface WorkflowStep {
   readonly name?: string;

@@ -19,7 +19,7 @@ beforeAll(async () => {
   const { up } = (await import(
     pathToFileURL(join(builtProgram(), 'harness', 'testing-api.js')).href
   )) as typeof import('../harness/testing-api.ts');
-  live = await up({ nodes: 1, seed: 7, speed: 10, addons: ['deploy/testing/census-addons.ts'] });
+  live = await up({ nodes: 1, seed: 7, speed: 10, addons: ['cluster/testing/census-addons.ts'] });
 });
 afterAll(() => live.down());
 

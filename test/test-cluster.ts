@@ -5,8 +5,8 @@
 
 import { containerWith } from '../actors/node/container/app/actor.ts';
 import type { BuiltInProgram } from '../actors/programs/built-in-program.ts';
-import { Cluster } from '../deploy/cluster/cluster.ts';
-import { externalMachine } from '../deploy/cluster/cluster-part.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { externalMachine } from '../cluster/cluster-part.ts';
 import {
   type ClusterSpec,
   type ControlPlane,
@@ -14,8 +14,8 @@ import {
   nodeAddressOf,
   nodesOf,
   singleControlPlane,
-} from '../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions, type Settings } from '../deploy/cluster/components.ts';
+} from '../cluster/cluster-spec.ts';
+import { actorDefinitions, type Settings } from '../cluster/components.ts';
 import { Engine } from '../engine/engine.ts';
 import type { ExternalActor } from '../engine/external-actor.ts';
 import type { ChartFactory } from '../engine/statechart/chart.ts';

@@ -1,6 +1,6 @@
 /** Checks pull requests for a shop in this process, as `troupe check --base` does. */
 
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import type { ComparedReport } from '../../lab/check/base.ts';
 import { checkApplication } from '../../lab/check/check-application.ts';
 import type { CheckReport } from '../../lab/check/check-report.ts';

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheFolder } from '../../deploy/files/cache-folder.ts';
+import { cacheFolder } from '../../cluster/files/cache-folder.ts';
 import type { CheckReport } from '../../lab/check/check-report.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 

@@ -1,6 +1,6 @@
 /** The options of `troupe check`. */
 
-import { type RepositoryFiles, repositoryDisk } from '../../deploy/files/repository-disk.ts';
+import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { applicationFileName } from '../../lab/application/file/file-format.ts';
 import type { CheckCluster } from '../../lab/check/check-report.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';

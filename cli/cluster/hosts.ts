@@ -1,6 +1,6 @@
 /** `troupe cluster hosts`: lists the hosts of a cluster with their roles and health, and cleans up after lost hosts. */
 
-import { describeModule } from '../../deploy/addons/addon-module.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { clockOffsetMaxMs, describeOffset } from '../../deploy/hosts/clock-offset.ts';
 import {
   deleteCluster,

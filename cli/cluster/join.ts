@@ -1,7 +1,7 @@
 /** `troupe cluster join`: joins a cluster on NATS, and runs nodes, replicas of its control plane, or both. */
 
 import { hostname } from 'node:os';
-import { readAddonModule } from '../../deploy/addons/load-addons.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';

@@ -17,7 +17,7 @@ import { type LiveFault, TestFaults } from '../../lab/world/test-faults.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
 import { readStep } from '../../replay/whatif/requested-change.ts';
 
-const shape = { nodes: 2, addons: ['deploy/testing/census-addons.ts', 'deploy/testing/idle-addons.ts'] };
+const shape = { nodes: 2, addons: ['cluster/testing/census-addons.ts', 'cluster/testing/idle-addons.ts'] };
 const prepared = smallStory({ cluster: shape, story: [{ at: '10s' }] });
 const setUp = setUpRun(prepared, silentReporter, {});
 const context = setUp.stage;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import { stateDiagramOf } from '../../engine/statechart/export/state-diagram.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';

@@ -1,7 +1,7 @@
 /** `troupe generate wasm`: builds a Go program into a file that runs on machines without Go. */
 
 import { readFileSync } from 'node:fs';
-import { binaryOf, readGoModule } from '../../deploy/addons/go-modules.ts';
+import { binaryOf, readGoModule } from '../../cluster/extensions/typescript/go-modules.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, positional } from '../shared/cli-command.ts';
 import { printLine } from '../shared/terminal.ts';

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LeaderElectionState } from '../../actors/client-go/leader-election/actor.ts';
 import { releaseLease } from '../../actors/client-go/leader-election/lease.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';

@@ -1,6 +1,6 @@
 /** The API gateway of a control plane host. It shares its keys with all gateways of the cluster. */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { publishCopies, publishKeys, readKeys } from '../../deploy/nats/cluster-keys.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { type KeyStore, makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';

@@ -2,9 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type AddonModule, describeModule } from '../../deploy/addons/addon-module.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
-import { groupMachinesMax, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
+import { groupMachinesMax, type NodeGroup } from '../../cluster/cluster-spec.ts';
+import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { clockOf } from '../../deploy/hosts/cluster-clock.ts';
 import {
   addonHashesOf,
@@ -17,7 +18,6 @@ import { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
 import type { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';

@@ -1,6 +1,6 @@
 /** `--part K/N`: the share of a file's nodes that one of several hosts runs. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { badValue } from '../shared/arguments.ts';
 import { option } from '../shared/cli-command.ts';
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { formatExperimentStory } from '../../lab/import/chaos/chaos-story.ts';
 import { readExperiments } from '../../lab/import/chaos/read-experiments.ts';
 import type { RecordingFile } from '../../lab/import/source.ts';

@@ -1,6 +1,6 @@
 /** Reports what was imported, and what was left out and why. */
 
-import { defaultCapacity, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import { defaultCapacity, type NodeGroup } from '../../cluster/cluster-spec.ts';
 import type { ImportResult } from '../../lab/import/import.ts';
 import type { ImportedRecording, ObjectVersion } from '../../lab/import/recording.ts';
 import { formatDuration } from '../../protocol/flags.ts';

@@ -1,6 +1,6 @@
 /** `troupe init --manifests`: a first story about somebody's own manifests. */
 
-import type { Manifest } from '../../deploy/manifests/object.ts';
+import type { Manifest } from '../../cluster/manifests/object.ts';
 import { nameOf, selectorOf, urlOf, visitedServices, yamlText } from './visited-services.ts';
 
 /** More flows of requests make a long story, not a better one. */

@@ -1,6 +1,6 @@
 /** Finds the Services that visitors use in somebody's manifests, and names them as stories do. */
 
-import type { Manifest } from '../../deploy/manifests/object.ts';
+import type { Manifest } from '../../cluster/manifests/object.ts';
 import type { Deployment, Service } from '../../protocol/objects.ts';
 
 /** Workloads whose pods are replaced when their template changes. */

@@ -1,6 +1,6 @@
 /** Prints how many states and transitions of the statecharts were exercised, and which were never seen. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import {
   type ComponentCoverage,
   type CoverageCount,

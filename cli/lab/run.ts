@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { linesOf } from '../../lab/assumptions/assumption.ts';
 import { verdictSuffix } from '../../lab/assumptions/wording.ts';

@@ -3,10 +3,10 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isMap, isNode, isSeq, stringify } from 'yaml';
-import { readAddonModule } from '../../deploy/addons/load-addons.ts';
-import type { ClusterSpec, NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
-import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import type { ClusterSpec, NodeGroup } from '../../cluster/cluster-spec.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
+import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
 import { refuseFastForward } from '../../lab/story/fast-forward.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';

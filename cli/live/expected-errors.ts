@@ -1,7 +1,7 @@
 /** Converts the expected errors of a live cluster to messages with a fix for the command line. */
 
+import { ManifestError } from '../../cluster/manifests/manifests.ts';
 import { InUseError } from '../../deploy/live/run-file.ts';
-import { ManifestError } from '../../deploy/manifests/manifests.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { FolderError } from '../../engine/disk/folder.ts';
 import { NatsConnectionError } from '../../engine/nats/connection-error.ts';

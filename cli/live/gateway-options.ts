@@ -1,6 +1,6 @@
 /** The options of the API gateway for authentication and audit logs. */
 
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { AuditLogFile } from '../../gateway/audit/log-file.ts';
 import { type AuditPolicy, AuditPolicyError, defaultPolicy, parsePolicy } from '../../gateway/audit/policy.ts';
 import { parseTokenFile, TokenFileError } from '../../gateway/authentication/static-tokens.ts';

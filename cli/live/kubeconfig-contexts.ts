@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { fieldsOf, findFormError, listOf, text, withoutNulls } from '../../lab/import/record-form.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 

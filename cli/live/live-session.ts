@@ -2,9 +2,9 @@
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type ControlHandler, type LiveStatus, serveControl } from '../../deploy/live/control.ts';
 import { type InitialRunState, RunFile, runFolder } from '../../deploy/live/run-file.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import type { FlightOptions } from '../../deploy/trace/flight/flight-folder.ts';
 import { version } from '../../engine/process/version.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';

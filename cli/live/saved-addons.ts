@@ -1,8 +1,8 @@
 /** The add-ons of a saved cluster at its next start: their files may have changed or gone, and options may name others. */
 
 import { basename } from 'node:path';
-import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -1,7 +1,7 @@
 /** Decides which cluster to start, from the command line and from the data of an earlier start. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { groupMachinesMax } from '../../deploy/cluster/cluster-spec.ts';
+import { groupMachinesMax } from '../../cluster/cluster-spec.ts';
 import type { DataFolder } from '../../deploy/live/data-folder.ts';
 import type { StoryCluster } from '../../lab/story/format/story.ts';
 import { plural } from '../../protocol/text/counts.ts';

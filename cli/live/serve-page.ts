@@ -1,6 +1,6 @@
 /** Serves the page of a live cluster that runs in this process. */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { version } from '../../engine/process/version.ts';
 import { LivePage } from '../../page/live/live-page.ts';
 import { openPage, type PageAccess } from './page-access.ts';

@@ -1,7 +1,7 @@
 /** The steps for starting a live cluster, or the part of it on one host; each step prints what it does. */
 
-import { hookEventsOf, isReleaseHook } from '../../deploy/manifests/helm-release.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
+import { hookEventsOf, isReleaseHook } from '../../cluster/manifests/helm-release.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { ApplyError, applyObject } from '../../gateway/live/apply-manifest.ts';

@@ -2,7 +2,8 @@
 
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import { describeModule } from '../../deploy/addons/addon-module.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { HostFaults } from '../../deploy/faults/host-faults.ts';
 import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
@@ -13,7 +14,6 @@ import { isTrafficCommand, LiveTraffic } from '../../deploy/live/live-traffic.ts
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import { controlTime, isTimeRequest } from '../../deploy/live/time-control.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import { FlightRecorder } from '../../deploy/trace/flight/flight-recorder.ts';
 import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import type { Engine } from '../../engine/engine.ts';

@@ -1,7 +1,7 @@
 /** The option `--addon` of the commands that run the code of a trace's actors. */
 
-import { type AddonModule, describeModule } from '../../deploy/addons/addon-module.ts';
-import { readAddonModule } from '../../deploy/addons/load-addons.ts';
+import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { option } from '../shared/cli-command.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { nodesOf, singleControlPlane } from '../../deploy/cluster/cluster-spec.ts';
+import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { faultCatalog, storyFaultKinds } from '../../deploy/faults/fault-catalog.ts';
 import type { FaultSpec } from '../../deploy/faults/fault-command.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';

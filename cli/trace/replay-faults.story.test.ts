@@ -95,7 +95,7 @@ function storyWith(kind: StoryFaultKind, value: unknown): object {
       nodes: [{ count: 1, zones: ['a'], gpus: '1 × h100' }],
       nodeGroups: [{ name: 'spare', max: 1 }],
       ...(kind === 'shutdown' && { settings: { kubelet: { 'shutdown-grace-period': '5s' } } }),
-      ...(kind === 'inject' && { addons: [join(import.meta.dirname, '../../deploy/testing/jamming-addon.ts')] }),
+      ...(kind === 'inject' && { addons: [join(import.meta.dirname, '../../cluster/testing/jamming-addon.ts')] }),
     },
     manifests,
     traffic: [{ name: 'visitors', to: 'http://web/', rate: '1/s' }],

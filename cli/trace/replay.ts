@@ -1,6 +1,6 @@
 /** `troupe trace replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { ActorOutput } from '../../engine/core/actor-output.ts';

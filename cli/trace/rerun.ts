@@ -1,6 +1,6 @@
 /** `troupe trace rerun`: plays a recorded run again, and checks that it is the same. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import { type CauseId, causeChainOf } from '../../deploy/trace/causality.ts';
 import { messageOf } from '../../deploy/trace/record-filter.ts';
 import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';

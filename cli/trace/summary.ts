@@ -1,6 +1,6 @@
 /** `troupe trace info`: summarizes a trace. */
 
-import { describeModule } from '../../deploy/addons/addon-module.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { BlockDamage } from '../../deploy/trace/block-scan.ts';
 import { type FaultSpan, FaultSpans, faultKinds } from '../../deploy/trace/fault-spans.ts';
 import { leftOutSummary } from '../../deploy/trace/left-out.ts';

@@ -1,7 +1,7 @@
 /** `troupe trace whatif`: plays a recorded run with one change at a given time, and prints what differs. */
 
 import { rmSync } from 'node:fs';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';

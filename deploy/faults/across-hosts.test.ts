@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { type ClusterPart, externalMachine } from '../../cluster/cluster-part.ts';
+import { type ClusterSpec, nodesOf } from '../../cluster/cluster-spec.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { JoinedHosts } from '../../cluster/testing/joined-hosts.ts';
 import type { ExternalActor } from '../../engine/external-actor.ts';
 import type { ObjectCreate, ObjectList } from '../../protocol/messages/api.ts';
-import { readAddonModule } from '../addons/load-addons.ts';
-import { type ClusterPart, externalMachine } from '../cluster/cluster-part.ts';
-import { type ClusterSpec, nodesOf } from '../cluster/cluster-spec.ts';
-import { JoinedHosts } from '../testing/joined-hosts.ts';
 import { acrossHosts } from './across-hosts.ts';
 import { ClientFaults } from './client-faults.ts';
 import type { ClusterInventory } from './cluster-inventory.ts';
@@ -28,7 +28,7 @@ const spec: ClusterSpec = {
   controlPlane: { etcd: 1, apiserver: 1, scheduler: 1, 'controller-manager': 1, dns: 1 },
   settings: {},
   images: [],
-  addons: [readAddonModule(join(import.meta.dirname, '../testing/jamming-addon.ts'))],
+  addons: [readAddonModule(join(import.meta.dirname, '../../cluster/testing/jamming-addon.ts'))],
 };
 const masters = { etcd: [0], apiserver: [0], scheduler: [0], 'controller-manager': [0], dns: [0] };
 const nodes = nodesOf([{ count: 2, zones: ['east', 'west'], gpus: '2xh100' }]);

@@ -1,10 +1,10 @@
 /** The components that a fault can name: those of Kubernetes, and those of the cluster's add-ons. */
 
 import { type Addon, placeOf, tokenOf } from '../../actors/addons/addon.ts';
+import type { ControlPlane } from '../../cluster/cluster-spec.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { ownField } from '../../protocol/copy-object.ts';
-import type { AddonModule } from '../addons/addon-module.ts';
-import type { ControlPlane } from '../cluster/cluster-spec.ts';
-import { componentsOf } from '../cluster/components.ts';
 import { controlPlaneComponents, nodeComponents } from './fault-target.ts';
 
 /** A component, and where it runs. */

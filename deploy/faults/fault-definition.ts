@@ -5,8 +5,8 @@
  * what the live page offers follow from the definitions.
  */
 
+import { certificates } from '../../cluster/certificates/certificates.ts';
 import type { CloudPart, ZonePart } from '../../protocol/messages/cloud.ts';
-import { certificates } from '../cluster/certificates/certificates.ts';
 import { apiErrors } from './api-errors.ts';
 import { clientWriteFormat } from './client-write.ts';
 import type { MessageSelector } from './fault-command.ts';

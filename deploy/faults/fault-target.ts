@@ -5,10 +5,10 @@
  * written as text. `match-targets.ts` finds the machines and processes that a target means.
  */
 
+import type { ControlPlane } from '../../cluster/cluster-spec.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import type { Selector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import { controlPlaneAddress, nodeAddress } from '../../protocol/subjects.ts';
-import type { ControlPlane } from '../cluster/cluster-spec.ts';
 
 /** Control plane components, with their names in a cluster specification. */
 export const controlPlaneComponents = {

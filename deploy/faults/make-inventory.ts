@@ -1,8 +1,13 @@
 /** Builds the inventory of a cluster: its machines, their zones and the hosts that run them. */
 
+import {
+  type ClusterPart,
+  controlPlaneMachine,
+  externalMachine,
+  runsOutsideAddons,
+} from '../../cluster/cluster-part.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
-import { type ClusterPart, controlPlaneMachine, externalMachine, runsOutsideAddons } from '../cluster/cluster-part.ts';
-import type { ClusterSpec } from '../cluster/cluster-spec.ts';
 import type { ClusterInventory, InventoryMachine } from './cluster-inventory.ts';
 import { componentTableOf, replicaCountOf } from './component-table.ts';
 

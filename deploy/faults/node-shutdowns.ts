@@ -1,7 +1,7 @@
 /** The shutdown of machines: each kubelet is told, and its machine loses power when it has terminated its pods. */
 
+import { keep } from '../../cluster/saved-state.ts';
 import type { NodeShutdown, ShutdownProgress } from '../../protocol/messages/node-shutdown.ts';
-import { keep } from '../cluster/saved-state.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from './fault-context.ts';
 import type { FaultTarget } from './fault-target.ts';
 import { matchMachines } from './match-targets.ts';

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { AddonModule } from '../addons/addon-module.ts';
-import { readAddonModule } from '../addons/load-addons.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { describeRoles, documentFormat } from './cluster-document.ts';
 import type { JoinOptions } from './join-cluster.ts';
 import { parseRoles } from './role-claims.ts';
@@ -15,8 +15,8 @@ import { takingOver, VirtualHosts } from './testing/virtual-hosts.ts';
 const folder = mkdtempSync(join(tmpdir(), 'troupe-addon-versions-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const census = readAddonModule('deploy/testing/census-addons.ts');
-const idle = readAddonModule('deploy/testing/idle-addons.ts');
+const census = readAddonModule('cluster/testing/census-addons.ts');
+const idle = readAddonModule('cluster/testing/idle-addons.ts');
 writeFileSync(
   join(folder, 'census-addons.ts'),
   readFileSync(census.file, 'utf8').replace('replicas: 2', 'replicas: 1'),

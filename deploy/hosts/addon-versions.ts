@@ -5,7 +5,7 @@
  */
 
 import { basename } from 'node:path';
-import type { AddonModule } from '../addons/addon-module.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
 import { replicasOf } from './role-claims.ts';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeAddressOf } from '../cluster/cluster-spec.ts';
+import { nodeAddressOf } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   checkClusterSettings,

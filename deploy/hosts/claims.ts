@@ -2,7 +2,7 @@
  * Every change of the cluster's document, as a pure function: a host joins, returns, takes over, leaves, is released.
  */
 
-import type { NodeGroup } from '../cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import {
   addonHashesOf,

@@ -1,8 +1,8 @@
 /** Announces the machines that the cloud has started on this host, so that faults and traffic on other hosts know them. */
 
+import type { Cluster } from '../../cluster/cluster.ts';
 import { every } from '../../engine/event-loop/clock.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { CloudMachine } from './cluster-document.ts';
 import type { Membership } from './membership.ts';
 

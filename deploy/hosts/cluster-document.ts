@@ -2,10 +2,10 @@
  * The cluster's document: its settings, and which host has which part of it. It is plain JSON and replaced as a whole.
  */
 
+import { type ClusterSpec, type NodeGroup, nodeOfGroup } from '../../cluster/cluster-spec.ts';
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { ControlPlaneComponent } from '../../protocol/subjects.ts';
-import { type ClusterSpec, type NodeGroup, nodeOfGroup } from '../cluster/cluster-spec.ts';
 
 /** The version of the document's format. A Troupe with another version does not touch the document. */
 export const documentFormat = 1;

@@ -23,7 +23,7 @@ const sources = [
   ),
   'actors/control-plane/etcd/store/members.ts',
   'actors/control-plane/etcd/store/store.ts',
-  'deploy/cluster/cluster-spec.ts',
+  'cluster/cluster-spec.ts',
   'deploy/hosts/cluster-document.ts',
   'deploy/trace/hosts/recording-protocol.ts',
 ];

@@ -5,11 +5,11 @@
  */
 
 import type { NatsConnection, Subscription } from 'nats';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { NatsTransport } from '../../engine/nats/nats-transport.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { TrafficNode } from '../../protocol/messages/traffic.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import { isTrafficCommand, LiveTraffic, type TrafficCommand } from '../live/live-traffic.ts';
 import { serveJson } from '../nats/json-service.ts';
 import { nodesIn } from './document-inventory.ts';

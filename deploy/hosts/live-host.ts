@@ -4,13 +4,13 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { AddressPlacement, type ClusterPart } from '../../cluster/cluster-part.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LossReport } from '../../engine/nats/loss-counter.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { NatsTransport } from '../../engine/nats/nats-transport.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
-import type { AddonModule } from '../addons/addon-module.ts';
-import { AddressPlacement, type ClusterPart } from '../cluster/cluster-part.ts';
-import { componentsOf } from '../cluster/components.ts';
 import { acrossHosts } from '../faults/across-hosts.ts';
 import { ClientFaults } from '../faults/client-faults.ts';
 import { HostFaults } from '../faults/host-faults.ts';

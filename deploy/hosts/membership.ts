@@ -1,8 +1,8 @@
 /** A host's membership in a cluster, from joining to leaving. */
 
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
-import type { ClusterSpec } from '../cluster/cluster-spec.ts';
 import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { findLostClaim, hostLostError, leaveHost, releaseHost, setCloudMachines, startMember } from './claims.ts';

@@ -2,7 +2,7 @@
  * The decision which nodes a host gets: ranges of names and addresses that no other host has. All functions are pure.
  */
 
-import type { NodeGroup } from '../cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { type ClusterDocument, describeNodes, type NodeRange } from './cluster-document.ts';
 

@@ -4,6 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
+import { externalMachine } from '../../cluster/cluster-part.ts';
+import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { DiskFolder } from '../../engine/disk/folder.ts';
 import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { seedOf, splitRandom } from '../../engine/hash/random.ts';
@@ -13,8 +15,6 @@ import type { ObjectCreate, ObjectList, ObjectWatch, RequestSucceeded } from '..
 import { clientAddress } from '../../protocol/subjects.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
-import { externalMachine } from '../cluster/cluster-part.ts';
-import { nodesOf, singleControlPlane } from '../cluster/cluster-spec.ts';
 import { TraceFile } from '../trace/trace-file.ts';
 import { etcdAddresses, LiveCluster } from './live-cluster.ts';
 

@@ -2,6 +2,11 @@
  * A cluster that follows the wall clock, with a supervisor; optionally it is recorded, and has disks that outlast it.
  */
 
+import type { Cluster } from '../../cluster/cluster.ts';
+import { type ClusterPart, controlPlaneMachine } from '../../cluster/cluster-part.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import { setUpCluster } from '../../cluster/set-up.ts';
 import { RunFailure } from '../../engine/core/actor-failure.ts';
 import type { StoredDisk } from '../../engine/core/engine-core.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
@@ -11,11 +16,6 @@ import { DiskFolder } from '../../engine/disk/folder.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { type ClusterPart, controlPlaneMachine } from '../cluster/cluster-part.ts';
-import type { ClusterSpec } from '../cluster/cluster-spec.ts';
-import { componentsOf } from '../cluster/components.ts';
-import { setUpCluster } from '../cluster/set-up.ts';
 import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';
 import { logSlowRequests } from '../log/slow-requests.ts';

@@ -1,10 +1,10 @@
 /** Tests of the traffic of `troupe cluster traffic`. */
 
 import { expect, test } from 'vitest';
+import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
+import { setUpCluster } from '../../cluster/set-up.ts';
 import { Engine } from '../../engine/engine.ts';
-import { nodesOf, singleControlPlane } from '../cluster/cluster-spec.ts';
-import { actorDefinitions } from '../cluster/components.ts';
-import { setUpCluster } from '../cluster/set-up.ts';
 import { LiveTraffic, type TrafficResults, type TrafficStarted } from './live-traffic.ts';
 
 test('each request is reported once, even if it times out long after its second was read', () => {

@@ -2,6 +2,8 @@
 
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import { parseTarget } from '../../actors/outside/traffic/target.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
 import type {
@@ -12,8 +14,6 @@ import type {
   TrafficSecond,
 } from '../../protocol/messages/traffic.ts';
 import { clientAddress, controlPlaneGroup } from '../../protocol/subjects.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { externalMachine } from '../cluster/cluster-part.ts';
 
 /** A request of `troupe cluster traffic`. */
 export type TrafficCommand =

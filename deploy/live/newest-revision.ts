@@ -2,7 +2,7 @@
 
 import type { ApiServerState } from '../../actors/control-plane/apiserver/state.ts';
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { etcdAddresses } from './live-cluster.ts';
 
 /** Returns the newest revision that a living member of etcd on this host has; 0 without one. */

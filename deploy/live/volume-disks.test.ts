@@ -4,12 +4,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { externalMachine } from '../../cluster/cluster-part.ts';
+import { type ClusterSpec, nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import type { Message } from '../../protocol/message.ts';
 import { clientAddress, cloudSubject, hostAddress, nodeAddress } from '../../protocol/subjects.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
-import { externalMachine } from '../cluster/cluster-part.ts';
-import { type ClusterSpec, nodesOf, singleControlPlane } from '../cluster/cluster-spec.ts';
 import { DataFolder } from './data-folder.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { unstoredVolumes } from './volume-disks.ts';

@@ -1,14 +1,14 @@
 /** The disks that outlast a live cluster, besides etcd's: volumes of the nodes' runtimes and the cloud, and users' add-ons. */
 
 import { tokenOf } from '../../actors/addons/addon.ts';
+import { componentOf } from '../../cluster/certificates/connections.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { addonsOfModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
 import type { DurableDisk } from '../../engine/disk/folder-syncer.ts';
 import { SharedFolder } from '../../engine/disk/shared-folder.ts';
 import type { FileName } from '../../protocol/actor.ts';
 import { cloudVolumesFile, nodeFoldersFile } from '../../protocol/messages/volume-files.ts';
-import type { AddonModule } from '../addons/addon-module.ts';
-import { addonsOfModule } from '../addons/load-addons.ts';
-import { componentOf } from '../cluster/certificates/connections.ts';
 
 /** Where the files of volumes go. */
 export interface VolumeDisks {

@@ -1,7 +1,7 @@
 /** Names actors for people: `etcd 1 on master-1`, `kubelet of node-3`. */
 
+import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import { isAddress, nodeOf, unescapeToken } from '../../protocol/subjects.ts';
-import { controlPlaneMachine } from '../cluster/cluster-part.ts';
 import { controlPlaneComponents, nodeComponents } from '../faults/fault-target.ts';
 
 /** The components by the parts of their addresses, as Kubernetes names them. */

@@ -2,8 +2,8 @@
 
 import { readyCount } from '../../actors/client-go/work-queue.ts';
 import type { ControllerState } from '../../actors/control-plane/controller-manager/controller/reconciler.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import type { LossReason } from '../../engine/nats/loss-counter.ts';
-import { componentsOf } from '../cluster/components.ts';
 import type { HostNetwork, HostView } from './host-view.ts';
 import type { HistogramFamily, MetricFamily, NumberFamily } from './metric-family.ts';
 

@@ -2,8 +2,8 @@
  * The users of a NATS server: parsed from a file that lists them, and written as a part of the server's configuration.
  */
 
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { dns1123Label, dns1123Subdomain } from '../../protocol/kubernetes/names.ts';
-import { parseSmallYaml } from '../manifests/yaml-parser.ts';
 import {
   actorPermissions,
   hostPermissions,

@@ -1,7 +1,7 @@
 /** Tests of the processors of machines in a run: when work is done, and what faults do to it. */
 
 import { expect, test } from 'vitest';
-import { SavedState } from '../../deploy/cluster/saved-state.ts';
+import { SavedState } from '../../cluster/saved-state.ts';
 import { Engine } from '../engine.ts';
 import type { ExternalActor } from '../external-actor.ts';
 

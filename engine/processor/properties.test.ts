@@ -1,7 +1,7 @@
 /** What holds for every processor, whatever its groups and its work are: tried with random ones. */
 
 import { expect, test } from 'vitest';
-import { SavedState } from '../../deploy/cluster/saved-state.ts';
+import { SavedState } from '../../cluster/saved-state.ts';
 import { type Random, seedOf, splitRandom } from '../hash/random.ts';
 import { type ControlGroup, ProcessorJob } from './control-group.ts';
 import { SimulatedProcessor } from './processor.ts';

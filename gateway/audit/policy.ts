@@ -1,7 +1,7 @@
 /** Audit policies: which requests are recorded, and in how much detail (audit.k8s.io/v1 `Policy`). */
 
 import { YAMLParseError } from 'yaml';
-import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { findSchemaError } from '../../protocol/find-schema-error.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';
 

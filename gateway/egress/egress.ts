@@ -3,8 +3,8 @@
  * of a recorded cluster needs none of the servers.
  */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ContentRead, ServerCall } from '../../protocol/messages/egress.ts';
 import type { TokenSign } from '../../protocol/messages/tokens.ts';

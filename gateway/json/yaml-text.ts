@@ -1,7 +1,7 @@
 /** YAML bodies: reads a text as Kubernetes does, and finds the keys that a map has twice. */
 
 import { Composer, type CST, type Document, isPair, isScalar, isSeq, Lexer, type Node, Parser, visit } from 'yaml';
-import { findDataErrors, isTooDeep } from '../../deploy/manifests/yaml-parser.ts';
+import { findDataErrors, isTooDeep } from '../../cluster/manifests/yaml-parser.ts';
 import type { ParsedText } from '../../protocol/rest/json/parse-json.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
 import { nextTurn } from './next-turn.ts';

@@ -6,7 +6,7 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, stringify, type YAMLMap, type YAMLSeq } from 'yaml';
-import { parseSmallDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { parseSmallDocument } from '../../cluster/manifests/yaml-parser.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { KeyedCertificate } from '../certificates/authority.ts';
 

@@ -1,8 +1,8 @@
 /** The gateway of a live cluster: everything between its API servers and the HTTPS sockets. */
 
 import { flags as apiserverFlags } from '../../actors/control-plane/apiserver/flags.ts';
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { processMetrics } from '../../deploy/metrics/process-metrics.ts';
 import { flagTexts } from '../../protocol/flags.ts';

@@ -2,9 +2,9 @@
 
 import { Packr, pack, unpack } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
-import { singleControlPlane } from '../../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
-import { setUpCluster } from '../../deploy/cluster/set-up.ts';
+import { singleControlPlane } from '../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
+import { setUpCluster } from '../../cluster/set-up.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import { Engine } from '../../engine/engine.ts';
 import { type Inbox, MemoryBroker } from './testing/memory-broker.ts';

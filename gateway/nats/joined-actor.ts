@@ -1,7 +1,7 @@
 /** The actor that stands for a NATS client in the run. All that it does is a recorded input, as for the API gateway. */
 
 import { isUnnamedCreation, maxRetries } from '../../actors/client-go/rest.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import { REQUEST, STREAM_OPEN } from '../../engine/core/envelope.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';

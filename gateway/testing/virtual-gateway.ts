@@ -1,10 +1,10 @@
 /** A gateway to a cluster in virtual time, for tests: it takes HTTP requests without sockets. */
 
 import { setImmediate as turn } from 'node:timers/promises';
-import { Cluster } from '../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
-import { nodesOf, singleControlPlane } from '../../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
+import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import { Engine } from '../../engine/engine.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { UserInfo } from '../../protocol/messages/api.ts';

@@ -1,6 +1,6 @@
 /** A live cluster in this process that keeps nothing: for tests. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { etcdAddresses, LiveCluster } from '../../deploy/live/live-cluster.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';

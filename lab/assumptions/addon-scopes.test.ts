@@ -1,7 +1,7 @@
 /** The assumptions of runs with users' add-ons. */
 
 import { expect, test } from 'vitest';
-import { addonWriter } from '../../deploy/testing/inline-addons.ts';
+import { addonWriter } from '../../cluster/testing/inline-addons.ts';
 import { definition, deployment, itemsOf, play, service, textOf } from './testing/small-app.ts';
 
 const write = addonWriter();

@@ -4,7 +4,7 @@ import { findCredentials, findDescription, findEntry, findImage } from '../../ac
 import { wellKnownImages } from '../../actors/programs/catalogue.ts';
 import { describingRepository } from '../../actors/programs/mirrors.ts';
 import { startsServer } from '../../actors/programs/server-commands.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { type ContainerProgram, programAnnotation, type RegistryImage } from '../../protocol/container-program.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import { injectIstio } from '../../protocol/istio-injection.ts';

@@ -1,9 +1,9 @@
 /** A cluster that runs on says each assumption once, and leaves to a real controller what that one watches. */
 
 import { expect, test } from 'vitest';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
-import { setUpCluster } from '../../deploy/cluster/set-up.ts';
-import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
+import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
+import { setUpCluster } from '../../cluster/set-up.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -2,7 +2,7 @@
 
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import { isAlive } from '../../actors/control-plane/etcd/store/mvcc.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -9,7 +9,7 @@ import { kubeProxyScope } from '../../actors/node/kube-proxy/scope.ts';
 import { nodeScope } from '../../actors/node/scope.ts';
 import { istioScope } from '../../actors/programs/ingress/istio/scope.ts';
 import { ingressScope } from '../../actors/programs/ingress/scope.ts';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import type { Omission } from '../../protocol/assumptions.ts';
 import { withoutVersion } from '../../protocol/image-reference.ts';
 import { findResource } from '../../protocol/kubernetes/resources.ts';

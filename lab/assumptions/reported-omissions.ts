@@ -1,7 +1,7 @@
 /** Collects the omissions that only show while a cluster runs: from actors, from look-ups of names, and from faults. */
 
 import { isOutside } from '../../actors/network/resolver/outside-names.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { LogLevel } from '../../protocol/actor.ts';

@@ -1,7 +1,7 @@
 /** Tests the comparison of a check with that of its base. */
 
 import { expect, test } from 'vitest';
-import { readManifestText } from '../../deploy/manifests/manifests.ts';
+import { readManifestText } from '../../cluster/manifests/manifests.ts';
 import type { Application, ServiceCall } from '../application/application.ts';
 import { compareWithBase, conclusionOf, withCallsOf } from './base.ts';
 import type { CheckFinding, CheckReport } from './check-report.ts';

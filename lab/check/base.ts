@@ -1,6 +1,6 @@
 /** Compares a check with that of an earlier commit, the base: what is new, what is clearly worse, and what is gone. */
 
-import type { Manifest } from '../../deploy/manifests/object.ts';
+import type { Manifest } from '../../cluster/manifests/object.ts';
 import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { type Application, type Guesses, guessNames, type ServiceCall } from '../application/application.ts';
 import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';

@@ -1,6 +1,6 @@
 /** Starts an application and sends it requests while nothing happens. Only one that works can be judged. */
 
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import type { Service } from '../../protocol/objects.ts';
 import type { Application, Guesses } from '../application/application.ts';
 import { allowedStartMs, startMsOf } from '../application/play/guesses.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { learnApplication } from '../application/learn/learn-application.ts';
 import { parseStory } from '../story/prepared-story.ts';
 import { runTrial } from '../trial/run-trial.ts';

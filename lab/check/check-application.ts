@@ -1,7 +1,7 @@
 /** Checks an application: starts it, plays the scenarios under both guesses, and searches for fixes. */
 
-import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
-import { type Manifest, ManifestError } from '../../deploy/manifests/manifests.ts';
+import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
+import { type Manifest, ManifestError } from '../../cluster/manifests/manifests.ts';
 import type { Application, AppWorkload } from '../application/application.ts';
 import { findWorkloads } from '../application/play/workloads.ts';
 import type { Trial } from '../trial/run-trial.ts';

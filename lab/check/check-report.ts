@@ -1,6 +1,6 @@
 /** The result of `troupe check` as plain data. All its outputs are made from this, and `--json` prints it. */
 
-import type { FilePosition } from '../../deploy/manifests/problem.ts';
+import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Application, Guesses, ManifestName } from '../application/application.ts';
 

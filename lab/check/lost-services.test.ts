@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { manifestOf, type ShopObjects, shop } from '../../bench/pull-requests/well-built-shop.ts';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { readApplication } from '../sources/read-application.ts';
 import { withField } from './edit/field-values.ts';
 import { findLostServices } from './lost-services.ts';

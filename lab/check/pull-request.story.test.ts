@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { readApplication } from '../sources/read-application.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { TrialPlayer } from '../trial/trial-player.ts';

@@ -1,6 +1,6 @@
 /** Checks an application and its base with the same seed, cluster and calls. */
 
-import { describeProblem, ManifestError } from '../../deploy/manifests/problem.ts';
+import { describeProblem, ManifestError } from '../../cluster/manifests/problem.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import {
   type BaseCommit,

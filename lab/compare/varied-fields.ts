@@ -1,6 +1,6 @@
 /** Reads what a study varies: fields of a story, each with the values to try, and the combinations of these. */
 
-import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { pathOf } from '../story/field-path.ts';
 import { loadStory } from '../story/load-story.ts';

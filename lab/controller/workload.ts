@@ -2,12 +2,12 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { disk } from '../../deploy/files/disk.ts';
-import { filesOf } from '../../deploy/manifests/files.ts';
-import { readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
-import { problemOfFile, readManifestFile } from '../../deploy/manifests/render/read-manifest-file.ts';
-import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import { filesOf } from '../../cluster/manifests/files.ts';
+import { readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
+import { problemOfFile, readManifestFile } from '../../cluster/manifests/render/read-manifest-file.ts';
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import { findResource, groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** Coverage by component: which states and transitions of its chart were reached, and which never. */
 
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import { type ChartOutline, type OutlinedTransition, outlineOf } from '../../engine/statechart/chart-outline.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';

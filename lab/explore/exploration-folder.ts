@@ -8,7 +8,7 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { storyText } from '../shrink/story-text.ts';

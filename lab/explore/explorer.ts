@@ -1,6 +1,6 @@
 /** Decides what to try next and learns from the results. It runs nothing itself, and is deterministic for a seed. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { newTransitions } from '../coverage/component-coverage.ts';
 import { addCoverage, type Coverage } from '../coverage/coverage.ts';

@@ -7,7 +7,7 @@
  */
 
 import { expect, test } from 'vitest';
-import type { actorDefinitions } from '../../deploy/cluster/components.ts';
+import type { actorDefinitions } from '../../cluster/components.ts';
 import { clusterMutants } from '../invariants/cluster/testing/wrong-clusters.ts';
 import { parseStory } from '../story/prepared-story.ts';
 import { runTrial } from '../trial/run-trial.ts';

@@ -1,6 +1,6 @@
 /** Groups the nodes of a snapshot: the machines of a node pool become one group, whose size is one number. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { withoutTrailing } from '../../protocol/cut-text.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Node } from '../../protocol/objects.ts';

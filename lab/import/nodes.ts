@@ -1,6 +1,6 @@
 /** The nodes of an imported cluster: like the recorded ones, or as many as the pods need. */
 
-import { defaultCapacity, type NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import { defaultCapacity, type NodeGroup } from '../../cluster/cluster-spec.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { amountsOf, podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { PodChange } from './pod-changes.ts';

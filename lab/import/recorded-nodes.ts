@@ -1,6 +1,6 @@
 /** The nodes of an import: the recorded ones, which join and leave as they did, or as many as the pods need. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Node } from '../../protocol/objects.ts';
 import type { Step } from '../story/format/step.ts';

@@ -4,7 +4,7 @@ import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { LineSplitter, type TextLine } from '../../deploy/manifests/text-file.ts';
+import { LineSplitter, type TextLine } from '../../cluster/manifests/text-file.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';

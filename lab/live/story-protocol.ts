@@ -1,8 +1,8 @@
 /** What the runner of a story and the hosts of a live cluster exchange. The runner sends all requests. */
 
 import type { LateResults } from '../../actors/outside/traffic/measurements.ts';
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { HostFaults } from '../../deploy/faults/host-faults.ts';
 import type { SharedCounters } from '../../deploy/faults/shared-counters.ts';
 import type { PublishedBlock } from '../../deploy/trace/hosts/received-blocks.ts';

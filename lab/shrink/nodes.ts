@@ -1,6 +1,6 @@
 /** Reduces the number of nodes in a story. Nodes that the story names stay, with the first names. */
 
-import { nodesOf } from '../../deploy/cluster/cluster-spec.ts';
+import { nodesOf } from '../../cluster/cluster-spec.ts';
 import type { Story } from '../story/format/story.ts';
 import { nodeGroupsOf } from '../story/story-cluster.ts';
 

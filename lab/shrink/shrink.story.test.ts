@@ -1,7 +1,7 @@
 /** A shrunk story still fails for the same reason, with fewer faults, and the result is repeatable. */
 
 import { expect, test } from 'vitest';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { clusterMutants } from '../invariants/cluster/testing/wrong-clusters.ts';
 import { parseStory } from '../story/prepared-story.ts';

@@ -1,6 +1,6 @@
 /** Measures the size of a story, and describes how much it was reduced. */
 
-import { nodesOf } from '../../deploy/cluster/cluster-spec.ts';
+import { nodesOf } from '../../cluster/cluster-spec.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import type { Story } from '../story/format/story.ts';
 import { nodeGroupsOf } from '../story/story-cluster.ts';

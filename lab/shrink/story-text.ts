@@ -1,7 +1,7 @@
 /** Formats a story as people write it: short values on one line, with comments at the top. */
 
 import { Document, isCollection, isMap, isScalar, isSeq, type Node, Scalar, visit } from 'yaml';
-import { yamlOptions } from '../../deploy/manifests/manifests.ts';
+import { yamlOptions } from '../../cluster/manifests/manifests.ts';
 import type { Story } from '../story/format/story.ts';
 import { writtenStory } from '../story/story-addons.ts';
 

@@ -1,8 +1,8 @@
 /** Reads the services of Compose files: their names, what they depend on, and their variables. */
 
 import { dirname, isAbsolute, join, normalize } from 'node:path';
-import type { Files } from '../../deploy/files/files.ts';
-import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
+import type { Files } from '../../cluster/files/files.ts';
+import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
 import { ownField } from '../../protocol/copy-object.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';

@@ -1,6 +1,6 @@
 /** Reduces a dump of a real cluster to what its owners would apply, and takes start times and nodes from it. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
 import { appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { Container, KubernetesObject, Pod } from '../../protocol/objects.ts';

@@ -1,14 +1,14 @@
 /** Makes manifests that can be played of the documents in a team's files, and says what it had to change. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { hookEventsOf, isUnusedHook } from '../../deploy/manifests/helm-release.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { hookEventsOf, isUnusedHook } from '../../cluster/manifests/helm-release.ts';
 import {
   formatPosition,
   type LocatedValue,
   type Manifest,
   type ManifestProblem,
-} from '../../deploy/manifests/manifests.ts';
-import { flattenList, readObject } from '../../deploy/manifests/object.ts';
+} from '../../cluster/manifests/manifests.ts';
+import { flattenList, readObject } from '../../cluster/manifests/object.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';

@@ -1,7 +1,7 @@
 /** What is read from a team's files: manifests, dumps, Compose files and telemetry. */
 
 import { describe, expect, test } from 'vitest';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { readApplication } from './read-application.ts';
 import { callsOf, read, textOf, workload } from './testing/small-files.ts';
 

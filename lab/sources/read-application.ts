@@ -1,10 +1,10 @@
 /** Reads all that a check needs from a team's files: manifests that can be played, and what is known about them. */
 
-import type { NodeGroup } from '../../deploy/cluster/cluster-spec.ts';
-import { disk } from '../../deploy/files/disk.ts';
-import type { Files } from '../../deploy/files/files.ts';
-import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import type { Files } from '../../cluster/files/files.ts';
+import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';

@@ -1,6 +1,6 @@
 /** Turns Argo Rollouts into the Deployments that they are played as. */
 
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { joinNames } from '../../protocol/text/lists.ts';

@@ -1,12 +1,12 @@
 /** Finds the files of an application under the paths that a user names, and tells by their content what they are. */
 
 import { basename, join, normalize } from 'node:path';
-import type { Files } from '../../deploy/files/files.ts';
-import { filesOf } from '../../deploy/manifests/files.ts';
-import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../deploy/manifests/manifests.ts';
-import { chartFile, mainFileIn, projectFolderAt, readChart } from '../../deploy/manifests/project.ts';
-import { problemOfFile, readManifestFile } from '../../deploy/manifests/render/read-manifest-file.ts';
-import type { RenderOptions } from '../../deploy/manifests/render/render-options.ts';
+import type { Files } from '../../cluster/files/files.ts';
+import { filesOf } from '../../cluster/manifests/files.ts';
+import { type LocatedValue, type ManifestProblem, readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
+import { chartFile, mainFileIn, projectFolderAt, readChart } from '../../cluster/manifests/project.ts';
+import { problemOfFile, readManifestFile } from '../../cluster/manifests/render/read-manifest-file.ts';
+import type { RenderOptions } from '../../cluster/manifests/render/render-options.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { joinNames } from '../../protocol/text/lists.ts';

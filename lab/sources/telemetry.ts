@@ -1,6 +1,6 @@
 /** Reads measured calls: Prometheus's answers for OpenTelemetry's service graph, Istio and Hubble, and Jaeger's dependencies. */
 
-import type { ManifestProblem } from '../../deploy/manifests/manifests.ts';
+import type { ManifestProblem } from '../../cluster/manifests/manifests.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { groupBy } from '../../protocol/multimap.ts';
 import type { MeasuredCall } from '../application/learn/sources.ts';

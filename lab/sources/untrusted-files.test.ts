@@ -1,9 +1,9 @@
 /** Goal: nothing in a checked repository makes Troupe read anything outside it, or read for ever. */
 
 import { describe, expect, test } from 'vitest';
-import { repositoryDisk } from '../../deploy/files/repository-disk.ts';
-import { remoteAddressesOf } from '../../deploy/manifests/render/kustomize-references.ts';
-import { type TreeContents, temporaryTree } from '../../deploy/testing/temporary-tree.ts';
+import { repositoryDisk } from '../../cluster/files/repository-disk.ts';
+import { remoteAddressesOf } from '../../cluster/manifests/render/kustomize-references.ts';
+import { type TreeContents, temporaryTree } from '../../cluster/testing/temporary-tree.ts';
 import { readApplication } from './read-application.ts';
 import { textOf, workload } from './testing/small-files.ts';
 

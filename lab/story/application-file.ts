@@ -1,7 +1,7 @@
 /** Reads an application file, and finds its mistakes. */
 
-import type { Files } from '../../deploy/files/files.ts';
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
+import type { Files } from '../../cluster/files/files.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';

@@ -1,6 +1,6 @@
 /** The names that expressions of a story can use, with the custom resources that the story defines. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import type { Story } from './format/story.ts';
 import type { StoryManifests } from './story-manifests.ts';

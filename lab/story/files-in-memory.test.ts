@@ -1,8 +1,8 @@
 /** Manifests and stories from memory: they are read as from a disk. */
 
 import { expect, test } from 'vitest';
-import { filesInMemory } from '../../deploy/files/files.ts';
-import { formatProblem, readManifests } from '../../deploy/manifests/manifests.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
+import { formatProblem, readManifests } from '../../cluster/manifests/manifests.ts';
 import type { InputError } from '../../protocol/text/input-error.ts';
 import { parseStory } from './prepared-story.ts';
 

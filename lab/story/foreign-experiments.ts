@@ -1,7 +1,7 @@
 /** Recognizes experiments of other tools, and says what to do instead. */
 
-import { disk } from '../../deploy/files/disk.ts';
-import { decodeBeginning } from '../../deploy/manifests/text-file.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import { decodeBeginning } from '../../cluster/manifests/text-file.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 
 /** A tool, and a field that only its files have. */

@@ -3,9 +3,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { isMap, stringify } from 'yaml';
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
-import { projectFolderAt } from '../../deploy/manifests/project.ts';
-import { parseDocuments } from '../../deploy/manifests/yaml-parser.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
+import { projectFolderAt } from '../../cluster/manifests/project.ts';
+import { parseDocuments } from '../../cluster/manifests/yaml-parser.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { ShownTable } from './actions/show.ts';

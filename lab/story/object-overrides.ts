@@ -1,6 +1,6 @@
 /** Changes fields of the objects in a story's manifests: `--set deployment/web.spec.replicas=5`. */
 
-import type { Manifest } from '../../deploy/manifests/object.ts';
+import type { Manifest } from '../../cluster/manifests/object.ts';
 import { ownField, setField } from '../../protocol/copy-object.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -1,7 +1,7 @@
 /** Changes fields of a story, for an option of the command line or a variant: `--set cluster.nodes=20`. */
 
-import { componentFlags } from '../../deploy/cluster/components.ts';
-import { parseSmallYaml } from '../../deploy/manifests/yaml-parser.ts';
+import { componentFlags } from '../../cluster/components.ts';
+import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { fieldOf, pathOf, type YamlPath } from './field-path.ts';

@@ -1,10 +1,10 @@
 /** Parses a story and checks everything in it before the run. */
 
 import { isAbsolute, join } from 'node:path';
-import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { componentsOf } from '../../deploy/cluster/components.ts';
-import { disk } from '../../deploy/files/disk.ts';
-import type { Files } from '../../deploy/files/files.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import type { Files } from '../../cluster/files/files.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';

@@ -1,10 +1,10 @@
 /** Records the run of a story in a trace, with everything needed to repeat it. */
 
 import { join, relative } from 'node:path';
-import { disk } from '../../deploy/files/disk.ts';
-import { type Files, filesInMemory } from '../../deploy/files/files.ts';
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
-import { mainFileIn } from '../../deploy/manifests/project.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import { type Files, filesInMemory } from '../../cluster/files/files.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
+import { mainFileIn } from '../../cluster/manifests/project.ts';
 import type { RecordedStory } from '../../deploy/trace/header.ts';
 import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, writeFileS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { addonsOfModule, readAddonModule } from '../../deploy/addons/load-addons.ts';
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import { addonsOfModule, readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { loadCombinations, parseVariedFields } from '../compare/varied-fields.ts';
 import { loadBaseStory } from '../explore/base-story.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';

@@ -1,8 +1,8 @@
 /** The add-ons of a story's cluster: paths in its text, and loaded modules once it is read. */
 
 import { relative } from 'node:path';
-import { type AddonModule, goDefaults } from '../../deploy/addons/addon-module.ts';
-import { findAddonModule } from '../../deploy/addons/load-addons.ts';
+import { type AddonModule, goDefaults } from '../../cluster/extensions/typescript/addon-module.ts';
+import { findAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import type { YamlSource } from './yaml-source.ts';

@@ -1,7 +1,7 @@
 /** A story takes the calls of its workloads from an application file. */
 
 import { expect, test } from 'vitest';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { textOf, workload } from '../sources/testing/small-files.ts';
 import { playStory } from './play/play-story.ts';
 import { silentReporter } from './play/run-reporter.ts';

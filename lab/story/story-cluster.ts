@@ -8,11 +8,11 @@ import {
   nodeOfGroup,
   nodesOf,
   singleControlPlane,
-} from '../../deploy/cluster/cluster-spec.ts';
-import type { Settings } from '../../deploy/cluster/components.ts';
+} from '../../cluster/cluster-spec.ts';
+import type { Settings } from '../../cluster/components.ts';
+import { coreDnsManifests } from '../../cluster/manifests/core-dns.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type ControlPlaneComponentName, controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
-import { coreDnsManifests } from '../../deploy/manifests/core-dns.ts';
-import type { Manifest } from '../../deploy/manifests/manifests.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import { readVersion } from '../../protocol/versions.ts';

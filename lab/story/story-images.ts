@@ -2,9 +2,9 @@
 
 import { dirname } from 'node:path';
 import { stringify } from 'yaml';
-import { disk } from '../../deploy/files/disk.ts';
-import { filesOf } from '../../deploy/manifests/files.ts';
-import { readManifestFile, readYaml } from '../../deploy/manifests/manifests.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import { filesOf } from '../../cluster/manifests/files.ts';
+import { readManifestFile, readYaml } from '../../cluster/manifests/manifests.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { FileError } from '../../protocol/text/file-error.ts';

@@ -1,7 +1,7 @@
 /** Reads the objects of a story and validates them with a dry run, in the order in which the story applies them. */
 
-import type { Settings } from '../../deploy/cluster/components.ts';
-import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
+import type { Settings } from '../../cluster/components.ts';
+import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
 import {
   describeProblem,
   type Manifest,
@@ -9,7 +9,7 @@ import {
   type ManifestsRead,
   readLocated,
   readManifests,
-} from '../../deploy/manifests/manifests.ts';
+} from '../../cluster/manifests/manifests.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';

@@ -1,6 +1,6 @@
 /** Where the paths in a story lead. */
 
-import type { Files } from '../../deploy/files/files.ts';
+import type { Files } from '../../cluster/files/files.ts';
 
 /** The folder that the paths in a story are relative to, and the files that it is in. */
 export interface StoryPlace {

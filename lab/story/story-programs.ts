@@ -1,8 +1,8 @@
 /** The programs that a story's images name: paths in its text, and names with loaded modules once it is read. */
 
 import { isAbsolute, join } from 'node:path';
-import { type AddonModule, programNameOf } from '../../deploy/addons/addon-module.ts';
-import { loadGoImage, readProgramModule } from '../../deploy/addons/load-addons.ts';
+import { type AddonModule, programNameOf } from '../../cluster/extensions/typescript/addon-module.ts';
+import { loadGoImage, readProgramModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { StoryCluster } from './format/story.ts';

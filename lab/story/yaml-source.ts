@@ -17,8 +17,8 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { type LocatedValue, locateIn, yamlOptions } from '../../deploy/manifests/manifests.ts';
-import { parseOnlyDocument } from '../../deploy/manifests/yaml-parser.ts';
+import { type LocatedValue, locateIn, yamlOptions } from '../../cluster/manifests/manifests.ts';
+import { parseOnlyDocument } from '../../cluster/manifests/yaml-parser.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { fieldOf, type YamlPath } from './field-path.ts';
 

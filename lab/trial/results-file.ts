@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, existsSync, openSync, readFileSync, truncateSync } from 'node:fs';
-import { describeModule } from '../../deploy/addons/addon-module.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';

@@ -8,8 +8,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join, parse, relative, resolve } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { binaryOf } from '../../deploy/addons/go-modules.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { binaryOf } from '../../cluster/extensions/typescript/go-modules.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';

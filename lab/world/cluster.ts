@@ -1,7 +1,7 @@
 /** A cluster for a test, in virtual time: the part of `troupe/testing` that needs no other process. */
 
 import type { Addon } from '../../actors/addons/addon.ts';
-import { moduleOfAddon, readAddonModule } from '../../deploy/addons/load-addons.ts';
+import { moduleOfAddon, readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { ControllerFunction } from '../controller/virtual/controller-function.ts';
 import type {

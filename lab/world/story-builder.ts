@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { yamlOptions } from '../../deploy/manifests/manifests.ts';
+import { yamlOptions } from '../../cluster/manifests/manifests.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
 import type { ChangesFile } from '../story/changes/changes-file.ts';

@@ -1,6 +1,6 @@
 /** A cluster in a test: changed, broken and checked step by step, in virtual time. */
 
-import { componentsOf } from '../../deploy/cluster/components.ts';
+import { componentsOf } from '../../cluster/components.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
 import { version } from '../../engine/process/version.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';

@@ -1,6 +1,6 @@
 /** Answers the requests of the page's editor. */
 
-import { decodeTextFile } from '../../deploy/manifests/text-file.ts';
+import { decodeTextFile } from '../../cluster/manifests/text-file.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import { checkManifests, checkStory } from './checked-texts.ts';

@@ -1,8 +1,8 @@
 /** Checks a story and manifests while they are written, with the words of `troupe run` and `kubectl apply`. */
 
-import { filesInMemory } from '../../deploy/files/files.ts';
-import { dryRunManifests } from '../../deploy/manifests/dry-run.ts';
-import { type ManifestProblem, readManifests } from '../../deploy/manifests/manifests.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
+import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
+import { type ManifestProblem, readManifests } from '../../cluster/manifests/manifests.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { mistakeOfProblem } from '../../lab/story/story-manifests.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -1,6 +1,6 @@
 /** What was used on the nodes of a run that is played again for its page: the records do not have it. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';

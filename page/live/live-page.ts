@@ -1,6 +1,6 @@
 /** The page of a live cluster. The cluster is watched only while a page is open, so that a closed one costs nothing. */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultAnswer, FaultReport } from '../../deploy/faults/fault-requests.ts';
 import { appliedTo, ClusterWatch } from '../session/cluster-watch.ts';
 import { isAppliedRequest } from '../snapshot/page-messages.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';

@@ -1,6 +1,6 @@
 /** The page of a story, which is served while it is played, and afterwards. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { RunObserver } from '../../lab/story/play/run-observer.ts';

@@ -1,8 +1,8 @@
 /** The page of a trace. Where it can, it plays the run again: then everything is there, whatever was recorded. */
 
 import { readFileSync } from 'node:fs';
-import { isOwnFile } from '../../deploy/addons/recorded-modules.ts';
-import { disk } from '../../deploy/files/disk.ts';
+import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
+import { disk } from '../../cluster/files/disk.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';

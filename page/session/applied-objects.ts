@@ -2,7 +2,7 @@
 
 import { stringify } from 'yaml';
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { findRecordedKind, ImportedRecording } from '../../lab/import/recording.ts';
 import { selectRecordedObjects } from '../../lab/import/select-objects.ts';
 import type { TrafficPlan } from '../../lab/story/format/story.ts';

@@ -1,6 +1,6 @@
 /** Watches a cluster that runs in this process: what its pages show, and the actor that a viewer has selected. */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { componentTableOf, replicaCountOf } from '../../deploy/faults/component-table.ts';
 import type { FaultReport } from '../../deploy/faults/fault-requests.ts';
 import { FollowedActivities } from '../../engine/activity-log.ts';

@@ -2,7 +2,7 @@
 
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import { selectRange } from '../../actors/control-plane/etcd/store/mvcc.ts';
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { type KeyValue, prefixEnd } from '../../protocol/messages/etcd.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
 import { parse } from 'yaml';
-import { filesOf } from '../../deploy/manifests/files.ts';
-import { readTextFile } from '../../deploy/manifests/manifests.ts';
+import { filesOf } from '../../cluster/manifests/files.ts';
+import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import type { ManifestSources } from '../../lab/story/format/basic-values.ts';
 import type { Story } from '../../lab/story/format/story.ts';
 import { experimentNames, shippedFile } from '../../lab/story/shipped-experiments.ts';

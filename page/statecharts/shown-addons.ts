@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import type { ELK } from 'elkjs/lib/elk-api.js';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import type { ShownAddon } from '../snapshot/page-messages.ts';
 import { layOutChart } from './lay-out.ts';

@@ -1,8 +1,8 @@
 /** The Kubernetes API of a cluster in the tab: requests are objects instead of sockets, and the viewer administrates it. */
 
 import { flags as apiserverFlags } from '../../actors/control-plane/apiserver/flags.ts';
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { ExternalActorHandler } from '../../engine/external-actor.ts';
 import { ApiHandler } from '../../gateway/api-handler.ts';
 import { ClusterClient } from '../../gateway/cluster/cluster-client.ts';

@@ -3,7 +3,7 @@
  * and it answers while time stands still: for completion, which nobody wants to wait for.
  */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { collectionPrefix } from '../../protocol/kubernetes/storage/storage-keys.ts';

@@ -1,6 +1,6 @@
 /** Plays one story after the other for the page of the same tab. */
 
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
 import { choiceOf } from '../../lab/story/variant-choice.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

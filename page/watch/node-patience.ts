@@ -1,7 +1,7 @@
 /** What a watcher needs to know of a cluster: how long it waits for silent nodes, and its add-ons. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { parseSettings } from '../../deploy/cluster/components.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { parseSettings } from '../../cluster/components.ts';
 import type { RunWatcherOptions } from './run-watcher.ts';
 
 /** Returns the times that a cluster grants to silent nodes and to their pods, and the components of its add-ons. */

@@ -1,6 +1,6 @@
 /** Watches a run through the hooks of a recorder, and tells what the page shows of it. It changes nothing in the run. */
 
-import type { AddonComponent } from '../../deploy/addons/addon-module.ts';
+import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { atOnceMs, type FaultSpan, FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';

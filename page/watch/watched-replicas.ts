@@ -1,6 +1,6 @@
 /** The replicas of the control plane and their roles. */
 
-import type { AddonComponent } from '../../deploy/addons/addon-module.ts';
+import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { regionsOf } from '../../lab/tracks/state-regions.ts';
 import type { ChangeCollector } from './change-collector.ts';
 

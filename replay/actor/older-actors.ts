@@ -1,11 +1,6 @@
 /** Adapts what an earlier version recorded of an actor to the code of this one. */
 
-import {
-  type ComponentConfigs,
-  type Components,
-  componentsOf,
-  parseSettings,
-} from '../../deploy/cluster/components.ts';
+import { type ComponentConfigs, type Components, componentsOf, parseSettings } from '../../cluster/components.ts';
 import type { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
 import type { StateConfig } from '../../engine/statechart/state-name.ts';

@@ -5,7 +5,7 @@
  * This works for the trace of one run and for that of many hosts, and with other code than the recorded one.
  */
 
-import type { Components } from '../../deploy/cluster/components.ts';
+import type { Components } from '../../cluster/components.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { leftOutLine } from '../../deploy/trace/left-out.ts';
 import { streamEnd } from '../../engine/bus/stream-control.ts';

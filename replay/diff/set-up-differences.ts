@@ -1,8 +1,8 @@
 /** Differences between the set-ups of two runs: seed, settings, story, version of Troupe. */
 
-import { describeModule } from '../../deploy/addons/addon-module.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { componentFlags } from '../../deploy/cluster/components.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { componentFlags } from '../../cluster/components.ts';
+import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { RecordedStory, TraceHeader } from '../../deploy/trace/header.ts';
 import { applyOverrides } from '../../lab/story/variants.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';

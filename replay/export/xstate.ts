@@ -1,6 +1,6 @@
 /** The export of a trace as XState's inspection events. */
 
-import { actorDefinitions, componentsOf } from '../../deploy/cluster/components.ts';
+import { actorDefinitions, componentsOf } from '../../cluster/components.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';

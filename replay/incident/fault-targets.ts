@@ -1,6 +1,6 @@
 /** Translates the targets of live faults into those of stories, which have no hosts, no addresses and other pods. */
 
-import { controlPlaneMachine } from '../../deploy/cluster/cluster-part.ts';
+import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import { componentTableOf } from '../../deploy/faults/component-table.ts';
 import { FaultError } from '../../deploy/faults/fault-error.ts';
 import type { FaultTarget } from '../../deploy/faults/fault-target.ts';

@@ -1,7 +1,7 @@
 /** Writes the story of an incident: its cluster, the file of changes, its traffic, and a step for each fault. */
 
 import { basename, join } from 'node:path';
-import { filesInMemory } from '../../deploy/files/files.ts';
+import { filesInMemory } from '../../cluster/files/files.ts';
 import { linesOf } from '../../lab/import/import.ts';
 import { describePlaceholders } from '../../lab/import/placeholder-objects.ts';
 import { type ObjectVersion, SkippedObjects } from '../../lab/import/recording.ts';

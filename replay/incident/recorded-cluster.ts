@@ -1,13 +1,8 @@
 /** Describes the cluster of a trace as a story does: its nodes with their names, its control plane and its settings. */
 
-import type { AddonModule } from '../../deploy/addons/addon-module.ts';
-import { localModuleOf } from '../../deploy/addons/load-addons.ts';
-import {
-  type ClusterSpec,
-  defaultCapacity,
-  type NodeGroup,
-  singleControlPlane,
-} from '../../deploy/cluster/cluster-spec.ts';
+import { type ClusterSpec, defaultCapacity, type NodeGroup, singleControlPlane } from '../../cluster/cluster-spec.ts';
+import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
+import { localModuleOf } from '../../cluster/extensions/typescript/load-addons.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../lab/story/format/story.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';

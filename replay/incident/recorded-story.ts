@@ -1,8 +1,8 @@
 /** The story of a trace that a story wrote in virtual time. It is in the header, and with its seed it plays the same run. */
 
-import { isOwnFile } from '../../deploy/addons/recorded-modules.ts';
-import { disk } from '../../deploy/files/disk.ts';
-import type { Files } from '../../deploy/files/files.ts';
+import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
+import { disk } from '../../cluster/files/disk.ts';
+import type { Files } from '../../cluster/files/files.ts';
 import type { RunHeader } from '../../deploy/trace/header.ts';
 import { inlineObjects } from '../../lab/shrink/shrink.ts';
 import { storyText } from '../../lab/shrink/story-text.ts';

@@ -1,7 +1,7 @@
 /** The components of a recorded run. Its add-ons may be gone or changed since. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { type Components, componentsOf } from '../../deploy/cluster/components.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { type Components, componentsOf } from '../../cluster/components.ts';
 import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 

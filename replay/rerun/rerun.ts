@@ -1,10 +1,10 @@
 /** The rerun of a recorded run in virtual time. */
 
-import type { Cluster } from '../../deploy/cluster/cluster.ts';
-import { AddressPlacement } from '../../deploy/cluster/cluster-part.ts';
-import { componentsOf } from '../../deploy/cluster/components.ts';
-import { keptOf, SavedState } from '../../deploy/cluster/saved-state.ts';
-import { setUpCluster } from '../../deploy/cluster/set-up.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { AddressPlacement } from '../../cluster/cluster-part.ts';
+import { componentsOf } from '../../cluster/components.ts';
+import { keptOf, SavedState } from '../../cluster/saved-state.ts';
+import { setUpCluster } from '../../cluster/set-up.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { replayTransport } from '../../engine/core/transport.ts';
 import { Engine } from '../../engine/engine.ts';

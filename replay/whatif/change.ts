@@ -1,8 +1,8 @@
 /** The changes that can be made to a recorded run: an action of a story, a setting, or the loss of a message. */
 
 import type { Addon } from '../../actors/addons/addon.ts';
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
-import { componentsOf, parseSettings, type Settings } from '../../deploy/cluster/components.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { componentsOf, parseSettings, type Settings } from '../../cluster/components.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { performAction, reportText } from '../../lab/story/play/actions/perform-action.ts';

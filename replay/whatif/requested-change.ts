@@ -1,9 +1,9 @@
 /** Parses and checks a change from the command line, before anything runs: a step of a story, or a setting. */
 
-import type { ClusterSpec } from '../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import { disk } from '../../cluster/files/disk.ts';
 import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
 import { suggestFault } from '../../deploy/faults/suggest-fault.ts';
-import { disk } from '../../deploy/files/disk.ts';
 import type { YamlPath } from '../../lab/story/field-path.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story } from '../../lab/story/format/story.ts';

@@ -1,8 +1,8 @@
 /** Replays a recorded run up to a time, makes one change, and continues. */
 
+import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
+import { passTimeOf } from '../../cluster/kubectl/pass-time.ts';
 import { EngineFaults } from '../../deploy/faults/fault-context.ts';
-import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
-import { passTimeOf } from '../../deploy/kubectl/pass-time.ts';
 import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
-import { temporaryTree } from '../../deploy/testing/temporary-tree.ts';
+import { temporaryTree } from '../../cluster/testing/temporary-tree.ts';
 import { builtProgram } from '../built.ts';
 
 test('a remote resource is fetched and named, unless the check is offline', async () => {

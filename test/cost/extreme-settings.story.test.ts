@@ -6,7 +6,7 @@
  */
 
 import { afterAll, expect, test } from 'vitest';
-import { componentFlags } from '../../deploy/cluster/components.ts';
+import { componentFlags } from '../../cluster/components.ts';
 import { callCounting, endCounting } from './counting-process.ts';
 import type { playFlags, playPrograms } from './play-extremes.ts';
 

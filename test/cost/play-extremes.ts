@@ -1,6 +1,6 @@
 /** Plays a small cluster with the smallest and largest values that flags and programs take. */
 
-import { componentFlags } from '../../deploy/cluster/components.ts';
+import { componentFlags } from '../../cluster/components.ts';
 import { ingressControllers } from '../../protocol/container-program.ts';
 import type { Flags } from '../../protocol/flags.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';

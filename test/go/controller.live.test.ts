@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { buildGoPackage } from '../../deploy/go/build/build-package.ts';
+import { buildGoPackage } from '../../cluster/extensions/go/build/build-package.ts';
 import { type ControllerTestOptions, testController } from '../../lab/controller/virtual/test-controller.ts';
 import { builtProgram } from '../built.ts';
 import { hasGo } from './has-go.ts';

@@ -1,6 +1,6 @@
 /** Plays a scenario with an ingress proxy in Troupe. */
 
-import { externalMachine } from '../../deploy/cluster/cluster-part.ts';
+import { externalMachine } from '../../cluster/cluster-part.ts';
 import type { TrafficAnswered, TrafficAsk } from '../../protocol/messages/traffic.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { clientAddress } from '../../protocol/subjects.ts';

@@ -48,7 +48,7 @@ export type {
   WithNote,
   WorkQueue,
   workQueue,
-} from '../../deploy/addons/actors-api.ts';
+} from '../../cluster/extensions/typescript/actors-api.ts';
 export type {
   Action,
   Awaited,

@@ -1,7 +1,7 @@
 /** Goal: the values that 0.3.0 exports are still values, with all their members. `exported-names.ts` has the types. */
 
 import { expect, test } from 'vitest';
-import * as actors from '../../deploy/addons/actors-api.ts';
+import * as actors from '../../cluster/extensions/typescript/actors-api.ts';
 import * as testing from '../../harness/testing-api.ts';
 
 test.each([

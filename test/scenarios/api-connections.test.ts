@@ -1,7 +1,7 @@
 /** A component keeps one connection to one API server: what it notices of that server's troubles, and when it leaves. */
 
 import { expect, test } from 'vitest';
-import type { Settings } from '../../deploy/cluster/components.ts';
+import type { Settings } from '../../cluster/components.ts';
 import type { Lease } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 import { webPods } from '../web.ts';

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { type CertificateName, endedLifetime, newLifetime } from '../../deploy/cluster/certificates/certificates.ts';
-import { Kubectl } from '../../deploy/kubectl/kubectl.ts';
+import { type CertificateName, endedLifetime, newLifetime } from '../../cluster/certificates/certificates.ts';
+import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import type { ContainerFind } from '../../protocol/messages/streaming.ts';
 import { clientAddress, controlPlaneAddress, nodeAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';

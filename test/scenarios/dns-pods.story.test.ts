@@ -6,7 +6,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { coreDnsManifests } from '../../deploy/manifests/core-dns.ts';
+import { coreDnsManifests } from '../../cluster/manifests/core-dns.ts';
 import type { ContainerProgram } from '../../protocol/container-program.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../test-cluster.ts';

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { coreDnsManifests } from '../../deploy/manifests/core-dns.ts';
+import { coreDnsManifests } from '../../cluster/manifests/core-dns.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { startTestCluster } from '../test-cluster.ts';
 import { idlePod, webService } from '../web.ts';

@@ -6,8 +6,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { controlPlaneMachine } from '../../deploy/cluster/cluster-part.ts';
-import { startWithVersion } from '../../deploy/cluster/upgrades.ts';
+import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
+import { startWithVersion } from '../../cluster/upgrades.ts';
 import { HostFaults } from '../../deploy/faults/host-faults.ts';
 import { localInventory } from '../../deploy/faults/make-inventory.ts';
 import { TestTime } from '../../deploy/faults/testing/test-time.ts';

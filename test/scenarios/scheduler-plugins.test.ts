@@ -1,7 +1,7 @@
 /** Goal: the filter and score plugins of an add-on act as those of Kubernetes's scheduling framework do. */
 
 import { expect, test } from 'vitest';
-import { addonWriter } from '../../deploy/testing/inline-addons.ts';
+import { addonWriter } from '../../cluster/testing/inline-addons.ts';
 import { cluster } from '../../lab/world/cluster.ts';
 import type { World } from '../../lab/world/world.ts';
 import type { Pod } from '../../protocol/objects.ts';

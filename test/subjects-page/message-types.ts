@@ -6,7 +6,7 @@
  * `@internal` keeps a message or a field out of the stable part of the page.
  */
 
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import { readSources } from '../tidy/sources.ts';
 import { parseFile, type TypeDeclaration, type WrittenType } from './declarations.ts';
 

@@ -1,7 +1,7 @@
 /** Holds `docs/reference/subjects.md` to the sources and the statecharts. `npm run update` rewrites the page. */
 
 import { expect, test } from 'vitest';
-import { actorDefinitions } from '../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../cluster/components.ts';
 import { describeMessage, messageTypes, pageKindOf, sources } from './message-types.ts';
 import { writePage } from './page.ts';
 import { childSubjects, processSubjects } from './subject-table.ts';

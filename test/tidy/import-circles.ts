@@ -17,7 +17,7 @@ const recursiveTypes: Readonly<Record<string, readonly string[]>> = {
     'actors/control-plane/controller-manager/controller/stages.ts',
   ],
   'An object passes itself to its parts.': [
-    'deploy/cluster/cluster.ts',
+    'cluster/cluster.ts',
     'engine/bus/transmission.ts',
     'engine/core/actor-slot.ts',
     'engine/core/engine-core.ts',

@@ -105,7 +105,7 @@ function checkPurity(source: Source): Refusal[] {
   );
 }
 
-/** Where objects hold the state of a run. `deploy/cluster/saved-state.ts` saves their fields, and cannot see #private ones. */
+/** Where objects hold the state of a run. `cluster/saved-state.ts` saves their fields, and cannot see #private ones. */
 const savedLayers =
   /^(engine\/|deploy\/kubectl\/|lab\/(controller|invariants|story\/play)\/|.*\/(kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
 

@@ -1,6 +1,10 @@
 /** The steps of `troupe cluster forward`: a pod for the process, the Service's selector, and both undone at the end. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type RestClient, RestError } from '../../../harness/cluster/rest-client.ts';
+import { isReady } from '../../../protocol/kubernetes/conditions.ts';
+import type { Pod, Service } from '../../../protocol/objects.ts';
+import { InputError } from '../../../protocol/text/input-error.ts';
 import {
   findPort,
   forwardingPod,
@@ -8,11 +12,7 @@ import {
   forwardPatch,
   isForwarded,
   restorePatch,
-} from '../../../deploy/forward/forwarded-service.ts';
-import { type RestClient, RestError } from '../../../harness/cluster/rest-client.ts';
-import { isReady } from '../../../protocol/kubernetes/conditions.ts';
-import type { Pod, Service } from '../../../protocol/objects.ts';
-import { InputError } from '../../../protocol/text/input-error.ts';
+} from './forwarded-service.ts';
 
 /** The Service, and its port if it has several. */
 export interface ForwardTarget {

@@ -9,7 +9,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { nodesOf, singleControlPlane } from '../../../deploy/cluster/cluster-spec.ts';
+import { nodesOf, singleControlPlane } from '../../../cluster/cluster-spec.ts';
 import { startHttpsServer, type TestHttpsServer } from '../../../gateway/egress/testing/https-server.ts';
 import { EphemeralCluster } from '../../../harness/cluster/ephemeral-cluster.ts';
 import { RestClient } from '../../../harness/cluster/rest-client.ts';

@@ -6,12 +6,12 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { callerCollections, trustPatch } from '../../../deploy/forward/trusted-authority.ts';
 import { issueServerCertificate, makeAuthority } from '../../../gateway/certificates/authority.ts';
 import type { RestClient } from '../../../harness/cluster/rest-client.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { ForwardTarget } from './forward-service.ts';
+import { callerCollections, trustPatch } from './trusted-authority.ts';
 
 const dayMs = 24 * 3_600_000;
 const lifetimeMs = 365 * dayMs;

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { Cluster } from '../../../deploy/cluster/cluster.ts';
+import { Cluster } from '../../../cluster/cluster.ts';
 import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { messageId } from '../../../protocol/message.ts';

@@ -5,9 +5,9 @@ import {
   certificates,
   endedLifetime,
   newLifetime,
-} from '../../cluster/certificates/certificates.ts';
-import { componentOf } from '../../cluster/certificates/connections.ts';
-import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
+} from '../../../cluster/certificates/certificates.ts';
+import { componentOf } from '../../../cluster/certificates/connections.ts';
+import { controlPlaneMachine } from '../../../cluster/cluster-part.ts';
 import { activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { FaultError } from '../fault-error.ts';

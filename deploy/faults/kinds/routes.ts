@@ -1,7 +1,7 @@
 /** The fault of a node that loses its routing rules. */
 
+import { keep } from '../../../cluster/saved-state.ts';
 import { nodeAddress } from '../../../protocol/subjects.ts';
-import { keep } from '../../cluster/saved-state.ts';
 import type { ActiveFault, FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { localHost } from '../make-inventory.ts';

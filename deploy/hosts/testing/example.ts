@@ -1,7 +1,7 @@
 /** The cluster, processes and join requests that tests of hosts start from. */
 
+import { singleControlPlane } from '../../../cluster/cluster-spec.ts';
 import type { CodeVersion } from '../../../engine/process/code-version.ts';
-import { singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { HostsError } from '../../nats/hosts-error.ts';
 import { addHost, type JoinRequest } from '../claims.ts';
 import {

@@ -1,9 +1,9 @@
 /** The host that tests of metrics read. */
 
+import { Cluster } from '../../../cluster/cluster.ts';
+import { nodesOf, singleControlPlane } from '../../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../../cluster/components.ts';
 import { Engine } from '../../../engine/engine.ts';
-import { Cluster } from '../../cluster/cluster.ts';
-import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
-import { actorDefinitions } from '../../cluster/components.ts';
 import type { HostNetwork, HostView } from '../host-view.ts';
 import { Histogram } from '../metric-family.ts';
 

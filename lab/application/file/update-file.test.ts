@@ -1,7 +1,7 @@
 /** Later runs keep what the team has written into `troupe-app.yaml`, and update the rest. */
 
 import { expect, test } from 'vitest';
-import { filesInMemory } from '../../../deploy/files/files.ts';
+import { filesInMemory } from '../../../cluster/files/files.ts';
 import type { Mistake } from '../../../protocol/text/input-error.ts';
 import { callsOf, learn, workload } from '../../sources/testing/small-files.ts';
 import { readApplicationFile } from '../../story/application-file.ts';

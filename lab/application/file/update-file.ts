@@ -1,8 +1,8 @@
 /** Writes what was learnt into `troupe-app.yaml`, and leaves all that the team has written as it is. */
 
 import { type Document, isMap, isNode, isScalar, type Node, type Pair, type YAMLMap } from 'yaml';
-import { yamlOptions } from '../../../deploy/manifests/manifests.ts';
-import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
+import { yamlOptions } from '../../../cluster/manifests/manifests.ts';
+import { parseOnlyDocument } from '../../../cluster/manifests/yaml-parser.ts';
 import type { JsonObject } from '../../../protocol/json-object.ts';
 import type { Application, Origin } from '../application.ts';
 import {

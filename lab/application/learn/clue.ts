@@ -1,6 +1,6 @@
 /** A clue is one sign of a call. Several may point to the same call, and the most reliable one counts. */
 
-import type { FilePosition } from '../../../deploy/manifests/manifests.ts';
+import type { FilePosition } from '../../../cluster/manifests/manifests.ts';
 import type { Origin, ServiceCall } from '../application.ts';
 import type { IndexedService, IndexedWorkload } from './parts.ts';
 import type { SourceManifest } from './sources.ts';

@@ -1,6 +1,6 @@
 /** The workloads and Services of an application, and the ways to find them: by host name, or by a name from elsewhere. */
 
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';

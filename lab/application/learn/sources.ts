@@ -1,6 +1,6 @@
 /** What an application is learnt from, as plain data. `lab/sources/` reads it from files. */
 
-import type { FilePosition, Manifest } from '../../../deploy/manifests/manifests.ts';
+import type { FilePosition, Manifest } from '../../../cluster/manifests/manifests.ts';
 import { isJsonObject } from '../../../protocol/json-object.ts';
 import type { AppWorkload, ServiceCall } from '../application.ts';
 import type { KnownFacts } from '../file/known-facts.ts';

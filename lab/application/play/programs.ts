@@ -1,7 +1,7 @@
 /** Gives the workloads of an application their programs, as annotations of their pods. */
 
 import { listeningPorts } from '../../../actors/node/pod/container-worker/config/listening-ports.ts';
-import type { Manifest } from '../../../deploy/manifests/manifests.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import {
   type ContainerProgram,
   type ProgramDependency,

@@ -1,6 +1,6 @@
 /** The workloads of an application together with their objects: pod templates, Services, budgets and autoscalers. */
 
-import type { Manifest } from '../../../deploy/manifests/manifests.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { Container, Deployment, Pod, PodDisruptionBudget, Service } from '../../../protocol/objects.ts';
 import type { Application, AppWorkload, ManifestName } from '../application.ts';

@@ -1,7 +1,7 @@
 /** Edits the text of one YAML or JSON document until it has another value. All other characters stay as they are. */
 
 import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type YAMLMap, type YAMLSeq } from 'yaml';
-import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
+import { parseOnlyDocument } from '../../../cluster/manifests/yaml-parser.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
 import { yamlOptions } from '../../../protocol/yaml.ts';

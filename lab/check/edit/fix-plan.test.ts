@@ -1,8 +1,8 @@
 /** Tests what `--fix` writes, and what it prints instead. */
 
 import { expect, test } from 'vitest';
-import { filesInMemory } from '../../../deploy/files/files.ts';
-import { readManifestText } from '../../../deploy/manifests/manifests.ts';
+import { filesInMemory } from '../../../cluster/files/files.ts';
+import { readManifestText } from '../../../cluster/manifests/manifests.ts';
 import type { Change } from '../check-report.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import { planFixes } from './fix-plan.ts';

@@ -1,8 +1,8 @@
 /** Decides what `--fix` writes and what it prints. A fix was tried as a whole, so it is never written in part. */
 
-import type { Files } from '../../../deploy/files/files.ts';
-import type { Manifest } from '../../../deploy/manifests/object.ts';
-import { decodeBeginning, decodeTextFile } from '../../../deploy/manifests/text-file.ts';
+import type { Files } from '../../../cluster/files/files.ts';
+import type { Manifest } from '../../../cluster/manifests/object.ts';
+import { decodeBeginning, decodeTextFile } from '../../../cluster/manifests/text-file.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { Application } from '../../application/application.ts';
 import type { Change, CheckFinding } from '../check-report.ts';

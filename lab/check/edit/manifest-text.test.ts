@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { readYaml } from '../../../deploy/manifests/yaml-text.ts';
+import { readYaml } from '../../../cluster/manifests/yaml-text.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Change } from '../check-report.ts';
 import { editDocument } from './document-edit.ts';

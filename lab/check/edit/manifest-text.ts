@@ -1,7 +1,7 @@
 /** Applies the changes of fixes to the text of a manifest file. */
 
-import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
-import { parseDocuments } from '../../../deploy/manifests/yaml-parser.ts';
+import { splitJsonObjects } from '../../../cluster/manifests/json-objects.ts';
+import { parseDocuments } from '../../../cluster/manifests/yaml-parser.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { yamlOptions } from '../../../protocol/yaml.ts';
 import type { Change } from '../check-report.ts';

@@ -1,8 +1,8 @@
 /** Formats changes as patches, for the objects whose text Troupe does not edit: those of overlays, charts and dumps. */
 
 import { join } from 'node:path';
-import type { Manifest } from '../../../deploy/manifests/object.ts';
-import { formatPosition } from '../../../deploy/manifests/problem.ts';
+import type { Manifest } from '../../../cluster/manifests/object.ts';
+import { formatPosition } from '../../../cluster/manifests/problem.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../../protocol/json-object.ts';
 import { listOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';

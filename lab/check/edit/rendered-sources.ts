@@ -1,13 +1,13 @@
 /** Finds where an object is written that Kustomize or Helm rendered: its file in a base, or its template. */
 
 import { join } from 'node:path';
-import type { Files } from '../../../deploy/files/files.ts';
-import { pathOf } from '../../../deploy/manifests/field-path.ts';
-import { flattenList } from '../../../deploy/manifests/object.ts';
-import type { FilePosition } from '../../../deploy/manifests/problem.ts';
-import { kustomizeFiles } from '../../../deploy/manifests/project.ts';
-import { readTextFile } from '../../../deploy/manifests/text-file.ts';
-import { type LocatedValue, readYaml } from '../../../deploy/manifests/yaml-text.ts';
+import type { Files } from '../../../cluster/files/files.ts';
+import { pathOf } from '../../../cluster/manifests/field-path.ts';
+import { flattenList } from '../../../cluster/manifests/object.ts';
+import type { FilePosition } from '../../../cluster/manifests/problem.ts';
+import { kustomizeFiles } from '../../../cluster/manifests/project.ts';
+import { readTextFile } from '../../../cluster/manifests/text-file.ts';
+import { type LocatedValue, readYaml } from '../../../cluster/manifests/yaml-text.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { listOf, textOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';

@@ -1,7 +1,7 @@
 /** The changes of manifests that can help a workload. Runs decide which of them do. */
 
 import { scaledValue } from '../../../actors/control-plane/controller-manager/pods/scaled-value.ts';
-import type { Manifest } from '../../../deploy/manifests/manifests.ts';
+import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, Service } from '../../../protocol/objects.ts';
 import { lacksReadiness } from '../../application/play/guesses.ts';

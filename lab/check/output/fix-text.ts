@@ -1,7 +1,7 @@
 /** A fix as short pieces of YAML, each with the place where it belongs. */
 
-import { pathOf } from '../../../deploy/manifests/field-path.ts';
-import type { FilePosition } from '../../../deploy/manifests/problem.ts';
+import { pathOf } from '../../../cluster/manifests/field-path.ts';
+import type { FilePosition } from '../../../cluster/manifests/problem.ts';
 import type { Change, CheckFinding, FieldChange } from '../check-report.ts';
 import { withField } from '../edit/field-values.ts';
 import type { CaptionedYaml } from '../edit/patches.ts';

@@ -1,6 +1,6 @@
 /** The report of a check in SARIF 2.1.0, with the properties that GitHub's code scanning requires. */
 
-import type { FilePosition } from '../../../deploy/manifests/problem.ts';
+import type { FilePosition } from '../../../cluster/manifests/problem.ts';
 import { type ComparedFinding, type ComparedReport, failingFindings } from '../base.ts';
 import { scenarioNames } from '../check-report.ts';
 import { describeConclusion, findingText, levelOf, obstacleText, scenarioRules } from './sentences.ts';

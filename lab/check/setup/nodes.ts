@@ -1,6 +1,6 @@
 /** The nodes of a check. They have room for all pods, so that no finding comes from a cluster that the team does not have. */
 
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { podRequests } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { DeployedWorkload } from '../../application/play/workloads.ts';
 import type { CheckCluster } from '../check-report.ts';

@@ -6,7 +6,7 @@
 import { isPlainServer } from '../../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts } from '../../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { startsServer } from '../../../actors/programs/server-commands.ts';
-import { type Manifest, readLocated } from '../../../deploy/manifests/manifests.ts';
+import { type Manifest, readLocated } from '../../../cluster/manifests/manifests.ts';
 import { istioRoleOf } from '../../../protocol/istio.ts';
 import type {
   Container,

@@ -1,8 +1,8 @@
 /** A test bed: an application with some changes and one kind of guesses. Its stories share their beginning. */
 
 import { stringify } from 'yaml';
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
-import { type Manifest, yamlOptions } from '../../../deploy/manifests/manifests.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
+import { type Manifest, yamlOptions } from '../../../cluster/manifests/manifests.ts';
 import type { ContainerProgram, ProgramDependency } from '../../../protocol/container-program.ts';
 import type { Application, Guesses } from '../../application/application.ts';
 import { addressOf, dependencyOf, programOf, withProgram } from '../../application/play/programs.ts';

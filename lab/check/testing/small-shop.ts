@@ -1,6 +1,6 @@
 /** A small, well-built application for tests, whose parts can be weakened one by one. */
 
-import { readLocated } from '../../../deploy/manifests/manifests.ts';
+import { readLocated } from '../../../cluster/manifests/manifests.ts';
 import type { Application, AppWorkload, ServiceCall } from '../../application/application.ts';
 import { withField } from '../../application/play/workloads.ts';
 import { TrialPlayer } from '../../trial/trial-player.ts';

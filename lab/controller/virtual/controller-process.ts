@@ -2,7 +2,7 @@
 
 import { defineController } from '../../../actors/control-plane/controller-manager/controller/actor.ts';
 import { informerAddress } from '../../../actors/control-plane/controller-manager/controller/informer-address.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { type ActorDefinition, defineActor } from '../../../protocol/actor.ts';
 import { actions } from '../../../protocol/declare-names.ts';

@@ -1,6 +1,6 @@
 /** A controller in Go, as a test in virtual time runs it. */
 
-import { readGoModule } from '../../../deploy/addons/go-modules.ts';
+import { readGoModule } from '../../../cluster/extensions/typescript/go-modules.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import type { ControllerCommand } from '../controller-command.ts';

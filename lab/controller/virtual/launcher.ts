@@ -1,7 +1,7 @@
 /** What a run in virtual time needs to start and kill a controller, and how that is done for a reconcile function. */
 
 import type { ControllerState } from '../../../actors/control-plane/controller-manager/controller/reconciler.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { errorText } from '../logged-error.ts';

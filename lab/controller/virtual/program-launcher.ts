@@ -6,9 +6,9 @@
 import { readableLine } from '../../../actors/node/container/app/request-line.ts';
 import type { AppContainerState } from '../../../actors/node/container/app/state.ts';
 import { isToServer, resetOf } from '../../../actors/node/network/packet.ts';
-import { type AddonModule, goDefaults } from '../../../deploy/addons/addon-module.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
+import { type AddonModule, goDefaults } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { ExternalActor, ExternalActorHandler } from '../../../engine/external-actor.ts';
 import { type Omission, omissionMessage } from '../../../protocol/assumptions.ts';
 import type { ContainerInput, PauseInput, ProcessStart } from '../../../protocol/messages/container.ts';

@@ -1,7 +1,7 @@
 /** The controller of a run in virtual time: its replicas, and what they read and write. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import { mayBeStale, streamingListRefusal } from '../../../deploy/faults/client-faults.ts';
 import { type ClientWrite, hasChanged, revisionOfUpdate, writeOf } from '../../../deploy/faults/client-write.ts';
 import { newestRevision } from '../../../deploy/live/newest-revision.ts';

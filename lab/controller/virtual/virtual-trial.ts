@@ -1,11 +1,11 @@
 /** Plays a workload with a controller in virtual time, undisturbed and then with the faults of plans. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
-import { componentsOf } from '../../../deploy/cluster/components.ts';
-import { SavedState } from '../../../deploy/cluster/saved-state.ts';
-import { setUpCluster } from '../../../deploy/cluster/set-up.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
+import { componentsOf } from '../../../cluster/components.ts';
+import { SavedState } from '../../../cluster/saved-state.ts';
+import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';

@@ -1,6 +1,6 @@
 /** Finds the ChaosEngines in a workflow of Argo, in which Litmus wraps its experiments, and when it would run them. */
 
-import { parseDocuments } from '../../../deploy/manifests/yaml-parser.ts';
+import { parseDocuments } from '../../../cluster/manifests/yaml-parser.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { ignoreFields, untracked } from '../field-reads.ts';
 import { argoForm } from './chaos-form.ts';

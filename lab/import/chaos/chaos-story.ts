@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import { Document } from 'yaml';
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { Step } from '../../story/format/step.ts';
 import type { Story } from '../../story/format/story.ts';

@@ -1,6 +1,6 @@
 /** Reads the experiments of Chaos Mesh and Litmus from YAML, as teams apply them to a real cluster. */
 
-import { decodeBeginning } from '../../../deploy/manifests/text-file.ts';
+import { decodeBeginning } from '../../../cluster/manifests/text-file.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { parseYamlDocuments } from '../formats/kwok.ts';
 import { findFormError } from '../record-form.ts';

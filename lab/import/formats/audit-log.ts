@@ -1,6 +1,6 @@
 /** Reads an audit log of kube-apiserver: audit.k8s.io Events in JSON. Only writes count. */
 
-import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
+import { splitJsonObjects } from '../../../cluster/manifests/json-objects.ts';
 import {
   apiVersionOf,
   findResource,

@@ -1,6 +1,6 @@
 /** The formats that can be imported, and the detection of a file's format. */
 
-import { decodeBeginning } from '../../../deploy/manifests/text-file.ts';
+import { decodeBeginning } from '../../../cluster/manifests/text-file.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { foreignExperiment } from '../../story/foreign-experiments.ts';

@@ -1,10 +1,10 @@
 /** Reads a recording of kwokctl: YAML documents, first all objects, then every change with its time. */
 
-import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
-import { yamlOptions } from '../../../deploy/manifests/manifests.ts';
-import { decodeBeginning, type TextLine } from '../../../deploy/manifests/text-file.ts';
-import { parseOnlyDocument } from '../../../deploy/manifests/yaml-parser.ts';
-import { explainParserError } from '../../../deploy/manifests/yaml-text.ts';
+import { splitJsonObjects } from '../../../cluster/manifests/json-objects.ts';
+import { yamlOptions } from '../../../cluster/manifests/manifests.ts';
+import { decodeBeginning, type TextLine } from '../../../cluster/manifests/text-file.ts';
+import { parseOnlyDocument } from '../../../cluster/manifests/yaml-parser.ts';
+import { explainParserError } from '../../../cluster/manifests/yaml-text.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { QuantityError } from '../../../protocol/kubernetes/quantity.ts';
 import { apiVersionOf, findResource } from '../../../protocol/kubernetes/resources.ts';

@@ -1,9 +1,9 @@
 /** What the runner of a story can do on a host. Each call is a recorded input, and `undo` ends what it has begun. */
 
 import type { ApiServerState } from '../../../actors/control-plane/apiserver/state.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
-import { staysDownId } from '../../../deploy/cluster/supervisor.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
+import { staysDownId } from '../../../cluster/supervisor.ts';
 import { checkAcrossHosts } from '../../../deploy/faults/across-hosts.ts';
 import type { AimedFault } from '../../../deploy/faults/apply-fault.ts';
 import type { InventoryMachine } from '../../../deploy/faults/cluster-inventory.ts';

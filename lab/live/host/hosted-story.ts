@@ -1,6 +1,6 @@
 /** A story on one host, from its beginning to its end: carries out the runner's calls, and reports what has happened. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { type HostCall, type HostReport, realNow, type StoryHost, type StoryPlan } from '../story-protocol.ts';

@@ -2,7 +2,7 @@
 
 import type { EtcdMemberState } from '../../../actors/control-plane/etcd/state.ts';
 import { firstChange, isAlive, type Mvcc } from '../../../actors/control-plane/etcd/store/mvcc.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { KeyValue } from '../../../protocol/messages/etcd.ts';
 import { controlPlaneGroup } from '../../../protocol/subjects.ts';

@@ -4,7 +4,7 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
-import { versionAt } from '../../../deploy/cluster/upgrades.ts';
+import { versionAt } from '../../../cluster/upgrades.ts';
 import { version } from '../../../engine/process/version.ts';
 import {
   type HostDescription,

@@ -3,8 +3,8 @@
 import type { ImagesRemove } from '../../../actors/node/runtime/image-list.ts';
 import type { RuntimeState } from '../../../actors/node/runtime/state.ts';
 import type { RegistryInput } from '../../../actors/outside/registry/actor.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { nodeAddress } from '../../../protocol/subjects.ts';

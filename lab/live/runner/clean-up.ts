@@ -1,7 +1,7 @@
 /** Deletes what a story has created on a live cluster, so that the next story finds the cluster as it was. */
 
-import { KubectlError } from '../../../deploy/kubectl/kubectl.ts';
-import { passTimeOf } from '../../../deploy/kubectl/pass-time.ts';
+import { KubectlError } from '../../../cluster/kubectl/kubectl.ts';
+import { passTimeOf } from '../../../cluster/kubectl/pass-time.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import { storageKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
 import { listNames } from '../../../protocol/text/lists.ts';

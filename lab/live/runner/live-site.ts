@@ -1,7 +1,7 @@
 /** The live cluster as the site of a story: its engine, its nodes, and the faults and triggers on its hosts. */
 
-import { Cluster } from '../../../deploy/cluster/cluster.ts';
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
+import { Cluster } from '../../../cluster/cluster.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import { needsCounter } from '../../../deploy/faults/across-hosts.ts';
 import type { AimedFault } from '../../../deploy/faults/apply-fault.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';

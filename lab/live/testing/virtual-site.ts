@@ -1,11 +1,11 @@
 /** Three hosts with their agents in virtual time, on which a story plays as on a live cluster. */
 
-import type { ClusterPart } from '../../../deploy/cluster/cluster-part.ts';
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
-import { hasFailed, superviseProcesses } from '../../../deploy/cluster/supervisor.ts';
+import type { ClusterPart } from '../../../cluster/cluster-part.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
+import { hasFailed, superviseProcesses } from '../../../cluster/supervisor.ts';
+import { type JoinedHost, JoinedHosts } from '../../../cluster/testing/joined-hosts.ts';
 import { HostFaults } from '../../../deploy/faults/host-faults.ts';
 import { makeInventory } from '../../../deploy/faults/make-inventory.ts';
-import { type JoinedHost, JoinedHosts } from '../../../deploy/testing/joined-hosts.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';
 import { StoryAgent } from '../host/story-agent.ts';

@@ -1,7 +1,7 @@
 /** Small applications in memory, for tests. */
 
-import { filesInMemory } from '../../../deploy/files/files.ts';
-import { readManifestText } from '../../../deploy/manifests/manifests.ts';
+import { filesInMemory } from '../../../cluster/files/files.ts';
+import { readManifestText } from '../../../cluster/manifests/manifests.ts';
 import type { Application } from '../../application/application.ts';
 import { learnApplication } from '../../application/learn/learn-application.ts';
 import type { ApplicationSources } from '../../application/learn/sources.ts';

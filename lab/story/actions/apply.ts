@@ -1,8 +1,8 @@
 /** The action `apply`: a user runs kubectl apply. */
 
-import { describeApplied } from '../../../deploy/kubectl/kubectl.ts';
-import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
-import { releaseAnnotation } from '../../../deploy/manifests/helm-release.ts';
+import { describeApplied } from '../../../cluster/kubectl/kubectl.ts';
+import { finish, type Waits } from '../../../cluster/kubectl/pass-time.ts';
+import { releaseAnnotation } from '../../../cluster/manifests/helm-release.ts';
 import { withMeta } from '../../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { ManifestSources } from '../format/basic-values.ts';

@@ -1,6 +1,6 @@
 /** What makes up an action of stories that is no fault. One that lacks a part does not compile. */
 
-import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
+import { finish, type Waits } from '../../../cluster/kubectl/pass-time.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import type { ChangesFile } from '../changes/changes-file.ts';
 import type { YamlPath } from '../field-path.ts';

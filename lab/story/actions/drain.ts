@@ -1,6 +1,6 @@
 /** The action `drain`: a user runs kubectl drain, which lasts until the pods are gone. */
 
-import type { Waits } from '../../../deploy/kubectl/pass-time.ts';
+import type { Waits } from '../../../cluster/kubectl/pass-time.ts';
 import type { NodeChoice } from '../format/target.ts';
 import { chooseNodes } from '../play/choose-targets.ts';
 import type { ActionContext } from '../play/run-context.ts';

@@ -1,7 +1,7 @@
 /** The hooks of a chart, as in Helm's `pkg/action/hooks.go`. */
 
 import { expect, test } from 'vitest';
-import { filesInMemory } from '../../../deploy/files/files.ts';
+import { filesInMemory } from '../../../cluster/files/files.ts';
 import { playStory } from '../play/play-story.ts';
 import { silentReporter } from '../play/run-reporter.ts';
 import { parseStory } from '../prepared-story.ts';

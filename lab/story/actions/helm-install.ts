@@ -1,7 +1,7 @@
 /** Installs or upgrades a chart that has hooks, as `helm upgrade --install` does without `--wait`. */
 
-import type { Waits } from '../../../deploy/kubectl/pass-time.ts';
-import { type HookEvent, hookEventsOf, hooksOf, isDeletedAt } from '../../../deploy/manifests/helm-release.ts';
+import type { Waits } from '../../../cluster/kubectl/pass-time.ts';
+import { type HookEvent, hookEventsOf, hooksOf, isDeletedAt } from '../../../cluster/manifests/helm-release.ts';
 import { summarizePod } from '../../../protocol/kubernetes/kinds/core/pod/pod-status.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { Job, KubernetesObject, Pod } from '../../../protocol/objects.ts';

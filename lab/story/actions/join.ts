@@ -1,6 +1,6 @@
 /** The action `join`: machines join the cluster. */
 
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { nodeGroup } from '../schema/cluster.ts';
 import { joiningNodes, withTextCapacity } from '../story-cluster.ts';
 import { checkGroup } from '../validation/cluster.ts';

@@ -1,7 +1,7 @@
 /** What the actions of a user with kubectl share: names of objects, the order of commands, and retries. */
 
-import { KubectlError } from '../../../deploy/kubectl/kubectl.ts';
-import { finish, type Waits } from '../../../deploy/kubectl/pass-time.ts';
+import { KubectlError } from '../../../cluster/kubectl/kubectl.ts';
+import { finish, type Waits } from '../../../cluster/kubectl/pass-time.ts';
 import { findResource, groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionContext, addToTimeline } from '../play/run-context.ts';

@@ -1,9 +1,9 @@
 /** The action `upgrade`: components, nodes or the whole cluster get another version of Kubernetes. */
 
-import { controlPlaneMachine } from '../../../deploy/cluster/cluster-part.ts';
-import { versionsOf } from '../../../deploy/cluster/upgrades.ts';
+import { controlPlaneMachine } from '../../../cluster/cluster-part.ts';
+import type { Waits } from '../../../cluster/kubectl/pass-time.ts';
+import { versionsOf } from '../../../cluster/upgrades.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
-import type { Waits } from '../../../deploy/kubectl/pass-time.ts';
 import { refuseUpgrade } from '../../../protocol/version-skew.ts';
 import { explainVersion, readVersion } from '../../../protocol/versions.ts';
 import type { NodeChoice } from '../format/target.ts';

@@ -1,8 +1,8 @@
 /** Reads a file of changes line by line, since it may be larger than memory. */
 
-import { disk } from '../../../deploy/files/disk.ts';
-import type { Files } from '../../../deploy/files/files.ts';
-import { LineSplitter, type TextLine } from '../../../deploy/manifests/text-file.ts';
+import { disk } from '../../../cluster/files/disk.ts';
+import type { Files } from '../../../cluster/files/files.ts';
+import { LineSplitter, type TextLine } from '../../../cluster/manifests/text-file.ts';
 import { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';

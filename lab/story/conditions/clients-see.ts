@@ -1,7 +1,7 @@
 /** The condition `clientsSee`: what watches and informers show. They know what the watch cache of an API server has. */
 
 import type { ApiServerState } from '../../../actors/control-plane/apiserver/state.ts';
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { storageKey } from '../../../protocol/kubernetes/storage/storage-keys.ts';
 import { controlPlaneAddress } from '../../../protocol/subjects.ts';

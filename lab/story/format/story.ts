@@ -1,8 +1,8 @@
 /** Types of a story as its file writes it. `schema/` has the same as a JSON schema, `docs/reference/stories.md` explains it. */
 
-import type { AddonModule } from '../../../deploy/addons/addon-module.ts';
-import type { CertificateName } from '../../../deploy/cluster/certificates/certificates.ts';
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { CertificateName } from '../../../cluster/certificates/certificates.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
+import type { AddonModule } from '../../../cluster/extensions/typescript/addon-module.ts';
 import type { ControlPlaneComponentName } from '../../../deploy/faults/fault-target.ts';
 import type { ClientChoice } from '../../../protocol/client-settings.ts';
 import type { RegistryImage } from '../../../protocol/container-program.ts';

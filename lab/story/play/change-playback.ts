@@ -1,7 +1,7 @@
 /** Plays files of changes: users make them at their times while the story continues. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
 import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { findResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';

@@ -1,6 +1,6 @@
 /** Observes a run and checks everything that must hold in any cluster. */
 
-import { keep } from '../../../deploy/cluster/saved-state.ts';
+import { keep } from '../../../cluster/saved-state.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { etcdFull } from '../../../protocol/exhaustion-logs.ts';

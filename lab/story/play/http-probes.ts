@@ -1,7 +1,7 @@
 /** Tests whether targets answer: one request a second over the real data path, as long as a condition needs it. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
 import type { TrafficAnswered, TrafficAsk, TrafficInput } from '../../../protocol/messages/traffic.ts';
 import { controlPlaneGroup } from '../../../protocol/subjects.ts';

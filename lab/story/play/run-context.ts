@@ -1,11 +1,11 @@
 /** What steps and conditions can use: the cluster, its observers, and the state of the story. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
+import type { Kubectl } from '../../../cluster/kubectl/kubectl.ts';
+import type { PassTime, Waits } from '../../../cluster/kubectl/pass-time.ts';
 import type { AimedFault } from '../../../deploy/faults/apply-fault.ts';
 import type { EngineFaults } from '../../../deploy/faults/fault-context.ts';
-import type { Kubectl } from '../../../deploy/kubectl/kubectl.ts';
-import type { PassTime, Waits } from '../../../deploy/kubectl/pass-time.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Message } from '../../../protocol/message.ts';

@@ -3,8 +3,8 @@
  * with `forward`.
  */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import { tryParseJson } from '../../../protocol/json-object.ts';
 import { encodeBase64 } from '../../../protocol/kubernetes/base64.ts';
 import type { ServerCall, ServerResponded } from '../../../protocol/messages/egress.ts';

@@ -1,10 +1,10 @@
 /** Sets up the run of a story: engine, cluster, and everything that observes it. */
 
-import { componentsOf } from '../../../deploy/cluster/components.ts';
-import { setUpCluster } from '../../../deploy/cluster/set-up.ts';
+import { componentsOf } from '../../../cluster/components.ts';
+import { Kubectl } from '../../../cluster/kubectl/kubectl.ts';
+import { passTimeOf } from '../../../cluster/kubectl/pass-time.ts';
+import { setUpCluster } from '../../../cluster/set-up.ts';
 import { EngineFaults } from '../../../deploy/faults/fault-context.ts';
-import { Kubectl } from '../../../deploy/kubectl/kubectl.ts';
-import { passTimeOf } from '../../../deploy/kubectl/pass-time.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { crdResource } from '../../../protocol/kubernetes/custom-resources/definition.ts';

@@ -1,7 +1,7 @@
 /** Finds the assumptions of a story's run, from all objects that its cluster has ever had. */
 
 import { parseTarget } from '../../../actors/outside/traffic/target.ts';
-import type { ClusterSpec } from '../../../deploy/cluster/cluster-spec.ts';
+import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import type { Omission } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';

@@ -1,6 +1,6 @@
 /** Random numbers for a story, separate from those of the actors. */
 
-import { keep } from '../../../deploy/cluster/saved-state.ts';
+import { keep } from '../../../cluster/saved-state.ts';
 import { seedOf, splitRandom } from '../../../engine/hash/random.ts';
 
 /** Separates the story's random numbers from all others of the same seed. */

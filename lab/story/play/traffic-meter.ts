@@ -1,8 +1,8 @@
 /** Sends traffic, and measures its results before, during and after faults. */
 
 import { firstOpenSecond, openRequestTimes, type TrafficState } from '../../../actors/outside/traffic/state.ts';
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
 import { quantileMs } from '../../../protocol/latency-buckets.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';

@@ -1,7 +1,7 @@
 /** The JSON schema of a story's cluster. */
 
-import { certificates } from '../../../deploy/cluster/certificates/certificates.ts';
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import { certificates } from '../../../cluster/certificates/certificates.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
 import { trafficMethods } from '../../../protocol/messages/traffic.ts';
 import { clientSchema, programSchema } from '../../../protocol/program-schema.ts';

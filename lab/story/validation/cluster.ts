@@ -1,7 +1,7 @@
 /** Checks the cluster of a story, as far as its schema cannot. */
 
 import { withoutGracePeriod } from '../../../actors/node/kubelet/eviction/thresholds.ts';
-import { type NodeGroup, nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
+import { type NodeGroup, nodesOf } from '../../../cluster/cluster-spec.ts';
 import { FlagError, type Flags, parseFlags } from '../../../protocol/flags.ts';
 import { dns1123Subdomain, labelValue, qualifiedName } from '../../../protocol/kubernetes/names.ts';
 import { parseQuantity, QuantityError } from '../../../protocol/kubernetes/quantity.ts';

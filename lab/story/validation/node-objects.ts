@@ -1,6 +1,6 @@
 /** Checks what the machines of a story write into their Node objects. */
 
-import type { NodeGroup } from '../../../deploy/cluster/cluster-spec.ts';
+import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import { labelValue, qualifiedName } from '../../../protocol/kubernetes/names.ts';
 import { QuantityError } from '../../../protocol/kubernetes/quantity.ts';
 import { validateAmount } from '../../../protocol/kubernetes/validation/resource-validation.ts';

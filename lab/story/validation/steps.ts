@@ -1,6 +1,6 @@
 /** Checks the steps of a story: times, names and targets. */
 
-import { type NodeGroup, nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
+import { type NodeGroup, nodesOf } from '../../../cluster/cluster-spec.ts';
 import { type AddonFaultChoice, readAddonFault } from '../../../deploy/faults/addon-faults.ts';
 import { type FaultKind, faultCatalog, faultKindsOn } from '../../../deploy/faults/fault-catalog.ts';
 import { FaultError } from '../../../deploy/faults/fault-error.ts';

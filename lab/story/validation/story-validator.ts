@@ -1,6 +1,6 @@
 /** The context that all checks of a story share: the story, the names in it, and the mistakes. */
 
-import { type Components, componentsOf } from '../../../deploy/cluster/components.ts';
+import { type Components, componentsOf } from '../../../cluster/components.ts';
 import { type ComponentTable, componentTableOf } from '../../../deploy/faults/component-table.ts';
 import { parseSelector, SelectorError } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';

@@ -2,7 +2,7 @@
 
 import { fullNameOf, outsideAddress } from '../../../actors/network/resolver/outside-names.ts';
 import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
-import { nodesOf } from '../../../deploy/cluster/cluster-spec.ts';
+import { nodesOf } from '../../../cluster/cluster-spec.ts';
 import { textBefore } from '../../../protocol/cut-text.ts';
 import { withoutVersion } from '../../../protocol/image-reference.ts';
 import { isIPv4 } from '../../../protocol/kubernetes/validation/ip-address.ts';

@@ -1,7 +1,7 @@
 /** Lists all that a run holds, even in `#private` fields and the variables of functions, which only a debugger sees. */
 
 import { Session } from 'node:inspector';
-import { componentsOf } from '../../../deploy/cluster/components.ts';
+import { componentsOf } from '../../../cluster/components.ts';
 import type { SavedMoment } from '../../story/play/saved-moment.ts';
 
 /** Objects, each with its path and what it holds. */

@@ -1,7 +1,7 @@
 /** Tests that every actor of a cluster can be chosen, with its name and its statechart. */
 
 import { expect, test } from 'vitest';
-import { actorDefinitions } from '../../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../../cluster/components.ts';
 import { selectedAddress } from '../../snapshot/selected-address.ts';
 import type { Selection } from '../address-state.ts';
 import { describeActor, isMainActor, selectionOf, withPart } from './actor-names.ts';

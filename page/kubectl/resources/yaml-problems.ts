@@ -1,8 +1,8 @@
 /** Reads YAML, and words its errors as Go's YAML package does. */
 
 import type { Document, YAMLParseError } from 'yaml';
-import { splitJsonObjects } from '../../../deploy/manifests/json-objects.ts';
-import { parseDocuments } from '../../../deploy/manifests/yaml-parser.ts';
+import { splitJsonObjects } from '../../../cluster/manifests/json-objects.ts';
+import { parseDocuments } from '../../../cluster/manifests/yaml-parser.ts';
 import { yamlOptions } from '../../../protocol/yaml.ts';
 
 /** An error of the scanner names the line it stands on, one of the parser the line before. */

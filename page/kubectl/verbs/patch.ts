@@ -1,6 +1,6 @@
 /** `kubectl patch`: changes fields of an object. */
 
-import { parseSmallYaml } from '../../../deploy/manifests/yaml-parser.ts';
+import { parseSmallYaml } from '../../../cluster/manifests/yaml-parser.ts';
 import { booleanFlag, textFlag } from '../../../protocol/kubernetes/kubectl/flags.ts';
 import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 import type { JsonFields } from '../../../protocol/kubernetes/kubectl/requests.ts';

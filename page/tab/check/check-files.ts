@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path';
 import { zipSync } from 'fflate';
-import { type Files, filesInMemory } from '../../../deploy/files/files.ts';
-import { ManifestError } from '../../../deploy/manifests/problem.ts';
+import { type Files, filesInMemory } from '../../../cluster/files/files.ts';
+import { ManifestError } from '../../../cluster/manifests/problem.ts';
 import { applicationFileName } from '../../../lab/application/file/file-format.ts';
 import { failingFindings } from '../../../lab/check/base.ts';
 import { type CheckInput, checkApplication } from '../../../lab/check/check-application.ts';

@@ -1,12 +1,12 @@
 /** Records a cluster as a live one is recorded, but in virtual time: with commands of faults, kubectl and traffic. */
 
-import { type ClusterSpec, nodesOf, singleControlPlane } from '../../../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions } from '../../../deploy/cluster/components.ts';
-import { setUpCluster } from '../../../deploy/cluster/set-up.ts';
+import { type ClusterSpec, nodesOf, singleControlPlane } from '../../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../../cluster/components.ts';
+import { Kubectl } from '../../../cluster/kubectl/kubectl.ts';
+import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { FaultSpec } from '../../../deploy/faults/fault-command.ts';
 import { HostFaults } from '../../../deploy/faults/host-faults.ts';
 import { localHost, localInventory } from '../../../deploy/faults/make-inventory.ts';
-import { Kubectl } from '../../../deploy/kubectl/kubectl.ts';
 import { LiveTraffic } from '../../../deploy/live/live-traffic.ts';
 import { TraceFile } from '../../../deploy/trace/trace-file.ts';
 import { fileBlocks, TraceRecorder } from '../../../deploy/trace/trace-recorder.ts';

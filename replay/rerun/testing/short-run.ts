@@ -1,10 +1,10 @@
 /** A short recorded run of a small cluster, for tests that need a trace. */
 
-import type { Cluster } from '../../../deploy/cluster/cluster.ts';
-import { externalMachine } from '../../../deploy/cluster/cluster-part.ts';
-import { nodesOf, singleControlPlane } from '../../../deploy/cluster/cluster-spec.ts';
-import { actorDefinitions } from '../../../deploy/cluster/components.ts';
-import { setUpCluster } from '../../../deploy/cluster/set-up.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { externalMachine } from '../../../cluster/cluster-part.ts';
+import { nodesOf, singleControlPlane } from '../../../cluster/cluster-spec.ts';
+import { actorDefinitions } from '../../../cluster/components.ts';
+import { setUpCluster } from '../../../cluster/set-up.ts';
 import { RunRecorder } from '../../../deploy/trace/run-recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';

@@ -2,8 +2,8 @@
 
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { withAuthority } from '../../../cluster/extensions/go/api/authority.ts';
 import { ClientFaults } from '../../../deploy/faults/client-faults.ts';
-import { withAuthority } from '../../../deploy/go/api/authority.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { protobufType } from '../../../protocol/rest/http.ts';

@@ -2,7 +2,7 @@
 
 import { containerWith } from '../../../actors/node/container/app/actor.ts';
 import type { BuiltInProcess, BuiltInProgram } from '../../../actors/programs/built-in-program.ts';
-import { actorDefinitions } from '../../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../../cluster/components.ts';
 import {
   type ApiClientState,
   type ApiOutput,
@@ -10,7 +10,7 @@ import {
   GoApiClient,
   initialApiClient,
   isApiNote,
-} from '../../../deploy/go/api/api-client.ts';
+} from '../../../cluster/extensions/go/api/api-client.ts';
 import { World } from '../../../lab/world/world.ts';
 import { joinBytes } from '../../../protocol/byte-text.ts';
 import { accountFolder } from '../../../protocol/messages/tokens.ts';

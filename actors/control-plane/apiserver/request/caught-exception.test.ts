@@ -1,7 +1,7 @@
 /** An exception in one request ends this request, and the API server lives on. */
 
 import { expect, it } from 'vitest';
-import { actorDefinitions } from '../../../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../../../cluster/components.ts';
 import { Engine } from '../../../../engine/engine.ts';
 import { TestApiServers } from '../testing/test-api-servers.ts';
 

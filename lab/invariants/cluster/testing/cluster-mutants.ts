@@ -1,6 +1,6 @@
 /** Creates cluster mutants: the real components, one of which has a planted bug. The invariants must find it. */
 
-import { actorDefinitions } from '../../../../deploy/cluster/components.ts';
+import { actorDefinitions } from '../../../../cluster/components.ts';
 import type { Action, ActorDefinition, AnyEvent, Self } from '../../../../protocol/actor.ts';
 
 /** A cluster with one planted bug. */

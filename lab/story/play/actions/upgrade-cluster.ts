@@ -1,10 +1,10 @@
 /** The upgrade of a cluster: the control plane first, then the nodes, as with kubeadm or by new machines. */
 
-import type { NodeGroup } from '../../../../deploy/cluster/cluster-spec.ts';
-import { markChanges } from '../../../../deploy/cluster/control-plane-marks.ts';
-import { startWithVersion, versionAt } from '../../../../deploy/cluster/upgrades.ts';
+import type { NodeGroup } from '../../../../cluster/cluster-spec.ts';
+import { markChanges } from '../../../../cluster/control-plane-marks.ts';
+import type { Waits } from '../../../../cluster/kubectl/pass-time.ts';
+import { startWithVersion, versionAt } from '../../../../cluster/upgrades.ts';
 import { controlPlaneComponents } from '../../../../deploy/faults/fault-target.ts';
-import type { Waits } from '../../../../deploy/kubectl/pass-time.ts';
 import { nodeStatus } from '../../../../protocol/kubernetes/kinds/core/node.ts';
 import type { NodeConfig } from '../../../../protocol/node-config.ts';
 import { controlPlaneAddress, nodeAddress } from '../../../../protocol/subjects.ts';

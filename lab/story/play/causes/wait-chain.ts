@@ -6,7 +6,7 @@ import type { AppContainerSelf, AppContainerState, OutgoingCall } from '../../..
 import { proxy } from '../../../../actors/programs/ingress/proxy.ts';
 import type { PassedRequest } from '../../../../actors/programs/ingress/proxy-process.ts';
 import type { ProxyRoute } from '../../../../actors/programs/ingress/routes.ts';
-import { SavableWeakMap } from '../../../../deploy/cluster/savable-weak-map.ts';
+import { SavableWeakMap } from '../../../../cluster/savable-weak-map.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import type { ContainerInput } from '../../../../protocol/messages/container.ts';
 import type { Packet } from '../../../../protocol/messages/network.ts';

@@ -2,12 +2,12 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { addonWriter } from '../../../../deploy/testing/inline-addons.ts';
+import { addonWriter } from '../../../../cluster/testing/inline-addons.ts';
 import { definition, play } from '../../../assumptions/testing/small-app.ts';
 import { cluster } from '../../../world/cluster.ts';
 
 const write = addonWriter();
-const agent = join(import.meta.dirname, '../../../../deploy/testing/jamming-addon.ts');
+const agent = join(import.meta.dirname, '../../../../cluster/testing/jamming-addon.ts');
 const jam = { fault: 'jam', node: { pick: 'all' }, with: { level: 3 } };
 const story = (inject: object, settings = {}) => ({
   cluster: { nodes: 2, addons: [agent], settings },

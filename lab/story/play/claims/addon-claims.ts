@@ -4,7 +4,7 @@
  */
 
 import type { Addon, ClusterObservation } from '../../../../actors/addons/addon.ts';
-import { userAddonsOf } from '../../../../deploy/addons/addon-parts.ts';
+import { userAddonsOf } from '../../../../cluster/extensions/typescript/addon-parts.ts';
 import { deepFreeze } from '../../../../engine/core/freeze.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import type { Flags, FlagValues } from '../../../../protocol/flags.ts';

@@ -1,6 +1,6 @@
 /** Follows a run for what its verdict does not tell: workloads that never served, stuck clients, and crashes. */
 
-import type { AddonModule } from '../../../../deploy/addons/addon-module.ts';
+import type { AddonModule } from '../../../../cluster/extensions/typescript/addon-module.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { RunOutcome } from '../../outcome.ts';
 import type { ClusterView } from '../cluster-view.ts';

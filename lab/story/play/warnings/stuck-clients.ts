@@ -1,6 +1,6 @@
 /** Finds the add-ons and programs that cannot do their work: the API server refuses them, or they log errors. */
 
-import type { AddonComponent, AddonModule } from '../../../../deploy/addons/addon-module.ts';
+import type { AddonComponent, AddonModule } from '../../../../cluster/extensions/typescript/addon-module.ts';
 import type { LogLevel } from '../../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';

@@ -1,0 +1,124 @@
+/** The specification of a cluster: its nodes, control plane, component settings and image registry. */
+
+import type { RegistryImage } from '../protocol/container-program.ts';
+import type { CloudNodeGroup } from '../protocol/messages/cloud.ts';
+import type { NodeCapacity, NodeConfig } from '../protocol/node-config.ts';
+import { readGpus } from '../protocol/node-gpus.ts';
+import type { CertificateEnds } from './certificates/certificates.ts';
+import type { Settings } from './components.ts';
+import type { AddonModule } from './extensions/typescript/addon-module.ts';
+
+/** How many replicas of each control-plane component run; replica i of each runs on the machine `master-<i>`. */
+export interface ControlPlane {
+  etcd: number;
+  apiserver: number;
+  scheduler: number;
+  'controller-manager': number;
+  dns: number;
+}
+
+/** The specification of a cluster that can be started. */
+export interface ClusterSpec {
+  /** The first token of all its subjects. */
+  name: string;
+  nodes: readonly NodeConfig[];
+  controlPlane: ControlPlane;
+  settings: Settings;
+  /** The version of Kubernetes that all components begin with; by default the newest. */
+  version?: string;
+  /** The registry's catalogue. Other images can be pulled too; their containers serve the ports that they declare. */
+  images: readonly RegistryImage[];
+  /** Zones that the machines of the control plane are spread over; by default all are in one zone. */
+  masterZones?: readonly string[];
+  /** The node groups of the cloud, from which machines can be ordered while the cluster runs. */
+  nodeGroups?: readonly CloudNodeGroup[];
+  /** When certificates end that end during the run. */
+  certificates?: CertificateEnds;
+  /** Whether metrics-server polls all kubelets from the start; by default it begins at the first request to it. */
+  metricsServer?: boolean;
+  /** Whether messages that only repeat are left out while nothing disturbs the cluster. */
+  fastForward?: boolean;
+  /** The user's modules with add-ons. */
+  addons?: readonly AddonModule[];
+}
+
+/** Returns how many machines the node groups of a cluster can have together. */
+export function groupMachinesMax({ nodeGroups = [] }: Pick<ClusterSpec, 'nodeGroups'>): number {
+  return nodeGroups.reduce((sum, { maxSize }) => sum + maxSize, 0);
+}
+
+/** A group of equal nodes, as a story or a command line describes it. */
+export interface NodeGroup {
+  /** How many nodes. Their names are `<prefix><number>`, counted from 1 over all groups with that prefix. */
+  count: number;
+  /** `node-` by default. */
+  prefix?: string;
+  /** Quantities; by default a machine with 4 cores, 8 GiB and room for 110 pods. */
+  capacity?: Readonly<Record<string, string>>;
+  /** Their GPUs, such as `8 × h100`; none by default. */
+  gpus?: string;
+  labels?: Record<string, string>;
+  taints?: NodeConfig['taints'];
+  /** The zones that the nodes are assigned to in turn. */
+  zones?: readonly string[];
+  /** Pod manifests in the static pod folder of each node, by file name. */
+  staticPods?: NodeConfig['staticPods'];
+}
+
+/**
+ * One replica of everything, as in kubeadm's first control-plane node, and two of DNS, as in its CoreDNS Deployment.
+ */
+export const singleControlPlane: ControlPlane = {
+  etcd: 1,
+  apiserver: 1,
+  scheduler: 1,
+  'controller-manager': 1,
+  dns: 2,
+};
+
+/** The capacity of a node by default. */
+export const defaultCapacity: NodeCapacity = {
+  cpu: '4',
+  memory: '8Gi',
+  pods: '110',
+  'ephemeral-storage': '100Gi',
+};
+
+/** Returns the nodes of all groups in order, each with a name and an address in 172.18.0.0/16 (65,000 nodes). */
+export function nodesOf(groups: readonly NodeGroup[]): NodeConfig[] {
+  const nodes: NodeConfig[] = [];
+  const counted = new Map<string, number>();
+  for (const group of groups) {
+    const prefix = group.prefix ?? 'node-';
+    for (let i = 0; i < group.count; i++) {
+      const number = (counted.get(prefix) ?? 0) + 1;
+      counted.set(prefix, number);
+      nodes.push(nodeOfGroup(group, `${prefix}${number}`, nodes.length, i));
+    }
+  }
+  return nodes;
+}
+
+/**
+ * Returns one node of a group. `index` is its position in the cluster, `place` its position in the group, both from 0.
+ */
+export function nodeOfGroup(group: NodeGroup, name: string, index: number, place: number): NodeConfig {
+  const zone = group.zones?.[place % group.zones.length];
+  const gpus = readGpus(group.gpus);
+  return {
+    name,
+    address: nodeAddressOf(index),
+    labels: group.labels ?? {},
+    taints: group.taints ?? [],
+    capacity: { ...defaultCapacity, ...group.capacity },
+    ...(gpus === undefined ? {} : { gpus }),
+    ...(zone === undefined ? {} : { zone }),
+    ...(group.staticPods === undefined ? {} : { staticPods: group.staticPods }),
+  };
+}
+
+/** Returns the address of the n-th node, counted from 0. */
+export function nodeAddressOf(index: number): string {
+  const host = index + 2; // .0 is the network address, .1 the gateway
+  return `172.18.${host >> 8}.${host & 0xff}`;
+}

@@ -1,0 +1,103 @@
+/** Builds a Go package into a binary that Troupe can run, unless the cache has it. */
+
+import { createHash } from 'node:crypto';
+import { closeSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { InputError } from '../../../../protocol/text/input-error.ts';
+import { meterLoops } from '../wasm/metering.ts';
+import { currentInterface, withMark } from './binary.ts';
+import { cachedBinary, cachePath, type GoBinary, storeBinary, writeCacheFile } from './cache.ts';
+import { checkMain, explainFailure } from './failures.ts';
+import { overlayHash, writeOverlay } from './overlay.ts';
+import { type GoPackage, listPackages, readOnlyFlags } from './packages.ts';
+import { withProgress } from './progress.ts';
+import { type Sources, sourcesOf, stampOf } from './sources.ts';
+import { BuildFailure, findToolchain, GoError, runGo, type Toolchain, withOverlayableRoot } from './toolchain.ts';
+
+/** What a package was last built from, and the hash of the result. */
+interface LastBuild {
+  readonly sources: Sources;
+  readonly stamp: string;
+  readonly hash: string;
+}
+
+/** With these, the same source gives the same binary on every machine. */
+const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
+
+const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/guides/controllers.md)';
+
+/** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
+export function buildGoPackage(folder: string): GoBinary {
+  try {
+    const go = findToolchain(realpathSync(folder));
+    const inputs = JSON.stringify([go.folder, go.settings, buildFlags, currentInterface(), overlayHash('modules')]);
+    const record = `${createHash('sha256').update(inputs).digest('hex').slice(0, 24)}.json`;
+    const last = readLastBuild(record);
+    const file = last && stampOf(last.sources) === last.stamp ? cachedBinary(last.hash) : undefined;
+    if (last !== undefined && file !== undefined) return { file, hash: last.hash };
+    process.stderr.write(`Building ${folder} with ${go.settings.GOVERSION}\n`);
+    const built = build(go);
+    writeCacheFile(record, JSON.stringify(built));
+    return { file: cachePath(`${built.hash}.wasm`), hash: built.hash };
+  } catch (error) {
+    const failure = error instanceof GoError ? explainFailure(error.message, []) : error;
+    if (!(failure instanceof BuildFailure)) throw error;
+    const fix = `${failure.fix}\n    or: ${realProcess}`;
+    throw new InputError([{ file: folder, what: `cannot be built: ${failure.message}`, fix }]);
+  }
+}
+
+function readLastBuild(record: string): LastBuild | undefined {
+  try {
+    return JSON.parse(readFileSync(cachePath(record), 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+function build(found: Toolchain): LastBuild {
+  const scratch = mkdtempSync(join(tmpdir(), 'troupe-go-'));
+  try {
+    const go = withOverlayableRoot(found, scratch);
+    const packages = listPackages(go);
+    checkMain(packages);
+    const sources = sourcesOf(go, packages);
+    // Taken first, so that a file that is saved during the build counts as changed.
+    const stamp = stampOf(sources);
+    const mark = {
+      hostInterface: currentInterface(),
+      main: packages.at(-1)?.ImportPath ?? '',
+      leftOut: describeLeftOut(packages),
+    };
+    return { sources, stamp, hash: storeBinary(withMark(meterLoops(link(go, packages, scratch)), mark)).hash };
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
+function describeLeftOut(packages: readonly GoPackage[]): string | undefined {
+  const files = packages.flatMap(({ ImportPath, linuxFiles = [] }) =>
+    linuxFiles.map((file) => `${ImportPath}/${file}`),
+  );
+  if (files.length === 0) return undefined;
+  return `${files.slice(0, 3).join(', ')}${files.length > 3 ? ` and ${files.length - 3} more` : ''}`;
+}
+
+function link(go: Toolchain, packages: readonly GoPackage[], scratch: string): Buffer {
+  const [overlay, linked] = [writeOverlay(go, packages, scratch), join(scratch, 'linked.wasm')];
+  const args = ['build', '-v', ...readOnlyFlags(go), ...buildFlags, '-overlay', overlay, '-o', linked, '.'];
+  const log = join(scratch, 'log');
+  const descriptor = openSync(log, 'w');
+  try {
+    withProgress(log, () => runGo(go, args, descriptor));
+  } catch (error) {
+    if (!(error instanceof GoError)) throw error;
+    // A line of one word is a package that -v has listed.
+    const printed = readFileSync(log, 'utf8').replace(/^\S*\n/gm, '');
+    throw explainFailure(printed.trim() || error.message, packages);
+  } finally {
+    closeSync(descriptor);
+  }
+  return readFileSync(linked);
+}

@@ -1,0 +1,126 @@
+/** The overlay of a build: the files that Go reads in place of those on disk, which stay as they are. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+import { isInside } from '../../../files/repository-disk.ts';
+import { libraryEdits, type SourceEdit } from './library-edits.ts';
+import { type ModuleEdit, moduleEdits } from './module-edits.ts';
+import type { GoModule, GoPackage } from './packages.ts';
+import { BuildFailure, runGo, type Toolchain } from './toolchain.ts';
+
+const ownFolder = join(import.meta.dirname, '..', 'overlay');
+const modulesFolder = join(ownFolder, 'modules');
+const addedFile = 'zzz_troupe.go';
+/** The last file of package main, so that its `init` runs after all others. */
+const lastFile = 'package main\n\nimport zzz "troupe"\n\nfunc init() { zzz.Initialized() }\n';
+
+/** Returns a hash of all that is added to the standard library, or to modules. */
+export function overlayHash(of: 'library' | 'modules'): string {
+  const [folder, files, edits] =
+    of === 'library' ? [ownFolder, libraryFiles(), libraryEdits] : [modulesFolder, filesIn(modulesFolder), moduleEdits];
+  const texts = files.map((file) => [file, readFileSync(join(folder, file), 'utf8')]);
+  const all = JSON.stringify([texts, edits], (_, value) => (value instanceof RegExp ? String(value) : value));
+  return createHash('sha256').update(all).digest('hex').slice(0, 12);
+}
+
+/** Writes the overlay into `scratch`, and returns the file for `-overlay`. @throws BuildFailure if an edit does not fit */
+export function writeOverlay(go: Toolchain, packages: readonly GoPackage[], scratch: string): string {
+  const overlay = new Overlay(scratch);
+  const library = join(go.settings.GOROOT, 'src');
+  for (const edit of libraryEdits) overlay.edit(library, edit, go.settings.GOVERSION);
+  for (const file of libraryFiles()) overlay.files.set(join(library, file), join(ownFolder, file));
+  // With this import, the user's packages have a network while they are initialized.
+  for (const { Module, Dir, Name, Imports } of packages.slice(0, -1))
+    if (Module?.Main && Dir && Imports) overlay.write(join(Dir, addedFile), `package ${Name}\n\nimport _ "troupe"\n`);
+  overlay.write(join(go.folder, addedFile), lastFile);
+
+  const { GOWORK, GOMOD, GOMODCACHE } = go.settings;
+  const [verb, list] = GOWORK === '' || GOWORK === 'off' ? ['mod', GOMOD] : ['work', GOWORK];
+  const replacements: string[] = [];
+  for (const edit of moduleEdits) {
+    const used = packages.filter(({ Module, Dir }) => Module?.Path === edit.module && Dir !== undefined);
+    const [{ Module, Dir = '', ImportPath = '' } = {}] = used;
+    if (Module === undefined) continue;
+    if (edit.fixedIn !== undefined && (Module.Version ?? edit.fixedIn) >= edit.fixedIn) continue;
+    let folder = Module.Dir || Dir.slice(0, Dir.length - (ImportPath.length - edit.module.length));
+    if (isInside(GOMODCACHE, folder)) {
+      // Go refuses overlays in the module cache. The binary records this path, so it is the same on every machine.
+      const place = `./_troupe/${edit.module}`;
+      replacements.push(`-replace=${edit.module}=${place}`);
+      folder = mirror(overlay, Module, join(dirname(list), place));
+    }
+    editModule(overlay, folder, edit, used);
+  }
+  if (replacements.length > 0) overlay.write(list, runGo(go, [verb, 'edit', '-print', ...replacements, list]));
+
+  const file = join(scratch, 'overlay.json');
+  writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(overlay.files) }));
+  return file;
+}
+
+/** Makes a module's files appear in a folder that does not exist, and returns that folder. */
+function mirror(overlay: Overlay, { Dir = '', GoMod = '' }: GoModule, folder: string): string {
+  for (const file of filesIn(Dir)) overlay.files.set(join(folder, file), join(Dir, file));
+  overlay.files.set(join(folder, 'go.mod'), GoMod);
+  return folder;
+}
+
+function editModule(overlay: Overlay, folder: string, change: ModuleEdit, used: readonly GoPackage[]): void {
+  const { module, like = module, omits, edits = [] } = change;
+  const { Dir, Version = '' } = used[0]?.Module ?? {};
+  if (omits !== undefined)
+    for (const file of filesIn(Dir || folder)) if (omits.test(file)) overlay.files.set(join(folder, file), '');
+  const added = join(modulesFolder, like);
+  for (const file of filesIn(added)) overlay.files.set(join(folder, file), join(added, file));
+  for (const edit of edits) {
+    const edited = `${module}/${edit.file}`.replace(/\/[^/]*$/, '');
+    if (used.some(({ ImportPath }) => ImportPath === edited)) overlay.edit(folder, edit, `${module} ${Version}`.trim());
+  }
+}
+
+class Overlay {
+  /** The file that Go reads for a path. An empty name hides the path. */
+  readonly files = new Map<string, string>();
+  readonly #scratch: string;
+  #written = 0;
+
+  constructor(scratch: string) {
+    this.#scratch = scratch;
+  }
+
+  write(path: string, text: string): void {
+    const file = join(this.#scratch, `${this.#written++}.txt`);
+    writeFileSync(file, text);
+    this.files.set(path, file);
+  }
+
+  edit(folder: string, edit: SourceEdit, owner: string): void {
+    const path = join(folder, edit.file);
+    const file = this.files.get(path) ?? path;
+    this.write(path, applyEdit(existsSync(file) ? readFileSync(file, 'utf8') : '', edit, owner));
+  }
+}
+
+/** Returns an edited text. `owner` names the release that it is from. @throws BuildFailure unless the edit fits once */
+export function applyEdit(source: string, { file, text, by, isOptional }: SourceEdit, owner: string): string {
+  const parts = source.split(text);
+  if (parts.length === 2 || (isOptional && parts.length === 1)) return parts.join(by);
+  throw new BuildFailure(
+    `Troupe does not support ${owner}: ${file} has ${JSON.stringify(text.trim())} ${parts.length - 1} times, not once`,
+    'use another version of it, or a newer Troupe',
+  );
+}
+
+function libraryFiles(): string[] {
+  return filesIn(ownFolder).filter((file) => /\.(go|s)$/.test(file) && !file.startsWith('modules/'));
+}
+
+/** Returns the files below a folder, as sorted relative paths with slashes. */
+function filesIn(folder: string): string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'))
+    .sort();
+}

@@ -1,0 +1,59 @@
+/** What a Go program and its host send each other. `overlay/troupe/` is the other end. */
+
+import { encodeBytes } from '../../../../protocol/byte-text.ts';
+
+/** In the order of their numbers, from 1. */
+const kinds = [
+  'request',
+  'response',
+  'data',
+  'end',
+  'close',
+  'dial',
+  'open',
+  'listen',
+  'unlisten',
+  'accept',
+  'lookup',
+  'signal',
+  'fileChanged',
+  'bind',
+  'unbind',
+  'datagram',
+] as const;
+
+export interface Frame {
+  readonly kind: (typeof kinds)[number];
+  /** The number of a stream, which is odd if the program has opened it, or a port. */
+  readonly id: number;
+  /** A first line and headers, an address, or the name of an error. */
+  readonly head?: string | undefined;
+  readonly body?: string | Uint8Array;
+}
+
+export function kindOf(number: number): Frame['kind'] {
+  return kinds[number - 1] as Frame['kind'];
+}
+
+export function encodeFrame({ kind, id, head = '', body = '' }: Frame): Uint8Array {
+  const text = Buffer.from(head);
+  const numbers = Uint32Array.of(kinds.indexOf(kind) + 1, id, text.length);
+  return Buffer.concat([new Uint8Array(numbers.buffer), text, typeof body === 'string' ? encodeBytes(body) : body]);
+}
+
+export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {
+  const lines = Object.entries(headers).flatMap(([name, values]) => [values].flat().map((one) => `${name}: ${one}`));
+  return [first, ...lines].join('\n');
+}
+
+/** Returns the words of the first line, and the headers with names in lower case. */
+export function parseHead(head: string): { first: string[]; headers: Record<string, string> } {
+  const [first = '', ...lines] = head.split('\n');
+  const headers = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(': ');
+    const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 2)];
+    headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value);
+  }
+  return { first: first.split(' '), headers: Object.fromEntries(headers) };
+}

@@ -1,0 +1,209 @@
+/** The world as a Go program sees it during one run: clocks, randomness, arguments, output, files and frames. */
+
+import { usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
+import { decodeBytes } from '../../../../protocol/byte-text.ts';
+import { Exit, type System } from '../wasm/instance.ts';
+import type { StackTop } from '../wasm/runaway.ts';
+import { errno, FileCalls } from './file-calls.ts';
+import { encodeFrame, type Frame, kindOf } from './frames.ts';
+import type { GoProcess } from './state.ts';
+
+/** Each reading of the clock takes this long. So a busy wait ends, and no two readings are equal. */
+const clockStepNs = 100;
+/** The output of one run. Of more, the end is kept. */
+const outputBytesMax = 4 * 1024 * 1024;
+/** The frames that one run may send. A program that sends more never blocks. */
+const sentBytesMax = 256 * 1024 * 1024;
+/** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
+const softLimitPart = 0.8;
+const noSoftLimit = 2n ** 63n - 1n;
+
+/** What a run takes from outside the program. */
+export interface StepInput {
+  readonly wallMs: number;
+  readonly monotonicNs: number;
+  readonly heapBytesMax: number;
+  random(): number;
+  /** A stack to describe, in place of running the program. */
+  readonly stack?: StackTop;
+}
+
+/** What a run has done, apart from its memory and its files. */
+export interface Effects {
+  readonly output: { readonly stream: 'stdout' | 'stderr'; text: string }[];
+  readonly frames: Frame[];
+  readonly omissions: Set<string>;
+}
+
+type Call = (...args: readonly (number | bigint)[]) => number | bigint | undefined;
+
+export class GoSystem implements System {
+  readonly effects: Effects = { output: [], frames: [], omissions: new Set() };
+  readonly files: FileCalls;
+  readonly heapBytesMax: number;
+  readonly #calls: ProcessCalls;
+  #outputBytes = 0;
+
+  constructor(process: GoProcess, stepInput: StepInput, inbox: readonly Frame[] = []) {
+    this.heapBytesMax = stepInput.heapBytesMax;
+    this.files = new FileCalls(process, (fd, bytes) => this.#print(fd === 1 ? 'stdout' : 'stderr', bytes));
+    this.#calls = new ProcessCalls(process, stepInput, inbox.map(encodeFrame).reverse(), this.effects);
+  }
+
+  call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined {
+    const calls = name in this.#calls ? this.#calls : this.files;
+    const call = (calls as unknown as Record<string, Call | undefined>)[name];
+    calls.memory = memory;
+    if (call !== undefined) return call.apply(calls, args as never);
+    this.effects.omissions.add(`the system call ${name}`);
+    return errno.noSystemCall;
+  }
+
+  #print(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    const { output } = this.effects;
+    if (this.#outputBytes > outputBytesMax) {
+      output.length = 0;
+      this.#outputBytes = 0;
+      this.effects.omissions.add('the log of more than 4 MiB at one moment');
+    }
+    this.#outputBytes += bytes.length;
+    const last = output.at(-1);
+    if (last?.stream === stream) last.text += decodeBytes(bytes);
+    else output.push({ stream, text: decodeBytes(bytes) });
+  }
+}
+
+/** The calls that are not about files. The names are those of WASI and of the package troupe. */
+class ProcessCalls {
+  memory!: Buffer;
+  readonly #process: GoProcess;
+  readonly #input: StepInput;
+  /** The next frame is the last. */
+  readonly #inbox: Uint8Array[];
+  readonly #effects: Effects;
+  #sentBytes = 0;
+
+  constructor(process: GoProcess, stepInput: StepInput, inbox: Uint8Array[], effects: Effects) {
+    this.#process = process;
+    this.#input = stepInput;
+    this.#inbox = inbox;
+    this.#effects = effects;
+  }
+
+  clock_time_get(clock: number, _: bigint, at: number) {
+    const { state } = this.#process;
+    const { monotonicNs, wallMs } = this.#input;
+    const ns = Math.max(monotonicNs, state.clockNs + clockStepNs);
+    state.clockNs = ns;
+    if (clock === 0)
+      this.memory.writeBigInt64LE(BigInt(Math.round(wallMs * 1000)) * 1000n + BigInt(ns - monotonicNs), at);
+    else {
+      this.memory.writeUInt32LE(ns % 2 ** 32, at);
+      this.memory.writeUInt32LE(Math.floor(ns / 2 ** 32), at + 4);
+    }
+    return 0;
+  }
+  random_get(at: number, size: number) {
+    for (let i = 0; i < size; i++) this.memory[at + i] = this.#input.random() * 256;
+    return 0;
+  }
+  args_sizes_get(countAt: number, sizeAt: number) {
+    return this.#measure(argumentsOf(this.#process), countAt, sizeAt);
+  }
+  args_get(pointersAt: number, at: number) {
+    return this.#list(argumentsOf(this.#process), pointersAt, at);
+  }
+  environ_sizes_get(countAt: number, sizeAt: number) {
+    return this.#measure(variablesOf(this.#process), countAt, sizeAt);
+  }
+  environ_get(pointersAt: number, at: number) {
+    return this.#list(variablesOf(this.#process), pointersAt, at);
+  }
+  sched_yield() {
+    return 0;
+  }
+  /** Nothing waits here: the program waits by returning to its host. */
+  poll_oneoff(_subscriptions: number, _events: number, _count: number, at: number) {
+    this.memory.writeUInt32LE(0, at);
+    return 0;
+  }
+  proc_exit(code: number) {
+    throw new Exit(code & 0xff);
+  }
+
+  cores() {
+    return Math.ceil((this.#process.input.machine ?? usualMachine).cores);
+  }
+  cpuLimit() {
+    return this.#process.input.config.resources.cpuLimitMilli ?? 0;
+  }
+  /** A `GOMEMLIMIT` within the container's limit prevents an OOM kill on Linux. Here the heap has less room than that. */
+  softLimit(bytes: bigint) {
+    const { memoryLimitBytes = Number.POSITIVE_INFINITY } = this.#process.input.config.resources;
+    if (bytes === noSoftLimit || bytes > memoryLimitBytes) return bytes;
+    return BigInt(Math.max(0, Math.floor(Math.min(Number(bytes), this.#input.heapBytesMax * softLimitPart))));
+  }
+  address() {
+    return this.#process.ip.split('.').reduce((all, part) => (all << 8) | Number(part), 0);
+  }
+
+  idle(untilNs: bigint) {
+    this.#process.state.wakeNs = Number(untilNs);
+  }
+  pending() {
+    return this.#inbox.at(-1)?.length ?? 0;
+  }
+  take(at: number) {
+    this.memory.set(this.#inbox.pop() ?? [], at);
+  }
+  send(kind: number, id: number, headAt: number, headSize: number, at: number, size: number) {
+    this.#sentBytes += 1000 + size;
+    if (this.#sentBytes > sentBytesMax) {
+      this.#effects.omissions.add('sending more than 256 MiB at one moment');
+      return;
+    }
+    const head = this.memory.toString('utf8', headAt, headAt + headSize);
+    this.#effects.frames.push({
+      kind: kindOf(kind),
+      id,
+      head,
+      body: new Uint8Array(this.memory.subarray(at, at + size)),
+    });
+  }
+  omit(at: number, size: number) {
+    const { omissions } = this.#effects;
+    if (omissions.size < 100) omissions.add(this.memory.toString('utf8', at, at + size));
+  }
+  stack(at: number, size: number) {
+    const { stack } = this.#input;
+    return stack === undefined
+      ? 0
+      : Buffer.from(stack.buffer, stack.byteOffset, stack.byteLength).copy(this.memory, at, 0, size);
+  }
+
+  #measure(texts: readonly string[], countAt: number, sizeAt: number): number {
+    this.memory.writeUInt32LE(texts.length, countAt);
+    this.memory.writeUInt32LE(Buffer.byteLength(texts.join('')) + texts.length, sizeAt);
+    return 0;
+  }
+
+  #list(texts: readonly string[], pointersAt: number, textsAt: number): number {
+    let at = textsAt;
+    for (const [i, text] of texts.entries()) {
+      this.memory.writeUInt32LE(at, pointersAt + 4 * i);
+      at += this.memory.write(`${text}\0`, at);
+    }
+    return 0;
+  }
+}
+
+export function argumentsOf({ argv0, args }: GoProcess): string[] {
+  return [argv0, ...args];
+}
+
+/** Go takes its working directory from `PWD`, and `os/user` needs the other two. */
+export function variablesOf({ env, input, user }: GoProcess): string[] {
+  const [name, home] = user.uid === 0 ? ['root', '/root'] : ['nonroot', '/home/nonroot'];
+  const all = { USER: name, HOME: home, PWD: input.config.workingDir ?? '/', ...env };
+  return Object.entries(all).map(([key, value]) => `${key}=${value}`);
+}

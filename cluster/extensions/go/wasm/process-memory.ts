@@ -1,0 +1,104 @@
+/** The memory of a Go process: the one part of a run that is not plain data. Processes share a few instances. */
+
+import { SavesItself } from '../../../../engine/saves-itself.ts';
+import { GoInstance, type Image } from './instance.ts';
+import type { WasmModule } from './web-assembly.ts';
+
+/** The instances of one binary. Making one takes much longer than loading an image into it. */
+export class InstancePool {
+  readonly #compile: () => WasmModule;
+  #module: WasmModule | undefined;
+  /** Who has an instance, the least recently used first. A run that was given up or rewound leaves some behind. */
+  readonly #users = new Set<ProcessMemory>();
+  readonly #free: GoInstance[] = [];
+  #capacity = 2;
+
+  constructor(compile: () => WasmModule) {
+    this.#compile = compile;
+  }
+
+  /** Returns an instance that has never run. */
+  create(): GoInstance {
+    this.#module ??= this.#compile();
+    return new GoInstance(this.#module);
+  }
+
+  /** Returns an instance for a process, which is new unless it has an image. `wasEvicted` shows that more are needed. */
+  take(user: ProcessMemory, image: Image | undefined, wasEvicted: boolean): GoInstance {
+    if (wasEvicted) this.#capacity++;
+    const [oldest] = this.#users;
+    if (this.#users.size >= this.#capacity) oldest?.evict();
+    this.#users.add(user);
+    const used = this.#free.pop();
+    if (image === undefined) return this.create();
+    const instance = used ?? this.create();
+    instance.loadImage(image);
+    return instance;
+  }
+
+  touch(user: ProcessMemory): void {
+    if (this.#users.delete(user)) this.#users.add(user);
+  }
+
+  release(user: ProcessMemory, instance: GoInstance): void {
+    this.#users.delete(user);
+    this.#free.push(instance);
+  }
+}
+
+/** Its fields are private, so whatever lists the state of an actor sees nothing of it. */
+export class ProcessMemory extends SavesItself {
+  /** All that a copy of it has, as in a trace. No replay continues from a state with this field. */
+  readonly notSaved = 'the memory of a Go program';
+  readonly #pool: InstancePool;
+  #instance: GoInstance | undefined;
+  /** The present state, if somebody has copied it since the last run. */
+  #image: Image | undefined;
+  #wasEvicted = false;
+
+  constructor(pool: InstancePool, image?: Image) {
+    super();
+    this.#pool = pool;
+    this.#image = image;
+  }
+
+  /** Returns the instance, for a run that changes it. */
+  use(): GoInstance {
+    this.#instance ??= this.#pool.take(this, this.#image, this.#wasEvicted);
+    this.#pool.touch(this);
+    this.#image = undefined;
+    this.#wasEvicted = false;
+    return this.#instance;
+  }
+
+  image(): Image | undefined {
+    this.#image ??= this.#instance?.copyImage();
+    return this.#image;
+  }
+
+  evict(): void {
+    this.#become(this.image());
+    this.#wasEvicted = true;
+  }
+
+  /** The process has ended. */
+  release(): void {
+    this.#become(undefined);
+  }
+
+  save() {
+    const image = this.image();
+    return {
+      restore: () => {
+        if (image !== this.#image) this.#become(image);
+        this.#wasEvicted = false;
+      },
+    };
+  }
+
+  #become(image: Image | undefined): void {
+    if (this.#instance !== undefined) this.#pool.release(this, this.#instance);
+    this.#instance = undefined;
+    this.#image = image;
+  }
+}

@@ -1,0 +1,88 @@
+/** Runs a function of an add-on: without the real clock and randomness, and with errors that name the add-on's file. */
+
+import { isAbsolute, relative } from 'node:path';
+import { AddonError } from '../../../../protocol/addon-error.ts';
+import { type Impurity, realChance, realClock } from './impure-names.ts';
+
+/** The files of an add-on, its module first. Empty for one that a test has imported itself. */
+export type AddonFiles = readonly string[];
+
+const refusing =
+  (name: string, { why, fix }: Impurity) =>
+  (): never => {
+    throw new AddonError(`${name} ${why}`, fix);
+  };
+
+/** The source checks do not see packages, nor modules that a test has imported. These do. */
+const traps = {
+  random: refusing('Math.random', realChance),
+  Date: new Proxy(Date, {
+    get: (target, key) => (key === 'now' ? refusing('Date.now', realClock) : Reflect.get(target, key)),
+    apply: refusing('Date()', realClock),
+    construct: (target, args) =>
+      args.length > 0 ? Reflect.construct(target, args) : refusing('new Date()', realClock)(),
+  }),
+};
+
+/** What the traps stand in for, while they are set. */
+let real: typeof traps | undefined;
+
+function setTraps(isOn: boolean): void {
+  if (isOn === (real !== undefined)) return;
+  const next = real ?? traps;
+  real = isOn ? ({ random: Math.random, Date } as typeof traps) : undefined;
+  Math.random = next.random;
+  globalThis.Date = next.Date;
+}
+
+function withTraps<Result>(isOn: boolean, run: () => Result): Result {
+  const wasOn = real !== undefined;
+  setTraps(isOn);
+  try {
+    return run();
+  } finally {
+    setTraps(wasOn);
+  }
+}
+
+/** Runs a function of an add-on. @throws AddonError for all that it throws */
+export function runUserCode<Result>(files: AddonFiles, run: () => Result): Result {
+  try {
+    return withTraps(true, run);
+  } catch (error) {
+    throw blame(files, error);
+  }
+}
+
+/** Runs Troupe's own code that an add-on has called. Logs and transports read the real clock. */
+export function runOwnCode<Result>(run: () => Result): Result {
+  return withTraps(false, run);
+}
+
+/** Returns a file as its user would type it. */
+export function shownPath(file: string): string {
+  const path = isAbsolute(file) ? relative('.', file) : file;
+  return path.startsWith('..') ? file : path;
+}
+
+/** Returns the error with its place in the add-on, a fix, and only the add-on's part of the stack. */
+export function blame(files: AddonFiles, error: unknown): AddonError {
+  if (error instanceof AddonError && error.place !== '') return error;
+  const frames = (error instanceof Error ? (error.stack ?? '') : '').split('\n').filter((line) => /^\s+at /.test(line));
+  const own = files.length === 0 ? frames : frames.filter((frame) => files.some((file) => frame.includes(`${file}:`)));
+  const file = files.find((one) => own[0]?.includes(`${one}:`)) ?? files[0];
+  // The loader keeps the lines of a file, but not its columns.
+  const [, line = ''] = /(:\d+):\d+\)?$/.exec(own[0] ?? '') ?? [];
+  const { what, fix } = error instanceof AddonError ? error : explain(error);
+  const blamed = new AddonError(what, fix, file === undefined ? '' : `${shownPath(file)}${line}`);
+  blamed.stack = [`${blamed.name}: ${blamed.message}`, ...own].join('\n');
+  return blamed;
+}
+
+function explain(error: unknown): { what: string; fix: string } {
+  const what = error instanceof Error && error.name === 'Error' ? error.message : String(error);
+  if (error instanceof TypeError && /read only|not extensible|Cannot delete/.test(what))
+    return { what, fix: 'what arrives in a message is shared with other actors; change a structuredClone() of it' };
+  if (error instanceof RangeError && what.includes('call stack')) return { what, fix: 'give the recursion an end' };
+  return { what, fix: 'handle this case, or catch the error: an actor that throws cannot go on' };
+}

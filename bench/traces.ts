@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TraceReader } from '../deploy/trace/trace-reader.ts';
 import { packageFolder } from '../lab/story/shipped-experiments.ts';
+import { TraceReader } from '../trace/trace-reader.ts';
 import { type Figures, measure } from './shared/measure.ts';
 
 const rounds = 5;

@@ -1,11 +1,11 @@
 /** `troupe fault`: injects faults into a live cluster, lists them and heals them. */
 
 import type { ArgsDef } from 'citty';
-import { type ParsedOptions, readFaultDuration } from '../deploy/faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, faultKinds } from '../deploy/faults/fault-catalog.ts';
-import { type FaultClient, prepareCommand } from '../deploy/faults/fault-client.ts';
-import { optionName } from '../deploy/faults/fault-definition.ts';
-import { FaultError } from '../deploy/faults/fault-error.ts';
+import { type ParsedOptions, readFaultDuration } from '../faults/fault-arguments.ts';
+import { type FaultKind, faultCatalog, faultKinds } from '../faults/fault-catalog.ts';
+import { type FaultClient, prepareCommand } from '../faults/fault-client.ts';
+import { optionName } from '../faults/fault-definition.ts';
+import { FaultError } from '../faults/fault-error.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import { connectHosts } from './fault/fault-client.ts';
 import { durationArgs, faultArguments, parseFaultArguments, readUsage } from './fault/fault-options.ts';

@@ -1,8 +1,8 @@
 /** `troupe status`: lists the running clusters and their status. */
 
 import { get } from 'node:https';
-import type { FaultAnswer } from '../deploy/faults/fault-requests.ts';
 import { type LiveStatus, requestControl, requestStatus } from '../deploy/live/control.ts';
+import type { FaultAnswer } from '../faults/fault-requests.ts';
 import { type ClusterRun, findRuns, noRunMessage, runArgs } from './live/find-runs.ts';
 import { contextFor, type KubeconfigContext } from './live/kubeconfig-contexts.ts';
 import { defineCommand, jsonLines } from './shared/cli-command.ts';

@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { nkeys } from 'nats';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
-import { listSegments } from '../deploy/trace/flight/segment-files.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
+import { listSegments } from '../trace/flight/segment-files.ts';
 import { builtProgram } from './built.ts';
 import { eventually } from './hosts/eventually.ts';
 

@@ -5,8 +5,8 @@ import type { ApiObject } from '../bench/soak/api-client.ts';
 import { Ledger, type Write, type WriteOutcome } from '../bench/soak/ledger.ts';
 import { planFaults } from '../bench/soak/plan.ts';
 import { checkRecording, summarizeTrace } from '../bench/soak/recording-check.ts';
-import { lossReasons } from '../deploy/trace/hosts/received-blocks.ts';
 import type { TraceRecord } from '../protocol/trace/records.ts';
+import { lossReasons } from '../trace/hosts/received-blocks.ts';
 
 const now = { begunMs: 100, endedMs: 200 };
 

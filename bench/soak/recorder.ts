@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { troupeProgram } from './hosts.ts';
 import { Program } from './program.ts';
 import { checkRecording, type RecordingVerdict, summarizeTrace, type TraceSummary } from './recording-check.ts';

@@ -4,8 +4,8 @@
  * of these places. Everything else is Troupe's fault.
  */
 
-import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
 import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
+import { lossReasons } from '../../trace/hosts/received-blocks.ts';
 
 /** What a trace has of each host. */
 export interface TraceSummary {

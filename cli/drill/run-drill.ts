@@ -1,8 +1,8 @@
 /** `troupe up --story`: starts the cluster of a story, plays the story while clients act, and reports the verdict. */
 
 import { once } from 'node:events';
-import { localHost } from '../../deploy/faults/make-inventory.ts';
 import { controlTime } from '../../deploy/live/time-control.ts';
+import { localHost } from '../../faults/make-inventory.ts';
 import { playBaseline } from '../../lab/live/drill/baseline.ts';
 import { type DrillPlan, planDrill, signalDrill } from '../../lab/live/drill/drill-plan.ts';
 import { playLive } from '../../lab/live/play-live.ts';

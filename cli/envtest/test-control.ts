@@ -1,12 +1,12 @@
 /** The path of the API server by which a test breaks its cluster, waits for it, and keeps its trace. */
 
 import { resolve } from 'node:path';
-import { beginFault } from '../../deploy/faults/begin-fault.ts';
-import { isClient, type OutsideClient } from '../../deploy/faults/client-faults.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import type { FaultAnswer, FaultReport, FaultRequest } from '../../deploy/faults/fault-requests.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
+import { beginFault } from '../../faults/begin-fault.ts';
+import { isClient, type OutsideClient } from '../../faults/client-faults.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/fault-requests.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { EphemeralCluster } from '../../harness/cluster/ephemeral-cluster.ts';
 import { QuietWatch } from '../../harness/cluster/quiet-cluster.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';

@@ -1,10 +1,10 @@
 /** The components of add-ons as targets: in stories, in `troupe fault`, in `up().fault` and in `whatif`. */
 
 import { describe, expect, test } from 'vitest';
-import { beginFault } from '../../deploy/faults/begin-fault.ts';
-import { readFaultWords } from '../../deploy/faults/fault-arguments.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
+import { beginFault } from '../../faults/begin-fault.ts';
+import { readFaultWords } from '../../faults/fault-arguments.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { endFaults } from '../../lab/story/play/actions/fault-effect.ts';
 import { performAction } from '../../lab/story/play/actions/perform-action.ts';
 import { hasUnnoticedDamage, isRoutingBehind } from '../../lab/story/play/cluster-lag.ts';

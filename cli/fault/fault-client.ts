@@ -1,12 +1,12 @@
 /** Connects `troupe fault` to a cluster: the one on this machine, or one of several hosts over NATS. */
 
-import type { ParsedOptions } from '../../deploy/faults/fault-arguments.ts';
-import type { FaultClient } from '../../deploy/faults/fault-client.ts';
-import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
-import { localHost } from '../../deploy/faults/make-inventory.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { hostsIn } from '../../deploy/hosts/document-inventory.ts';
 import { requestControl } from '../../deploy/live/control.ts';
+import type { ParsedOptions } from '../../faults/fault-arguments.ts';
+import type { FaultClient } from '../../faults/fault-client.ts';
+import type { FaultAnswer } from '../../faults/fault-requests.ts';
+import { localHost } from '../../faults/make-inventory.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { findRun, noRunMessage, type RunArgs } from '../live/find-runs.ts';
 import { isOnNats, type NatsArgs } from '../nats/options.ts';

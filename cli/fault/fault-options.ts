@@ -1,17 +1,17 @@
 /** The arguments and options of `troupe fault`, made from the same definitions as the faults of stories. */
 
 import type { ArgsDef } from 'citty';
-import { type ParsedOptions, readFaultArguments } from '../../deploy/faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, formOf } from '../../deploy/faults/fault-catalog.ts';
-import type { FaultSpec } from '../../deploy/faults/fault-command.ts';
+import { type ParsedOptions, readFaultArguments } from '../../faults/fault-arguments.ts';
+import { type FaultKind, faultCatalog, formOf } from '../../faults/fault-catalog.ts';
+import type { FaultSpec } from '../../faults/fault-command.ts';
 import {
   type AimForm,
   type FaultParameter,
   optionName,
   parameterFormats,
   registryFailures,
-} from '../../deploy/faults/fault-definition.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
+} from '../../faults/fault-definition.ts';
+import { FaultError } from '../../faults/fault-error.ts';
 import { UsageError } from '../shared/arguments.ts';
 
 const positional = (description: string) => ({ type: 'positional', description, required: false }) as const;

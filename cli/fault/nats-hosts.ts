@@ -1,8 +1,8 @@
 /** The hosts of a cluster on NATS, for `troupe fault`. Only such a cluster needs these modules, which take long to load. */
 
-import { natsFaultClient } from '../../deploy/faults/nats-faults.ts';
 import { readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { hostsIn } from '../../deploy/hosts/document-inventory.ts';
+import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import { chooseCluster } from '../hosts/find-cluster.ts';
 import type { RunArgs } from '../live/find-runs.ts';

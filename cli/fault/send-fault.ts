@@ -2,20 +2,15 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AppliedFault, missingTarget } from '../../deploy/faults/begin-fault.ts';
-import { describeFault } from '../../deploy/faults/describe-fault.ts';
-import type { FaultDuration } from '../../deploy/faults/fault-arguments.ts';
-import { formOf } from '../../deploy/faults/fault-catalog.ts';
-import { askAllHosts, type FaultClient, type HostAnswers, mainRefusal } from '../../deploy/faults/fault-client.ts';
-import {
-  commandRenewMs,
-  type FaultCommand,
-  type FaultSpec,
-  type TargetName,
-} from '../../deploy/faults/fault-command.ts';
-import { optionName } from '../../deploy/faults/fault-definition.ts';
-import type { FaultAnswer } from '../../deploy/faults/fault-requests.ts';
-import { makeFaultId } from '../../deploy/faults/host-faults.ts';
+import { type AppliedFault, missingTarget } from '../../faults/begin-fault.ts';
+import { describeFault } from '../../faults/describe-fault.ts';
+import type { FaultDuration } from '../../faults/fault-arguments.ts';
+import { formOf } from '../../faults/fault-catalog.ts';
+import { askAllHosts, type FaultClient, type HostAnswers, mainRefusal } from '../../faults/fault-client.ts';
+import { commandRenewMs, type FaultCommand, type FaultSpec, type TargetName } from '../../faults/fault-command.ts';
+import { optionName } from '../../faults/fault-definition.ts';
+import type { FaultAnswer } from '../../faults/fault-requests.ts';
+import { makeFaultId } from '../../faults/host-faults.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';

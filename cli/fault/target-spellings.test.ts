@@ -1,12 +1,12 @@
 /** Plays each spelling of a target through each front, in one cluster, and compares what reaches the engine. */
 
 import { describe, expect, test } from 'vitest';
-import { beginFault } from '../../deploy/faults/begin-fault.ts';
-import { readFaultWords } from '../../deploy/faults/fault-arguments.ts';
-import type { FaultError } from '../../deploy/faults/fault-error.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
 import type { PathEnd, PathSelector } from '../../engine/core/message-path.ts';
+import { beginFault } from '../../faults/begin-fault.ts';
+import { readFaultWords } from '../../faults/fault-arguments.ts';
+import type { FaultError } from '../../faults/fault-error.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { endFaults } from '../../lab/story/play/actions/fault-effect.ts';
 import { performAction } from '../../lab/story/play/actions/perform-action.ts';
 import { StoryRun } from '../../lab/story/play/play-story.ts';

@@ -7,13 +7,13 @@
  */
 
 import type { NatsConnection } from 'nats';
-import type { FaultRequest } from '../../deploy/faults/fault-requests.ts';
-import { natsFaultClient } from '../../deploy/faults/nats-faults.ts';
 import { controlClusterTime } from '../../deploy/hosts/control-clock.ts';
 import type { LiveHost } from '../../deploy/hosts/live-host.ts';
 import type { Membership } from '../../deploy/hosts/membership.ts';
+import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { isTrafficCommand } from '../../deploy/live/live-traffic.ts';
 import { isTimeRequest } from '../../deploy/live/time-control.ts';
+import type { FaultRequest } from '../../faults/fault-requests.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { answerApply, isApplyRequest } from '../../gateway/live/answer-apply.ts';
 

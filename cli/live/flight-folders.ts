@@ -2,8 +2,8 @@
 
 import { join, resolve } from 'node:path';
 import { runFolder, runningIn } from '../../deploy/live/run-file.ts';
-import type { FlightOptions } from '../../deploy/trace/flight/flight-folder.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
 
 /** How much a flight recorder keeps. */
 export type FlightLimits = Omit<FlightOptions, 'folder'>;

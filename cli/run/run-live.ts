@@ -1,9 +1,6 @@
 /** `troupe run --live`: plays a story on a live cluster, and reports, records and shows it. */
 
 import type { Log } from '../../deploy/log/log.ts';
-import { MergedTrace } from '../../deploy/trace/hosts/merged-trace.ts';
-import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
-import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { type LiveStoryReporter, playLive, type StoryHosts } from '../../lab/live/play-live.ts';
@@ -13,6 +10,9 @@ import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { RunReporter } from '../../lab/story/play/run-reporter.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { LiveStoryPage } from '../../page/live/live-story-page.ts';
+import { MergedTrace } from '../../trace/hosts/merged-trace.ts';
+import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { openPage, type PageAccess } from '../live/page-access.ts';
 import { whenAborted } from '../live/start-up.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';

@@ -1,10 +1,10 @@
 /** Connects `troupe run` to the live cluster that its options choose: a process on this machine, or hosts on NATS. */
 
-import { localHost } from '../../deploy/faults/make-inventory.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { checkHostsAreCurrent } from '../../deploy/hosts/version-skew.ts';
 import { requestControl } from '../../deploy/live/control.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
+import { localHost } from '../../faults/make-inventory.ts';
 import type { StoryHosts } from '../../lab/live/play-live.ts';
 import { decodeAnswer, encodeRequest, storiesSubject } from '../../lab/live/story-service.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -1,7 +1,7 @@
 /** The options `--record` and `--level` of commands that play a run. */
 
-import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import { type TraceLevel, traceLevels } from '../../protocol/trace/records.ts';
+import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import { badValue, UsageError } from './arguments.ts';
 import { option, positional, under } from './cli-command.ts';
 import { checkOutputFile } from './output-files.ts';

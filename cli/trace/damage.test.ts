@@ -7,12 +7,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { headBytes } from '../../deploy/trace/format/frame.ts';
-import { preambleBytes, trailerBytes } from '../../deploy/trace/format/preamble.ts';
-import { copyInSmallBlocks } from '../../deploy/trace/testing/small-blocks.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import { recordShortRun } from '../../replay/rerun/testing/short-run.ts';
+import { headBytes } from '../../trace/format/frame.ts';
+import { preambleBytes, trailerBytes } from '../../trace/format/preamble.ts';
+import { copyInSmallBlocks } from '../../trace/testing/small-blocks.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

@@ -1,6 +1,6 @@
 /** Describes the parts of a trace that are missing or cannot be read. */
 
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 
 /** What a trace lacks, and the time at which its run began. */
 export type TraceLosses = Pick<TraceReader, 'damage' | 'gaps' | 'isComplete' | 'beginMs'>;

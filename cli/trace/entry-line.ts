@@ -1,6 +1,6 @@
 /** Formats an entry of a listing as a line: time, latency, type, sender, receiver and content. */
 
-import { messageOf } from '../../deploy/trace/record-filter.ts';
+import { messageOf } from '../../trace/record-filter.ts';
 import type { ListingEntry } from './entries.ts';
 import type { Line, StyledText, TextStyle } from './listing-output.ts';
 import { describeRecord, formatRecordTime, recordVerb } from './record-line.ts';

@@ -1,7 +1,6 @@
 /** `troupe trace export`: writes a trace in a format that other tools can read. */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -9,6 +8,7 @@ import { formats as dataFormats, exportTrace } from '../../replay/export/export.
 import type { ExportSelection } from '../../replay/export/export-selection.ts';
 import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
 import { defineCommand, option } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';

@@ -2,7 +2,6 @@
 
 import { rmSync } from 'node:fs';
 import { join, parse } from 'node:path';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { describeRate } from '../../lab/story/traffic-rate.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { plural } from '../../protocol/text/counts.ts';
@@ -19,6 +18,7 @@ import {
   playImported,
 } from '../../replay/incident/trace-import.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { countByKind } from '../import/report.ts';
 import { writeImport } from '../import/write-import.ts';
 import { supplyAddons } from './addons.ts';

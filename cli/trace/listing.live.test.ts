@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { BlockWriter } from '../../deploy/trace/format/block-writer.ts';
-import { writeRecord } from '../../deploy/trace/format/write-record.ts';
-import { TraceFile } from '../../deploy/trace/trace-file.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { recordShortRun } from '../../replay/rerun/testing/short-run.ts';
+import { BlockWriter } from '../../trace/format/block-writer.ts';
+import { writeRecord } from '../../trace/format/write-record.ts';
+import { TraceFile } from '../../trace/trace-file.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

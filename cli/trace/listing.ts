@@ -1,14 +1,14 @@
 /** Lists the selected records of a trace for `troupe trace cat` and `troupe trace grep`. */
 
-import { CausedEvents, type CauseId, causeChainOf } from '../../deploy/trace/causality.ts';
-import { leftOutSummary } from '../../deploy/trace/left-out.ts';
-import { messageOf, RecordFilter } from '../../deploy/trace/record-filter.ts';
-import { TraceFollower } from '../../deploy/trace/trace-follower.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { escapeJsonControls } from '../../protocol/text/visible-text.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { CausedEvents, type CauseId, causeChainOf } from '../../trace/causality.ts';
+import { leftOutSummary } from '../../trace/left-out.ts';
+import { messageOf, RecordFilter } from '../../trace/record-filter.ts';
+import { TraceFollower } from '../../trace/trace-follower.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { flag, jsonLines, option, under } from '../shared/cli-command.ts';

@@ -4,14 +4,14 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { TraceOrigin } from '../../page/recorded/trace-page.ts';
 import { isOwnTrace, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import type { Branch } from '../../replay/rerun/rerun.ts';
 import { recordOtherRun } from '../../replay/whatif/other-run.ts';
+import { RunRecorder } from '../../trace/run-recorder.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { printNote } from '../shared/terminal.ts';
 import { missingLinesUntil } from './damage.ts';
 

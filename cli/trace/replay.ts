@@ -1,8 +1,6 @@
 /** `troupe trace replay`: gives actors the inputs that a trace recorded, each actor on its own, and compares what they do. */
 
 import { componentsOf } from '../../cluster/components.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { ActorOutput } from '../../engine/core/actor-output.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
@@ -13,6 +11,8 @@ import { TraceReplay } from '../../replay/actor/replay.ts';
 import { describeRerun, describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords, withAddonTokens } from '../../replay/walk/addresses.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
 import { subjectPatterns } from '../shared/subject-patterns.ts';

@@ -1,10 +1,6 @@
 /** `troupe trace rerun`: plays a recorded run again, and checks that it is the same. */
 
 import { componentsOf } from '../../cluster/components.ts';
-import { type CauseId, causeChainOf } from '../../deploy/trace/causality.ts';
-import { messageOf } from '../../deploy/trace/record-filter.ts';
-import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { version } from '../../engine/process/version.ts';
 import { messageId } from '../../protocol/message.ts';
@@ -18,6 +14,10 @@ import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-r
 import type { Rerun } from '../../replay/rerun/rerun.ts';
 import { type RecordDifference, RerunDivergedError } from '../../replay/rerun/rerun-comparison.ts';
 import { recordOtherRun } from '../../replay/whatif/other-run.ts';
+import { type CauseId, causeChainOf } from '../../trace/causality.ts';
+import { messageOf } from '../../trace/record-filter.ts';
+import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { conflictOf, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag } from '../shared/cli-command.ts';
 import { parseRecordingOptions, recordingArgs, traceArg } from '../shared/recording.ts';

@@ -1,12 +1,12 @@
 /** The options that select records of a trace, for `troupe trace cat`, `troupe trace grep` and `troupe trace export`. */
 
-import type { CauseId } from '../../deploy/trace/causality.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import type { ObjectQuery } from '../../deploy/trace/object-mentions.ts';
-import type { RecordQuery } from '../../deploy/trace/record-filter.ts';
 import { findByAnyName, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
+import type { CauseId } from '../../trace/causality.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import type { ObjectQuery } from '../../trace/object-mentions.ts';
+import type { RecordQuery } from '../../trace/record-filter.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';
 import { option, under } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';

@@ -1,9 +1,9 @@
 /** The source of records for a listing: a finished trace, or one that is still written. */
 
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import type { TraceFollower } from '../../deploy/trace/trace-follower.ts';
-import type { TraceRange } from '../../deploy/trace/trace-range.ts';
 import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceFollower } from '../../trace/trace-follower.ts';
+import type { TraceRange } from '../../trace/trace-range.ts';
 import type { TraceLosses } from './damage.ts';
 
 /** A source of records, with the losses that were found so far. A `TraceReader` is one. */

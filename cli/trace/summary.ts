@@ -1,11 +1,6 @@
 /** `troupe trace info`: summarizes a trace. */
 
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import type { BlockDamage } from '../../deploy/trace/block-scan.ts';
-import { type FaultSpan, FaultSpans, faultKinds } from '../../deploy/trace/fault-spans.ts';
-import { leftOutSummary } from '../../deploy/trace/left-out.ts';
-import { lifecycleKinds, type RestartCount, RestartCounter } from '../../deploy/trace/restarts.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import { fastForwardLogs } from '../../protocol/fast-forward.ts';
@@ -13,6 +8,11 @@ import { asJson } from '../../protocol/trace/as-json.ts';
 import type { HostStarted, RecordsLost } from '../../protocol/trace/records.ts';
 import { describeChanges } from '../../replay/rerun/describe-changes.ts';
 import { recorderOf } from '../../replay/rerun/other-troupe.ts';
+import type { BlockDamage } from '../../trace/block-scan.ts';
+import { type FaultSpan, FaultSpans, faultKinds } from '../../trace/fault-spans.ts';
+import { leftOutSummary } from '../../trace/left-out.ts';
+import { lifecycleKinds, type RestartCount, RestartCounter } from '../../trace/restarts.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, flag } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';

@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { TraceFile } from '../../deploy/trace/trace-file.ts';
-import { TraceRecorder } from '../../deploy/trace/trace-recorder.ts';
 import { Engine } from '../../engine/engine.ts';
+import { TraceFile } from '../../trace/trace-file.ts';
+import { TraceRecorder } from '../../trace/trace-recorder.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { runTroupe } from '../troupe.ts';
 

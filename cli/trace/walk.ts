@@ -1,10 +1,10 @@
 /** `troupe trace walk`: steps forward and back through a recorded run, and shows the state of actors and objects. */
 
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { describeVersions, isOwnTrace } from '../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../replay/rerun/recorded-addons.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
 import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { defineCommand, option } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';

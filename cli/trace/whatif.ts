@@ -2,8 +2,6 @@
 
 import { rmSync } from 'node:fs';
 import { componentsOf } from '../../cluster/components.ts';
-import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { version } from '../../engine/process/version.ts';
 import { StoryError } from '../../lab/story/play/story-error.ts';
@@ -15,6 +13,8 @@ import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-r
 import { type Branch, canBranch } from '../../replay/rerun/rerun.ts';
 import type { RunChange } from '../../replay/whatif/change.ts';
 import { type ChangedPeriod, type ChangedRun, RerunWithChange } from '../../replay/whatif/what-if.ts';
+import { type RecordedSetUp, type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option } from '../shared/cli-command.ts';

@@ -1,8 +1,8 @@
 /** The inventory that faults choose their targets from, read from the document of a cluster on several hosts. */
 
+import type { ClusterInventory, InventoryMachine } from '../../faults/cluster-inventory.ts';
+import { makeInventory } from '../../faults/make-inventory.ts';
 import type { TrafficNode } from '../../protocol/messages/traffic.ts';
-import type { ClusterInventory, InventoryMachine } from '../faults/cluster-inventory.ts';
-import { makeInventory } from '../faults/make-inventory.ts';
 import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
 import { olderHosts } from './version-skew.ts';
 

@@ -25,7 +25,7 @@ const sources = [
   'actors/control-plane/etcd/store/store.ts',
   'cluster/cluster-spec.ts',
   'deploy/hosts/cluster-document.ts',
-  'deploy/trace/hosts/recording-protocol.ts',
+  'trace/hosts/recording-protocol.ts',
 ];
 
 /** The parts of each type by its name: members with their types, and alternatives. */

@@ -10,21 +10,20 @@ import type { AddonModule } from '../../cluster/extensions/typescript/addon-modu
 import type { LossReport } from '../../engine/nats/loss-counter.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { NatsTransport } from '../../engine/nats/nats-transport.ts';
+import { acrossHosts } from '../../faults/across-hosts.ts';
+import { ClientFaults } from '../../faults/client-faults.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { SharedCounters } from '../../faults/shared-counters.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
-import { acrossHosts } from '../faults/across-hosts.ts';
-import { ClientFaults } from '../faults/client-faults.ts';
-import { HostFaults } from '../faults/host-faults.ts';
-import { natsFaultClient, type ServedFaults, serveFaults } from '../faults/nats-faults.ts';
-import { SharedCounters } from '../faults/shared-counters.ts';
+import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
+import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';
+import { flightAnswers } from '../../trace/flight/flight-sources.ts';
 import { LiveCluster, type LiveClusterOptions } from '../live/live-cluster.ts';
 import { newestRevisionOfHost } from '../live/newest-revision.ts';
 import type { Log } from '../log/log.ts';
 import type { HostNetwork } from '../metrics/host-view.ts';
 import { extractTraces, type TracePropagation, traceTransport } from '../metrics/traced-transport.ts';
-import type { FlightOptions } from '../trace/flight/flight-folder.ts';
-import { FlightRecorder } from '../trace/flight/flight-recorder.ts';
-import { flightAnswers } from '../trace/flight/flight-sources.ts';
-import { HostRecorder } from '../trace/hosts/host-recorder.ts';
+import { HostRecorder } from '../recording/host-recorder.ts';
 import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
 import { clusterTimeOf } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
@@ -35,6 +34,7 @@ import { HostClock } from './host-clock.ts';
 import { HostTraffic } from './host-traffic.ts';
 import { HostWatch } from './host-watch.ts';
 import type { Membership } from './membership.ts';
+import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
 
 /** The options of a live host. */
 export interface LiveHostOptions

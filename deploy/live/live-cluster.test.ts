@@ -15,7 +15,7 @@ import type { ObjectCreate, ObjectList, ObjectWatch, RequestSucceeded } from '..
 import { clientAddress } from '../../protocol/subjects.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
-import { TraceFile } from '../trace/trace-file.ts';
+import { TraceFile } from '../../trace/trace-file.ts';
 import { etcdAddresses, LiveCluster } from './live-cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-live-'));

@@ -16,12 +16,12 @@ import { DiskFolder } from '../../engine/disk/folder.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
+import { type EarlierTrace, keepEarlierTrace } from '../../trace/earlier-trace.ts';
+import type { RunHeader } from '../../trace/header.ts';
+import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';
 import { logSlowRequests } from '../log/slow-requests.ts';
-import { type EarlierTrace, keepEarlierTrace } from '../trace/earlier-trace.ts';
-import type { RunHeader } from '../trace/header.ts';
-import { type RecordingOptions, RunRecorder } from '../trace/run-recorder.ts';
 import { storedAheadMs } from './clock-persistence.ts';
 import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 

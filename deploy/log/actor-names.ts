@@ -1,8 +1,8 @@
 /** Names actors for people: `etcd 1 on master-1`, `kubelet of node-3`. */
 
 import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
+import { controlPlaneComponents, nodeComponents } from '../../faults/fault-target.ts';
 import { isAddress, nodeOf, unescapeToken } from '../../protocol/subjects.ts';
-import { controlPlaneComponents, nodeComponents } from '../faults/fault-target.ts';
 
 /** The components by the parts of their addresses, as Kubernetes names them. */
 const components = new Map<string, string>(

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
-import { openTraceStream } from '../trace/hosts/trace-stream.ts';
+import { openTraceStream } from '../recording/trace-stream.ts';
 import { bucketName, clustersOn, documentKey, removeBuckets } from './cluster-buckets.ts';
 import { publishKeys } from './cluster-keys.ts';
 import type { HostsError } from './hosts-error.ts';

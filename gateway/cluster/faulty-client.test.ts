@@ -1,9 +1,9 @@
 /** Goal: a fault of one outside client changes what this client sees and gets, and nothing for the others. */
 
 import { beforeEach, describe, expect, test } from 'vitest';
-import { ClientFaults } from '../../deploy/faults/client-faults.ts';
-import { describeWrite, parseWriteSelector, type WriteSelector } from '../../deploy/faults/client-write.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
+import { ClientFaults } from '../../faults/client-faults.ts';
+import { describeWrite, parseWriteSelector, type WriteSelector } from '../../faults/client-write.ts';
 import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { requestOf, VirtualGateway } from '../testing/virtual-gateway.ts';
 import { faultyClient } from './faulty-client.ts';

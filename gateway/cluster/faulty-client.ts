@@ -1,7 +1,7 @@
 /** The client of the cluster as one outside client has it: with the faults of this client alone. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type ApiError, type ErrorSubject, statusOf } from '../../deploy/faults/api-errors.ts';
+import { type ApiError, type ErrorSubject, statusOf } from '../../faults/api-errors.ts';
 import {
   type ClientFaults,
   type FrozenKind,
@@ -9,8 +9,8 @@ import {
   mayBeStale,
   type OutsideClient,
   streamingListRefusal,
-} from '../../deploy/faults/client-faults.ts';
-import { type ClientWrite, hasChanged, writeOf } from '../../deploy/faults/client-write.ts';
+} from '../../faults/client-faults.ts';
+import { type ClientWrite, hasChanged, writeOf } from '../../faults/client-write.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import { failure } from '../../protocol/kubernetes/status.ts';
 import type { Message } from '../../protocol/message.ts';

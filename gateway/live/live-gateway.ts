@@ -3,8 +3,8 @@
 import { flags as apiserverFlags } from '../../actors/control-plane/apiserver/flags.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { externalMachine } from '../../cluster/cluster-part.ts';
-import type { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { processMetrics } from '../../deploy/metrics/process-metrics.ts';
+import type { ClientFaults } from '../../faults/client-faults.ts';
 import { flagTexts } from '../../protocol/flags.ts';
 import type { ServerHealth } from '../../protocol/rest/discovery/health.ts';
 import type { HttpRequest, HttpResponse } from '../../protocol/rest/http.ts';

@@ -1,11 +1,10 @@
 /** A live cluster in this process that keeps nothing: for tests. */
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
-import { ClientFaults } from '../../deploy/faults/client-faults.ts';
 import { etcdAddresses, LiveCluster } from '../../deploy/live/live-cluster.ts';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
-import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
 import { version } from '../../engine/process/version.ts';
+import { ClientFaults } from '../../faults/client-faults.ts';
 import type { StaticToken } from '../../gateway/authentication/static-tokens.ts';
 import { issueClientCertificate, type KeyedCertificate } from '../../gateway/certificates/authority.ts';
 import { makeCredentials, type ServerCredentials } from '../../gateway/live/credentials.ts';
@@ -14,6 +13,7 @@ import { LiveGateway, type LiveGatewayOptions } from '../../gateway/live/live-ga
 import { nodesReady } from '../../gateway/live/readiness.ts';
 import { EtcdView } from '../../lab/invariants/cluster/etcd-view.ts';
 import type { ObjectWrite } from '../../lab/invariants/cluster/stored-objects.ts';
+import type { RecordingOptions } from '../../trace/run-recorder.ts';
 import type { RestAccess } from './rest-client.ts';
 
 /** Options of an `EphemeralCluster`. */

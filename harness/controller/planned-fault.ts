@@ -1,7 +1,7 @@
 /** The faults of plans in a run: when each begins, what it does, and when it is over. */
 
-import type { FrozenKindObserver } from '../../deploy/faults/client-faults.ts';
-import type { ClientWrite } from '../../deploy/faults/client-write.ts';
+import type { FrozenKindObserver } from '../../faults/client-faults.ts';
+import type { ClientWrite } from '../../faults/client-write.ts';
 import { FaultReach } from '../../lab/controller/fault-reach.ts';
 import { noNewLeader, takeOverMs, takeOverRestMs } from '../../lab/controller/leader-locks.ts';
 import { PlannedFault, patterns } from '../../lab/controller/patterns.ts';

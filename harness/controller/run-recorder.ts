@@ -1,6 +1,6 @@
 /** Records what a controller and everybody else write in a run. */
 
-import { type ClientWrite, revisionOfUpdate } from '../../deploy/faults/client-write.ts';
+import { type ClientWrite, revisionOfUpdate } from '../../faults/client-write.ts';
 import { type LeaderLock, leaderLocks, leaseResource } from '../../lab/controller/leader-locks.ts';
 import type { Reference } from '../../lab/controller/learn.ts';
 import { connectionError, errorRestMs, loggedError } from '../../lab/controller/logged-error.ts';

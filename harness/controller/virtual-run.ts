@@ -1,7 +1,6 @@
 /** Plays a run of `troupe test controller --virtual`. */
 
 import { writeFileSync } from 'node:fs';
-import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { version } from '../../engine/process/version.ts';
 import { judgeRun } from '../../lab/controller/judge.ts';
 import type { Reference } from '../../lab/controller/learn.ts';
@@ -10,6 +9,7 @@ import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
 import type { ControllerProgram } from '../../lab/controller/virtual/program-launcher.ts';
 import { SeededTrials } from '../../lab/controller/virtual/seeded-trials.ts';
 import type { VirtualTrial } from '../../lab/controller/virtual/virtual-trial.ts';
+import { RunRecorder } from '../../trace/run-recorder.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
 
 /** Those of the one test that this process plays. They are the same in each process. */

@@ -1,6 +1,6 @@
 /** Tells whether a fault has reached its controller: only then a run without an error says something about the controller. */
 
-import type { FrozenKindObserver } from '../../deploy/faults/client-faults.ts';
+import type { FrozenKindObserver } from '../../faults/client-faults.ts';
 
 /** Follows what a controller learns of one object while it is shown an old one, or while a change is withheld from it. */
 export class FaultReach {

@@ -1,6 +1,6 @@
 /** Tells which events a controller had just heard of when it wrote: one of them led to the write. */
 
-import type { ClientWrite } from '../../deploy/faults/client-write.ts';
+import type { ClientWrite } from '../../faults/client-write.ts';
 import { objectKey } from '../../protocol/kubernetes/meta.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { ObjectChanged, RequestSucceeded } from '../../protocol/messages/api.ts';

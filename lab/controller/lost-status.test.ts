@@ -1,7 +1,7 @@
 /** Goal: a status that the API server drops is told, and no other. */
 
 import { expect, test } from 'vitest';
-import type { ClientWrite } from '../../deploy/faults/client-write.ts';
+import type { ClientWrite } from '../../faults/client-write.ts';
 import { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import { LostStatuses } from './lost-status.ts';
 

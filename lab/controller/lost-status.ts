@@ -1,6 +1,6 @@
 /** Finds writes of a status that have no effect: the API server accepts most of them, and drops the status. */
 
-import { type ClientWrite, describeWrite } from '../../deploy/faults/client-write.ts';
+import { type ClientWrite, describeWrite } from '../../faults/client-write.ts';
 import { type CustomResourceDefinition, crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestSucceeded } from '../../protocol/messages/api.ts';

@@ -1,6 +1,6 @@
 /** The table of bug patterns, and what a fault is to a run. Live runs and runs in virtual time each have a driver for it. */
 
-import type { ApiError } from '../../deploy/faults/api-errors.ts';
+import type { ApiError } from '../../faults/api-errors.ts';
 import type { FaultReach } from './fault-reach.ts';
 
 interface PatternDefinition {

@@ -1,6 +1,6 @@
 /** The plans of a controller's test: one fault each, at a point that the undisturbed runs had. */
 
-import { isResource } from '../../deploy/faults/client-write.ts';
+import { isResource } from '../../faults/client-write.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { compareObjects, describeValue } from './differences.ts';
 import type { Reference } from './learn.ts';

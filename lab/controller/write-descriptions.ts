@@ -1,6 +1,6 @@
 /** Describes the writes of a controller with names that are the same in every run. */
 
-import { type ClientWrite, describeWrite } from '../../deploy/faults/client-write.ts';
+import { type ClientWrite, describeWrite } from '../../faults/client-write.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import { isLeftOut, isObserved, stableName } from './stable-objects.ts';
 

@@ -1,7 +1,7 @@
 /** Goal: a finding names the first write that a fault has changed, and what led to it, or that this cannot be known. */
 
 import { expect, test } from 'vitest';
-import type { ClientWrite } from '../../deploy/faults/client-write.ts';
+import type { ClientWrite } from '../../faults/client-write.ts';
 import type { Message } from '../../protocol/message.ts';
 import { describeCause, HeardEvents, type WriteCause } from './heard-events.ts';
 import type { JsonValue } from './stable-objects.ts';

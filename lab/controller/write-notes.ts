@@ -1,6 +1,6 @@
 /** Notes what each write of a controller has changed, and what may have led to it. */
 
-import type { ClientWrite } from '../../deploy/faults/client-write.ts';
+import type { ClientWrite } from '../../faults/client-write.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { RequestSucceeded } from '../../protocol/messages/api.ts';
 import type { ObjectWrite } from '../invariants/cluster/stored-objects.ts';

@@ -8,7 +8,7 @@ import {
   controlPlaneComponents,
   type NodeComponentName,
   nodeComponents,
-} from '../../deploy/faults/fault-target.ts';
+} from '../../faults/fault-target.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { Container, PodSpec } from '../../protocol/objects.ts';
 import type { Target } from '../story/format/target.ts';

@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import type { PublishedBlock } from '../../deploy/trace/hosts/received-blocks.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import type { PublishedBlock } from '../../trace/hosts/received-blocks.ts';
 import type { RunOutcome } from '../story/outcome.ts';
 import type { PrintedTable } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';

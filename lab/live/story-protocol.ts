@@ -3,12 +3,11 @@
 import type { LateResults } from '../../actors/outside/traffic/measurements.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
-import type { HostFaults } from '../../deploy/faults/host-faults.ts';
-import type { SharedCounters } from '../../deploy/faults/shared-counters.ts';
-import type { PublishedBlock } from '../../deploy/trace/hosts/received-blocks.ts';
 import type { FaultBoundary } from '../../engine/core/faults.ts';
 import type { EndedActor, SpawnedActor } from '../../engine/core/recorder.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
+import type { HostFaults } from '../../faults/host-faults.ts';
+import type { SharedCounters } from '../../faults/shared-counters.ts';
 import type { LogLevel } from '../../protocol/actor.ts';
 import type { ContainerProgram, RegistryImage } from '../../protocol/container-program.ts';
 import type { Message } from '../../protocol/message.ts';
@@ -16,6 +15,7 @@ import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
+import type { PublishedBlock } from '../../trace/hosts/received-blocks.ts';
 import type { CauseCounts } from '../story/play/causes/cause-counts.ts';
 
 /** How long a host keeps a story whose runner sends nothing, in ms of real time. */

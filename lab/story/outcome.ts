@@ -1,6 +1,6 @@
 /** Types of the outcome of a run. */
 
-import type { ImpactUnit } from '../../deploy/faults/impact-counter.ts';
+import type { ImpactUnit } from '../../faults/impact-counter.ts';
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
 import type { Assumption } from '../assumptions/assumption.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { playStory } from './play/play-story.ts';
 import { parseStory } from './prepared-story.ts';
 import { filesOfRecorded, StoryRecorder } from './record.ts';

@@ -12,7 +12,7 @@ import {
 import type { Settings } from '../../cluster/components.ts';
 import { coreDnsManifests } from '../../cluster/manifests/core-dns.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
+import { type ControlPlaneComponentName, controlPlaneComponents } from '../../faults/fault-target.ts';
 import type { CloudNodeGroup } from '../../protocol/messages/cloud.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import { readVersion } from '../../protocol/versions.ts';

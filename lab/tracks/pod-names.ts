@@ -1,7 +1,7 @@
 /** The names of pods by uid: addresses contain only uids. */
 
-import { messageOf } from '../../deploy/trace/record-filter.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { messageOf } from '../../trace/record-filter.ts';
 
 /** Names a pod and its workload. */
 export interface PodName {

@@ -1,16 +1,16 @@
 /** The faults of `up().fault`. Targets that are written as objects are checked and chosen as in a story. */
 
-import { selectFields } from '../../deploy/faults/apply-fault.ts';
-import { beginFault } from '../../deploy/faults/begin-fault.ts';
-import { type FaultKind, faultCatalog, faultKindsOn, formOf } from '../../deploy/faults/fault-catalog.ts';
-import type { FaultSpec, FaultSpecOf } from '../../deploy/faults/fault-command.ts';
-import { messageFields } from '../../deploy/faults/fault-definition.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import { addressesOf, type NamedTarget } from '../../deploy/faults/fault-target.ts';
-import { HostFaults, type HostFaultsOptions } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
-import { parseFault, parseFaultKind } from '../../deploy/faults/parse-command.ts';
-import { fieldsOfText } from '../../deploy/faults/parse-target.ts';
+import { selectFields } from '../../faults/apply-fault.ts';
+import { beginFault } from '../../faults/begin-fault.ts';
+import { type FaultKind, faultCatalog, faultKindsOn, formOf } from '../../faults/fault-catalog.ts';
+import type { FaultSpec, FaultSpecOf } from '../../faults/fault-command.ts';
+import { messageFields } from '../../faults/fault-definition.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import { addressesOf, type NamedTarget } from '../../faults/fault-target.ts';
+import { HostFaults, type HostFaultsOptions } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
+import { parseFault, parseFaultKind } from '../../faults/parse-command.ts';
+import { fieldsOfText } from '../../faults/parse-target.ts';
 import { crdResource } from '../../protocol/kubernetes/custom-resources/definition.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';

@@ -1,8 +1,8 @@
 /** The state of the page: the run, the moment that is shown, and what is selected. */
 
 import { batch, effect, signal } from '@preact/signals';
-import type { OfferedButton } from '../../deploy/faults/fault-buttons.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
+import type { OfferedButton } from '../../faults/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ActorEvent, ClockReading, RunDescription } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';

@@ -3,8 +3,6 @@
  * its own sentences are in no trace.
  */
 
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { RunFailure } from '../../engine/core/actor-failure.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -16,6 +14,8 @@ import { runOnce } from '../../lab/trial/run-once.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorArchive } from '../recorded/actor-archive.ts';
 import { storyOfTrace } from '../recorded/trace-page.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';

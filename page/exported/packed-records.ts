@@ -241,7 +241,7 @@ export class PackedRecords {
     return text + (this.#contents.length === contentsMax ? this.#flushContents() : '');
   }
 
-  /** Returns the id of a message's cause. The cause of a reply is its request (deploy/trace/causality.ts). */
+  /** Returns the id of a message's cause. The cause of a reply is its request (trace/causality.ts). */
   #causeIdOf(message: RecordedMessage): string {
     const { role, to, request } = message;
     return (role === REPLY && this.#requests.get(`${to} ${request}`)) || causeId(message);

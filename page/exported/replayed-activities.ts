@@ -3,7 +3,6 @@
  * theirs again, record by record.
  */
 
-import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { ActivityLog, type LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
@@ -11,6 +10,7 @@ import { activitiesOf } from '../../replay/actor/older-actors.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import { receiverOf } from '../../replay/walk/record-index.ts';
+import type { TraceHeader } from '../../trace/header.ts';
 
 /** An activity that has entered a stage or ended. */
 export interface ChangedActivity {

@@ -1,13 +1,13 @@
 /** The export of a trace as the page: one HTML file with the run, its messages, and the states of its actors. */
 
 import { basename } from 'node:path';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { drawnRecords } from '../../replay/export/drawn-records.ts';
 import { describeMissing, type ExportRequest } from '../../replay/export/export.ts';
 import { selectByCause } from '../../replay/export/export-selection.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
 import { type CompleteTrace, completeTrace } from './complete-trace.ts';

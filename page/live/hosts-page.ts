@@ -4,21 +4,15 @@
  */
 
 import type { NatsConnection } from 'nats';
-import {
-  askAllHosts,
-  type FaultClient,
-  mainRefusal,
-  mergeFaults,
-  prepareCommand,
-} from '../../deploy/faults/fault-client.ts';
-import type { FaultRequest } from '../../deploy/faults/fault-requests.ts';
-import { makeFaultId } from '../../deploy/faults/host-faults.ts';
-import { natsFaultClient } from '../../deploy/faults/nats-faults.ts';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { clockOf, clusterTimeOf } from '../../deploy/hosts/cluster-clock.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
+import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { type PlacedActor, queryActivities, queryActors } from '../../deploy/hosts/query-hosts.ts';
 import { isTimeRequest, type TimeAnswer } from '../../deploy/live/time-control.ts';
+import { askAllHosts, type FaultClient, mainRefusal, mergeFaults, prepareCommand } from '../../faults/fault-client.ts';
+import type { FaultRequest } from '../../faults/fault-requests.ts';
+import { makeFaultId } from '../../faults/host-faults.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import { groupOf } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';

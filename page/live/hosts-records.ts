@@ -2,19 +2,19 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection } from 'nats';
-import { BlockParts } from '../../deploy/trace/hosts/block-parts.ts';
-import { CausalMerge } from '../../deploy/trace/hosts/causal-merge.ts';
-import { ClockEstimate } from '../../deploy/trace/hosts/clock-estimate.ts';
-import { ReceivedBlocks } from '../../deploy/trace/hosts/received-blocks.ts';
+import { BlockParts } from '../../deploy/recording/block-parts.ts';
+import { ClockEstimate } from '../../deploy/recording/clock-estimate.ts';
+import { openTraceStream } from '../../deploy/recording/trace-stream.ts';
+import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
+import { ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
 import {
   blockPattern,
   encodeCommand,
   type RecordingStatus,
   type TraceCommand,
   traceSubject,
-} from '../../deploy/trace/hosts/recording-protocol.ts';
-import { openTraceStream } from '../../deploy/trace/hosts/trace-stream.ts';
-import type { TraceRecord } from '../../protocol/trace/records.ts';
+} from '../../trace/hosts/recording-protocol.ts';
 
 /** How to follow a cluster. */
 export interface HostsRecordsOptions {

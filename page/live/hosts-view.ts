@@ -1,16 +1,16 @@
 /** What the merged recording of several hosts tells the page. */
 
-import { describeFault } from '../../deploy/faults/describe-fault.ts';
-import type { FaultCommand } from '../../deploy/faults/fault-command.ts';
 import type { ListedActor } from '../../deploy/hosts/actor-list.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import type { ActorActivities } from '../../deploy/hosts/followed-actors.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { ActivitySource, LoggedActivity } from '../../engine/activity-log.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
+import { describeFault } from '../../faults/describe-fault.ts';
+import type { FaultCommand } from '../../faults/fault-command.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { watchTrace } from '../recorded/watch-trace.ts';
 import { ActorTap } from '../session/actor-tap.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';

@@ -1,13 +1,13 @@
 /** The page of a story on a live cluster. It is made from what the hosts record, and is served after the story, too. */
 
-import { CausalMerge } from '../../deploy/trace/hosts/causal-merge.ts';
-import { type PublishedBlock, ReceivedBlocks } from '../../deploy/trace/hosts/received-blocks.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { BegunStory } from '../../lab/live/story-protocol.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import type { TimelineLine } from '../../lab/story/timeline/timeline-grouping.ts';
+import { CausalMerge } from '../../trace/hosts/causal-merge.ts';
+import { type PublishedBlock, ReceivedBlocks } from '../../trace/hosts/received-blocks.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { watchTrace } from '../recorded/watch-trace.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
-import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { RunRecorder } from '../../trace/run-recorder.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import type { ServerMessage } from '../snapshot/page-messages.ts';
 import { RecordedActors } from './recorded-actor.ts';
 

@@ -3,12 +3,12 @@
  * requests. The trace has the level `full`.
  */
 
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
 import type { ActorEvent, ServerMessage } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { groupMembers } from '../snapshot/selected-address.ts';

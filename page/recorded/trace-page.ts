@@ -3,8 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { combineRecorders } from '../../engine/core/recorder.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
@@ -13,6 +11,8 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';
 import type { PageListener } from '../thread/thread-messages.ts';

@@ -1,6 +1,5 @@
 /** Tells a recorder what a trace has, as if the run went on now. */
 
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { ClockState } from '../../engine/core/machines.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
@@ -8,6 +7,7 @@ import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { StateValue } from '../../engine/statechart/chart.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
 
 /** Reads all records and calls the hook of each. Times are those of the common clock. */
 export function watchTrace(reader: TraceRecords, recorders: readonly Recorder[]): void {

@@ -1,6 +1,5 @@
 /** Plays a recorded run with the change that the viewer has chosen, as `troupe trace whatif` does. */
 
-import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { type RunChange, settingChange, stepChange } from '../../replay/whatif/change.ts';
@@ -8,6 +7,7 @@ import { definedObjects, nodeNames } from '../../replay/whatif/names.ts';
 import { readSetting, readStep } from '../../replay/whatif/requested-change.ts';
 import { runWithChange } from '../../replay/whatif/what-if.ts';
 import { withoutFault } from '../../replay/whatif/without-fault.ts';
+import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import type { ChangeRequest } from '../snapshot/recording-requests.ts';
 
 /** The set-up of a run and its inputs: enough to play it again. */

@@ -1,6 +1,6 @@
 /** Finds the next message of a type, or the next transition of an actor, in a trace. */
 
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
 import type { FindRequest, FoundMoment } from '../snapshot/recording-requests.ts';
 
 /** How far before the moment the last state of an actor is looked for at first, in ms. */

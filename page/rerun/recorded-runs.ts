@@ -1,8 +1,8 @@
 /** A recorded run, and the runs that the viewer makes of it by changing one thing. */
 
-import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
 import { ReplayDivergedError, type RunCheckpoint } from '../../engine/input-replay.ts';
+import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
 import { RecordedActors } from '../recorded/recorded-actor.ts';
 import { watchTrace } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';

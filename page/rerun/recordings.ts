@@ -1,12 +1,12 @@
 /** The recordings of a run and of its changed runs, in the files of a folder. */
 
 import { join } from 'node:path';
-import { RunRecorder } from '../../deploy/trace/run-recorder.ts';
-import type { TraceRecords } from '../../deploy/trace/trace-range.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { version } from '../../engine/process/version.ts';
 import { checkChangeable, playAgain, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { RunRecorder } from '../../trace/run-recorder.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import type { RecordingTask } from '../snapshot/recording-requests.ts';
 import type { FullRecording, NewRecording, Recordings } from './recorded-runs.ts';
 

@@ -1,9 +1,9 @@
 /** Watches a cluster that runs in this process: what its pages show, and the actor that a viewer has selected. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import { componentTableOf, replicaCountOf } from '../../deploy/faults/component-table.ts';
-import type { FaultReport } from '../../deploy/faults/fault-requests.ts';
 import { FollowedActivities } from '../../engine/activity-log.ts';
+import { componentTableOf, replicaCountOf } from '../../faults/component-table.ts';
+import type { FaultReport } from '../../faults/fault-requests.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';

@@ -1,8 +1,8 @@
 /** The messages between the page and its server, as JSON over a WebSocket. */
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
-import type { OfferedButton } from '../../deploy/faults/fault-buttons.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
+import type { OfferedButton } from '../../faults/fault-buttons.ts';
 import type { AssumptionSummary } from '../../lab/assumptions/assumption.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';

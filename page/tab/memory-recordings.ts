@@ -1,8 +1,8 @@
 /** The recordings of a run and of its changed runs, in memory. The run goes on while they are made. */
 
-import { MemoryTrace } from '../../deploy/trace/memory-trace.ts';
 import type { RecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
+import { MemoryTrace } from '../../trace/memory-trace.ts';
 import type { FullRecording, NewRecording, Recordings } from '../rerun/recorded-runs.ts';
 
 /** A part of a recording: its set-up, and the inputs since the last part. The last entry is a checkpoint. */

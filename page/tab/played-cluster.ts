@@ -1,10 +1,10 @@
 /** The cluster of a story that is played in parts, and what is done to it from outside. */
 
-import type { FaultSpec } from '../../deploy/faults/fault-command.ts';
-import { HostFaults, makeFaultId } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
 import { isTrafficCommand, LiveTraffic } from '../../deploy/live/live-traffic.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
+import type { FaultSpec } from '../../faults/fault-command.ts';
+import { HostFaults, makeFaultId } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import { StoryRun } from '../../lab/story/play/play-story.ts';
 import type { RunContext } from '../../lab/story/play/run-context.ts';

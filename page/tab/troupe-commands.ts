@@ -3,12 +3,12 @@
  * buttons of the page send, so that an address has them too.
  */
 
-import { beginFault } from '../../deploy/faults/begin-fault.ts';
-import { readFaultWords } from '../../deploy/faults/fault-arguments.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import type { FaultAnswer, FaultReport, FaultRequest } from '../../deploy/faults/fault-requests.ts';
 import type { TrafficResults } from '../../deploy/live/live-traffic.ts';
 import type { StepGoal } from '../../deploy/live/time-control.ts';
+import { beginFault } from '../../faults/begin-fault.ts';
+import { readFaultWords } from '../../faults/fault-arguments.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/fault-requests.ts';
 import { formatDuration, parseDuration } from '../../protocol/flags.ts';
 import { parseCommandLine } from '../kubectl/shell/command-line.ts';
 import type { FromTabWorker } from './tab-messages.ts';

@@ -1,6 +1,5 @@
 /** The sentences of a run without a story: what Events, elections and changes of objects say. */
 
-import { atOnceMs } from '../../deploy/trace/fault-spans.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import { slicesResource } from '../../lab/story/play/cluster-view.ts';
 import { EventLog } from '../../lab/story/play/event-log.ts';
@@ -14,6 +13,7 @@ import { resourceOfKey } from '../../protocol/kubernetes/storage/storage-keys.ts
 import type { Message } from '../../protocol/message.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
+import { atOnceMs } from '../../trace/fault-spans.ts';
 import type { TrackLine } from '../snapshot/cluster-change.ts';
 import { lastTimeOf } from './reasons/shown-events.ts';
 import { trackLineOf } from './track-lines.ts';

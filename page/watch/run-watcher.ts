@@ -1,7 +1,6 @@
 /** Watches a run through the hooks of a recorder, and tells what the page shows of it. It changes nothing in the run. */
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
-import { atOnceMs, type FaultSpan, FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { slicesResource } from '../../lab/story/play/cluster-view.ts';
@@ -12,6 +11,7 @@ import type { PacketForward } from '../../protocol/messages/network.ts';
 import type { FastForwardSwitched, SendFailed } from '../../protocol/messages/system.ts';
 import type { EndpointSlice, KubernetesEvent, KubernetesObject, Node, Pod, Service } from '../../protocol/objects.ts';
 import { nodeOf, podAddress, unescapeToken } from '../../protocol/subjects.ts';
+import { atOnceMs, type FaultSpan, FaultSpans } from '../../trace/fault-spans.ts';
 import type { ShownPod, TrackLine } from '../snapshot/cluster-change.ts';
 import { ChangeCollector, type ChangeSink } from './change-collector.ts';
 import { PlacedMessageCounter } from './message-counter.ts';

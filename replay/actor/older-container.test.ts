@@ -8,9 +8,9 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceReplay } from './replay.ts';
 
 test('an older container goes on from each of its saved states', () => {

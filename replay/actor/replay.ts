@@ -6,8 +6,6 @@
  */
 
 import type { Components } from '../../cluster/components.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { leftOutLine } from '../../deploy/trace/left-out.ts';
 import { streamEnd } from '../../engine/bus/stream-control.ts';
 import { CONTROL } from '../../engine/core/envelope.ts';
 import type { ClockState } from '../../engine/core/machines.ts';
@@ -17,6 +15,8 @@ import type { Chart } from '../../engine/statechart/chart.ts';
 import { compiledChart } from '../../engine/statechart/compiled-chart.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { ActorSaved, LineLogged, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { leftOutLine } from '../../trace/left-out.ts';
 import { availableComponents } from '../rerun/recorded-addons.ts';
 import {
   type ActorCode,

@@ -3,17 +3,17 @@
  * states at that moment, as if the recording had begun there.
  */
 
-import { StandingFaults } from '../../deploy/trace/flight/standing-faults.ts';
-import { BlockWriter } from '../../deploy/trace/format/block-writer.ts';
-import { writeRecord } from '../../deploy/trace/format/write-record.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
-import { leftOutLine } from '../../deploy/trace/left-out.ts';
-import { TraceFile } from '../../deploy/trace/trace-file.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { fileBlocks } from '../../deploy/trace/trace-recorder.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { HostStarted, LineLogged, RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
+import { StandingFaults } from '../../trace/flight/standing-faults.ts';
+import { BlockWriter } from '../../trace/format/block-writer.ts';
+import { writeRecord } from '../../trace/format/write-record.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { lossReasons } from '../../trace/hosts/received-blocks.ts';
+import { leftOutLine } from '../../trace/left-out.ts';
+import { TraceFile } from '../../trace/trace-file.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
+import { fileBlocks } from '../../trace/trace-recorder.ts';
 import { TraceReplay } from './replay.ts';
 
 /** The opening records are this many ms older than the trace, so that at its first moment all of them have happened. */

@@ -1,7 +1,7 @@
 /** A reader that goes through a run's trace once, record by record, and collects what is compared at the end. */
 
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorTally } from './actor-tally.ts';
 import { type CausalEvent, CausalEventReader } from './causal-event.ts';
 import { GeneratedNames } from './generated-names.ts';

@@ -1,6 +1,5 @@
 /** The timeline of a recorded run, as for a story: Events, addresses of Services, exits, elections, faults. */
 
-import { FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import { EventLog } from '../../lab/story/play/event-log.ts';
 import { exitsIn } from '../../lab/story/timeline/container-exits.ts';
 import { timelineEventOf } from '../../lab/story/timeline/events.ts';
@@ -9,6 +8,7 @@ import { ServiceAddresses } from '../../lab/story/timeline/service-addresses.ts'
 import type { LineCategory, TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { FaultSpans } from '../../trace/fault-spans.ts';
 
 /** One thing that happened, in words. */
 export interface TimelineEntry {

@@ -3,10 +3,10 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { componentFlags } from '../../cluster/components.ts';
 import { describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
-import type { RecordedStory, TraceHeader } from '../../deploy/trace/header.ts';
 import { applyOverrides } from '../../lab/story/variants.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';
 import { type Flag, formatDuration, parseDuration } from '../../protocol/flags.ts';
+import type { RecordedStory, TraceHeader } from '../../trace/header.ts';
 import { describeChanges } from '../rerun/describe-changes.ts';
 import { recorderOf } from '../rerun/other-troupe.ts';
 import { differingFields, exactComparison } from './fields.ts';

@@ -1,10 +1,10 @@
 /** The records that a drawing of a part of a trace needs: that part, and the earlier state that still holds in it. */
 
-import { messageOf, RecordFilter } from '../../deploy/trace/record-filter.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { CONTROL, REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { messageOf, RecordFilter } from '../../trace/record-filter.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { CausalClock } from './causal-clock.ts';
 import type { CausalSelection, ExportSelection } from './export-selection.ts';
 import { RecentMap } from './recent-map.ts';

@@ -1,10 +1,10 @@
 /** The selection of an export: a part of the records, or the causes and effects of one message. */
 
-import { CausedEvents, type CauseId, causeChainOf } from '../../deploy/trace/causality.ts';
-import { messageOf, RecordFilter, type RecordQuery } from '../../deploy/trace/record-filter.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { CausedEvents, type CauseId, causeChainOf } from '../../trace/causality.ts';
+import { messageOf, RecordFilter, type RecordQuery } from '../../trace/record-filter.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ExportError } from './format.ts';
 
 /** Selects records by their content and by their causes. */

@@ -1,7 +1,7 @@
 /** The export of traces: all formats, and the function that writes them. */
 
 import { basename } from 'node:path';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { describeRerun, isOwnTrace } from '../rerun/other-troupe.ts';
 import { csv } from './csv.ts';
 import { drawnRecords } from './drawn-records.ts';

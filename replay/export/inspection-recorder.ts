@@ -1,10 +1,10 @@
 /** Observes a run, and reports what its selected actors do as XState's inspection events. */
 
-import { RecordFilter } from '../../deploy/trace/record-filter.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
+import { RecordFilter } from '../../trace/record-filter.ts';
 import { InspectionEvents } from './inspection-events.ts';
 
 /** Takes the events of a run as JSON. */

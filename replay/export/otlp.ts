@@ -7,7 +7,6 @@
  */
 
 import { hash } from 'node:crypto';
-import { FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import { REPLY, REQUEST, STREAM_MESSAGE, STREAM_OPEN, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
@@ -19,6 +18,7 @@ import type {
   TimerFired,
   TraceRecord,
 } from '../../protocol/trace/records.ts';
+import { FaultSpans } from '../../trace/fault-spans.ts';
 import type { ExportContext, ExportFormat } from './format.ts';
 import { type Resource, resourceOf } from './otlp/resources.ts';
 import { messagingAttributes, rpcAttributes, spanNameOf } from './otlp/span-attributes.ts';

@@ -6,11 +6,11 @@
  * Virtual time stands still while an actor works, so events of the same instant are drawn 1 ns apart, in their order.
  */
 
-import { FaultSpans } from '../../deploy/trace/fault-spans.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { compareTrackGroups, trackGroupOf } from '../../lab/tracks/track-groups.ts';
 import { messageId } from '../../protocol/message.ts';
 import type { MessageDelivered, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
+import { FaultSpans } from '../../trace/fault-spans.ts';
 import { type ExportContext, type ExportFormat, microseconds } from './format.ts';
 import { ActorTracks } from './perfetto/actor-tracks.ts';
 import { metadata, Track } from './perfetto/track.ts';

@@ -1,6 +1,6 @@
 /** The faults that were active during the exported time. */
 
-import type { FaultSpan } from '../../deploy/trace/fault-spans.ts';
+import type { FaultSpan } from '../../trace/fault-spans.ts';
 import type { ExportContext } from './format.ts';
 
 /** Describes a fault with its start and end. A fault that continues ends with the exported time. */

@@ -1,11 +1,11 @@
 /** Reads the faults of a trace as data. Hosts of 0.2 and older, and stories on live clusters, recorded only words. */
 
-import { describeFault } from '../../deploy/faults/describe-fault.ts';
-import type { FaultSpec } from '../../deploy/faults/fault-command.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import { parseFault } from '../../deploy/faults/parse-command.ts';
-import type { FaultOrigin } from '../../deploy/trace/fault-spans.ts';
+import { describeFault } from '../../faults/describe-fault.ts';
+import type { FaultSpec } from '../../faults/fault-command.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import { parseFault } from '../../faults/parse-command.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
+import type { FaultOrigin } from '../../trace/fault-spans.ts';
 
 /** Returns the fault; undefined where the trace does not say enough about it. */
 export function specOf({ what, spec, input }: FaultOrigin): FaultSpec | undefined {

@@ -1,17 +1,17 @@
 /** Turns the faults of a trace, and the outages of its hosts, into steps. A story has no hosts: it names what ran on them. */
 
-import { selectFields } from '../../deploy/faults/apply-fault.ts';
-import { componentTableOf } from '../../deploy/faults/component-table.ts';
-import { faultCatalog, formOf } from '../../deploy/faults/fault-catalog.ts';
-import type { FaultSpec, LinkPlaces, MessageSelector } from '../../deploy/faults/fault-command.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import { isPlace } from '../../deploy/faults/fault-target.ts';
-import type { FaultOrigin } from '../../deploy/trace/fault-spans.ts';
+import { selectFields } from '../../faults/apply-fault.ts';
+import { componentTableOf } from '../../faults/component-table.ts';
+import { faultCatalog, formOf } from '../../faults/fault-catalog.ts';
+import type { FaultSpec, LinkPlaces, MessageSelector } from '../../faults/fault-command.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import { isPlace } from '../../faults/fault-target.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { LinkSide, NodeChoice, Target } from '../../lab/story/format/target.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { matchesSubject, nodeOf } from '../../protocol/subjects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import type { FaultOrigin } from '../../trace/fault-spans.ts';
 import { specOf } from './fault-specs.ts';
 import { parseRecordedTarget, recordedReplicas, targetsOf } from './fault-targets.ts';
 import type { HostOutage } from './host-log.ts';

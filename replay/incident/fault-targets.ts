@@ -1,11 +1,11 @@
 /** Translates the targets of live faults into those of stories, which have no hosts, no addresses and other pods. */
 
 import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
-import { componentTableOf } from '../../deploy/faults/component-table.ts';
-import { FaultError } from '../../deploy/faults/fault-error.ts';
-import type { FaultTarget } from '../../deploy/faults/fault-target.ts';
-import { isAddressPattern, type PlaceKind, parsePods, parseTarget } from '../../deploy/faults/parse-target.ts';
 import { replicasOf } from '../../deploy/hosts/role-claims.ts';
+import { componentTableOf } from '../../faults/component-table.ts';
+import { FaultError } from '../../faults/fault-error.ts';
+import type { FaultTarget } from '../../faults/fault-target.ts';
+import { isAddressPattern, type PlaceKind, parsePods, parseTarget } from '../../faults/parse-target.ts';
 import type { Target } from '../../lab/story/format/target.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { matchesSubject, unescapeToken } from '../../protocol/subjects.ts';

@@ -1,8 +1,8 @@
 /** Tests how the deaths of hosts and their lost links are read from records. */
 
 import { expect, test } from 'vitest';
-import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { lossReasons } from '../../trace/hosts/received-blocks.ts';
 import { HostLog } from './host-log.ts';
 
 const addresses = { a: 'c.master.apiserver.0', b: 'c.node.b-1.kubelet', c: 'c.node.c-1.kubelet' };

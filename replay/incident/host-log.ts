@@ -1,9 +1,9 @@
 /** Finds out what happened to the hosts of a merged trace: which ones died, came back, or lost their link. */
 
-import { lossReasons } from '../../deploy/trace/hosts/received-blocks.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import type { MessageDelivered, MessageDropped, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
+import { lossReasons } from '../../trace/hosts/received-blocks.ts';
 
 /** A period in which a host was down or unreachable, in ms since the beginning of the trace. */
 export interface HostOutage {

@@ -2,17 +2,17 @@
 
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
-import { componentTableOf } from '../../deploy/faults/component-table.ts';
-import { type FaultOrigin, FaultSpans } from '../../deploy/trace/fault-spans.ts';
-import type { RunHeader } from '../../deploy/trace/header.ts';
-import { type LeftOutFields, leftOutLine, resultsLine } from '../../deploy/trace/left-out.ts';
-import type { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
+import { componentTableOf } from '../../faults/component-table.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { TrafficInput, TrafficSecond } from '../../protocol/messages/traffic.ts';
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { type FaultOrigin, FaultSpans } from '../../trace/fault-spans.ts';
+import type { RunHeader } from '../../trace/header.ts';
+import { type LeftOutFields, leftOutLine, resultsLine } from '../../trace/left-out.ts';
+import type { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceCursor } from '../walk/trace-cursor.ts';
 import { HostLog } from './host-log.ts';
 import { type LoggedChange, ObjectLog } from './object-log.ts';

@@ -3,7 +3,7 @@
 import { type ClusterSpec, defaultCapacity, type NodeGroup, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import type { AddonModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { localModuleOf } from '../../cluster/extensions/typescript/load-addons.ts';
-import { controlPlaneComponents } from '../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents } from '../../faults/fault-target.ts';
 import type { StoryCluster, StoryNodeGroup } from '../../lab/story/format/story.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';

@@ -3,13 +3,13 @@
 import { isOwnFile } from '../../cluster/extensions/typescript/recorded-modules.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import type { Files } from '../../cluster/files/files.ts';
-import type { RunHeader } from '../../deploy/trace/header.ts';
 import { inlineObjects } from '../../lab/shrink/shrink.ts';
 import { storyText } from '../../lab/shrink/story-text.ts';
 import { parseStory } from '../../lab/story/prepared-story.ts';
 import { filesOfRecorded } from '../../lab/story/record.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import type { RunHeader } from '../../trace/header.ts';
 import type { RunCourse } from './course.ts';
 import { expectationsOf } from './expectations.ts';
 import type { Incident } from './incident.ts';

@@ -3,7 +3,7 @@
  * little later one of them records the fault's name.
  */
 
-import type { FaultOrigin } from '../../deploy/trace/fault-spans.ts';
+import type { FaultOrigin } from '../../trace/fault-spans.ts';
 
 /** How far apart the records of one fault can be, in ms of a clock that may run many times faster than real time. */
 const apartMsMax = 3000;

@@ -1,9 +1,5 @@
 /** Imports a trace as a story, plays that story, and compares the two runs. */
 
-import type { RunHeader } from '../../deploy/trace/header.ts';
-import type { RecordingOptions } from '../../deploy/trace/run-recorder.ts';
-import { TraceError } from '../../deploy/trace/trace-error.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { version } from '../../engine/process/version.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import { silentReporter } from '../../lab/story/play/run-reporter.ts';
@@ -11,6 +7,10 @@ import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { StoryRecorder } from '../../lab/story/record.ts';
 import { runOnce } from '../../lab/trial/run-once.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { RunHeader } from '../../trace/header.ts';
+import type { RecordingOptions } from '../../trace/run-recorder.ts';
+import { TraceError } from '../../trace/trace-error.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { headerOf } from '../rerun/recorded-run.ts';
 import { type Comparison, compareCourses } from './agreement.ts';
 import { courseOf, type RunCourse } from './course.ts';

@@ -1,13 +1,13 @@
 /** Which Troupe can play a recorded run again: another one may play another run from the same seed and inputs. */
 
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { TraceError } from '../../deploy/trace/trace-error.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { currentCode, describeCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { TraceError } from '../../trace/trace-error.ts';
 import { type RerunResult, rerunAndCompare } from './compared-rerun.ts';
 import { problemOfAddons } from './recorded-addons.ts';
 import type { RecordedRun } from './recorded-run.ts';

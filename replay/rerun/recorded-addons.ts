@@ -2,8 +2,8 @@
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { type Components, componentsOf } from '../../cluster/components.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import type { TraceHeader } from '../../trace/header.ts';
 
 type Recorded = { readonly cluster: Pick<ClusterSpec, 'addons'> | undefined } | undefined;
 

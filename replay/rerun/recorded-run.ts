@@ -1,12 +1,12 @@
 /** A recorded run as read from its file: its set-up, its inputs and its checkpoints. */
 
-import type { BlockPlace } from '../../deploy/trace/format/trace-index.ts';
-import type { RunHeader, TraceHeader } from '../../deploy/trace/header.ts';
-import { TraceError } from '../../deploy/trace/trace-error.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { BlockPlace } from '../../trace/format/trace-index.ts';
+import type { RunHeader, TraceHeader } from '../../trace/header.ts';
+import { TraceError } from '../../trace/trace-error.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 
 /** A recorded run as read from its file. */
 export interface RecordedRun {

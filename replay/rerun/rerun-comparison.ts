@@ -1,11 +1,11 @@
 /** Compares the records of a rerun with those of the file that it is played from. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { readRecords } from '../../deploy/trace/format/block-reader.ts';
-import type { BlockContent } from '../../deploy/trace/format/block-writer.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
-import { fileBlocks, TraceRecorder } from '../../deploy/trace/trace-recorder.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { readRecords } from '../../trace/format/block-reader.ts';
+import type { BlockContent } from '../../trace/format/block-writer.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
+import { fileBlocks, TraceRecorder } from '../../trace/trace-recorder.ts';
 import type { RecordedRun } from './recorded-run.ts';
 
 /** The first record in which two runs differ; one side is undefined where that run has no more records. */

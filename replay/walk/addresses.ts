@@ -1,8 +1,8 @@
 /** The search for an actor of a trace by a part of its address. */
 
-import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { isAddress } from '../../protocol/subjects.ts';
+import type { TraceHeader } from '../../trace/header.ts';
 import type { TraceCursor } from './trace-cursor.ts';
 import { WalkError } from './walk-error.ts';
 

@@ -1,12 +1,12 @@
 /** The goals of a walk through a trace: a time, a message, an actor's state or input, a fault. */
 
-import { bitsOf } from '../../deploy/trace/format/trace-index.ts';
 import type { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import { isIn, statesIn } from '../../engine/statechart/state-name.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import { messageId } from '../../protocol/message.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { bitsOf } from '../../trace/format/trace-index.ts';
 import { activitiesOf } from '../actor/older-actors.ts';
 import { findActorIn } from './addresses.ts';
 import { receiverOf } from './record-index.ts';

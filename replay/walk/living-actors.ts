@@ -1,7 +1,7 @@
 /** The actors that exist at a position in a trace. */
 
-import { bitsOf } from '../../deploy/trace/format/trace-index.ts';
 import { externalActorKind } from '../../engine/external-actor.ts';
+import { bitsOf } from '../../trace/format/trace-index.ts';
 import type { TraceCursor } from './trace-cursor.ts';
 
 /** An existing actor, and since when it exists. */

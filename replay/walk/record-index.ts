@@ -1,8 +1,8 @@
 /** The records of a trace by position: read one directly, or read on from any position. */
 
-import type { BlockPlace } from '../../deploy/trace/format/trace-index.ts';
-import { lostRecordsOf, type TraceRecords } from '../../deploy/trace/trace-range.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { BlockPlace } from '../../trace/format/trace-index.ts';
+import { lostRecordsOf, type TraceRecords } from '../../trace/trace-range.ts';
 import { PauseEnds } from '../actor/pause-ends.ts';
 
 /** How many decoded blocks are cached: enough to walk back and forth without using more memory. */

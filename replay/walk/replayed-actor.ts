@@ -1,11 +1,11 @@
 /** One actor of a trace as it was at any position: replayed alone up to there, from the nearest saved state. */
 
-import { bitsOf } from '../../deploy/trace/format/trace-index.ts';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
 import { ActivityLog } from '../../engine/activity-log.ts';
 import type { IsolatedActor } from '../../engine/isolated-actor/isolated-actor.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
+import { bitsOf } from '../../trace/format/trace-index.ts';
+import type { TraceHeader } from '../../trace/header.ts';
 import { isResumable, type OutputDifference } from '../actor/actor-replayer.ts';
 import { activitiesOf } from '../actor/older-actors.ts';
 import { TraceReplay } from '../actor/replay.ts';

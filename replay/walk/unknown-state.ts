@@ -1,8 +1,8 @@
 /** Why a walk does not know the state of an actor that may well be alive. */
 
-import { bitsOf } from '../../deploy/trace/format/trace-index.ts';
-import { leftOutLine } from '../../deploy/trace/left-out.ts';
 import type { ActorSaved, RecordsLost } from '../../protocol/trace/records.ts';
+import { bitsOf } from '../../trace/format/trace-index.ts';
+import { leftOutLine } from '../../trace/left-out.ts';
 import { isResumable } from '../actor/actor-replayer.ts';
 import { problemOfAddons } from '../rerun/recorded-addons.ts';
 import { livingAt } from './living-actors.ts';

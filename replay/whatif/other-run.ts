@@ -1,7 +1,7 @@
 /** Plays the inputs that another version recorded with this one, whether the same run comes of them or not. */
 
-import { type RecordingOptions, RunRecorder } from '../../deploy/trace/run-recorder.ts';
 import { version } from '../../engine/process/version.ts';
+import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import { withNewerFlags } from '../actor/older-actors.ts';
 import { describeVersions, isOneOfHosts, recorderOf } from '../rerun/other-troupe.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';

@@ -2,16 +2,16 @@
 
 import { Kubectl } from '../../cluster/kubectl/kubectl.ts';
 import { passTimeOf } from '../../cluster/kubectl/pass-time.ts';
-import { EngineFaults } from '../../deploy/faults/fault-context.ts';
-import type { RecordedSetUp, RunRecording } from '../../deploy/trace/run-recorder.ts';
 import { LivelockError, RunFailure } from '../../engine/core/actor-failure.ts';
 import { combineRecorders, type Recorder } from '../../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
+import { EngineFaults } from '../../faults/fault-context.ts';
 import type { ActionContext } from '../../lab/story/play/run-context.ts';
 import { storyRandom } from '../../lab/story/play/story-random.ts';
 import { kindsOf } from '../../lab/story/story-kinds.ts';
 import type { TimelineEvent } from '../../lab/story/timeline/timeline-event.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import { ObjectHistory } from '../diff/object-history.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import { type Branch, Rerun } from '../rerun/rerun.ts';

@@ -1,8 +1,8 @@
 /** Leaves out faults of a recorded run: all that began at one moment, and what ended them. */
 
-import { atOnceMs } from '../../deploy/trace/fault-spans.ts';
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
+import { atOnceMs } from '../../trace/fault-spans.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';
 

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { parseClusterOptions } from '../../cli/live/cluster-options.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { playStory } from '../../lab/story/play/play-story.ts';
 import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import { StoryRecorder } from '../../lab/story/record.ts';
@@ -18,6 +17,7 @@ import type { OutputDifference } from '../../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
 import { rerunAndCompare } from '../../replay/rerun/compared-rerun.ts';
 import { headerOf, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-fast-forward-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -8,8 +8,6 @@
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { ValueReader } from '../../deploy/trace/format/value-reader.ts';
-import { ValueWriter } from '../../deploy/trace/format/value-writer.ts';
 import { decodePayload, encodeFrame, headerBytes } from '../../engine/disk/journal-frames.ts';
 import { exampleObject } from '../../gateway/testing/example-objects.ts';
 import { VirtualGateway } from '../../gateway/testing/virtual-gateway.ts';
@@ -20,6 +18,8 @@ import type { WireMessage } from '../../protocol/message.ts';
 import { customKindsOf } from '../../protocol/rest/discovery/custom-resources.ts';
 import { protobufType } from '../../protocol/rest/http.ts';
 import { writeEnvelope } from '../../protocol/rest/protobuf/envelope.ts';
+import { ValueReader } from '../../trace/format/value-reader.ts';
+import { ValueWriter } from '../../trace/format/value-writer.ts';
 import { dataWords, labelWords, withTwins } from './odd-words.ts';
 
 /** With `TROUPE_FUZZ_OBJECTS` each map is written in all ways, and otherwise in one that the seed chooses. */

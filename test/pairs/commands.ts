@@ -4,7 +4,6 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import { StoredObjects } from '../../lab/invariants/cluster/stored-objects.ts';
 import { evaluateBoolean } from '../../lab/invariants/custom/evaluate.ts';
 import { compile } from '../../lab/invariants/custom/expression.ts';
@@ -14,6 +13,7 @@ import { loadStory } from '../../lab/story/load-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import { storyOfTrace } from '../../page/recorded/trace-page.ts';
 import type { KeyChanged } from '../../protocol/messages/etcd.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import type { PairStep } from './steps.ts';
 
 /** A row of the covering array, with its files written. */

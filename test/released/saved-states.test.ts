@@ -7,11 +7,11 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { TraceHeader } from '../../deploy/trace/header.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
 import type { OutputDifference } from '../../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
+import type { TraceHeader } from '../../trace/header.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 
 const reader = new TraceReader(join(import.meta.dirname, 'traces/saved-states.troupe'));
 const header = reader.header as TraceHeader;

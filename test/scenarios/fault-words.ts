@@ -1,9 +1,9 @@
 /** Faults of a test cluster, in the words of `troupe fault`. */
 
 import { expect } from 'vitest';
-import { readFaultWords } from '../../deploy/faults/fault-arguments.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
+import { readFaultWords } from '../../faults/fault-arguments.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { TestCluster } from '../test-cluster.ts';
 
 /** Injects a fault as `troupe fault` does. Returns a function that heals it. */

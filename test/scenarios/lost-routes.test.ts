@@ -8,9 +8,9 @@
 import { describe, expect, test } from 'vitest';
 import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import { startWithVersion } from '../../cluster/upgrades.ts';
-import { HostFaults } from '../../deploy/faults/host-faults.ts';
-import { localInventory } from '../../deploy/faults/make-inventory.ts';
-import { TestTime } from '../../deploy/faults/testing/test-time.ts';
+import { HostFaults } from '../../faults/host-faults.ts';
+import { localInventory } from '../../faults/make-inventory.ts';
+import { TestTime } from '../../faults/testing/test-time.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';
 import { controlPlaneAddress, nodeAddress } from '../../protocol/subjects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';

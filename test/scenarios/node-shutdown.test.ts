@@ -5,9 +5,9 @@
  */
 
 import { expect, test } from 'vitest';
-import { EngineFaults } from '../../deploy/faults/fault-context.ts';
-import { localHost, localInventory } from '../../deploy/faults/make-inventory.ts';
-import { shutDown } from '../../deploy/faults/node-shutdowns.ts';
+import { EngineFaults } from '../../faults/fault-context.ts';
+import { localHost, localInventory } from '../../faults/make-inventory.ts';
+import { shutDown } from '../../faults/node-shutdowns.ts';
 import { playSmall, workload } from '../../lab/story/testing/small-stories.ts';
 import { conditionOf } from '../../protocol/kubernetes/conditions.ts';
 import type { Node, Pod } from '../../protocol/objects.ts';

@@ -9,7 +9,7 @@ import { type Source, targetOf } from './sources.ts';
 const recursiveTypes: Readonly<Record<string, readonly string[]>> = {
   'The type is derived from a list of definitions, whose functions take it.': [
     'actors/control-plane/controller-manager/flags.ts',
-    'deploy/faults/fault-definition.ts',
+    'faults/fault-definition.ts',
     'lab/story/actions/actions.ts',
     'lab/story/conditions/conditions.ts',
   ],

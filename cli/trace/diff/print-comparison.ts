@@ -1,11 +1,11 @@
 /** Compares two traces and prints the result. */
 
-import { TraceError } from '../../../deploy/trace/trace-error.ts';
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
 import { compareTraces, type TraceDifference } from '../../../replay/diff/compare.ts';
 import { describeRerun } from '../../../replay/rerun/other-troupe.ts';
+import { TraceError } from '../../../trace/trace-error.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { printJson, terminalOutput } from '../../shared/terminal.ts';
 import { missingLinesUntil } from '../damage.ts';
 import { type DiffOutput, printDifferences } from './report.ts';

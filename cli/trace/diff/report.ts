@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type pc from 'picocolors';
-import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
 import { shortKind } from '../../../lab/story/timeline/events.ts';
 import type { LineCategory } from '../../../lab/story/timeline/timeline-event.ts';
@@ -17,6 +16,7 @@ import { messageSubject } from '../../../replay/diff/message-subject.ts';
 import { isSameMoment, type ObjectDifference } from '../../../replay/diff/object-differences.ts';
 import type { TimelineDifference } from '../../../replay/diff/timeline-differences.ts';
 import type { FieldDifference } from '../../../replay/rerun/field-difference.ts';
+import { messageOf } from '../../../trace/record-filter.ts';
 import { formatColumns } from '../../shared/columns.ts';
 import { formatNamePair, formatShortValue } from '../../shared/values.ts';
 import { formatRecordLine } from '../record-line.ts';

@@ -5,19 +5,14 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
-import { keepEarlierTrace } from '../../../deploy/trace/earlier-trace.ts';
-import { flushAfterMs } from '../../../deploy/trace/flight/flight-recorder.ts';
-import {
-  askHosts,
-  type FlightSource,
-  folderSource,
-  type HostAbsence,
-} from '../../../deploy/trace/flight/flight-sources.ts';
-import { type TakeOptions, takeTrace } from '../../../deploy/trace/flight/take-trace.ts';
-import type { TraceHeader } from '../../../deploy/trace/header.ts';
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
+import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
+import { flushAfterMs } from '../../../trace/flight/flight-recorder.ts';
+import { askHosts, type FlightSource, folderSource, type HostAbsence } from '../../../trace/flight/flight-sources.ts';
+import { type TakeOptions, takeTrace } from '../../../trace/flight/take-trace.ts';
+import type { TraceHeader } from '../../../trace/header.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { findRun, noRunMessage, type RunArgs } from '../../live/find-runs.ts';
 import { defaultFlightFolder, flightFolderName, isRecordingTo } from '../../live/flight-folders.ts';
 import type { CommandOutput } from '../../shared/command-log.ts';

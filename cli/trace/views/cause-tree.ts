@@ -1,8 +1,8 @@
 /** The view of a listing as a tree, with each message below its cause. */
 
-import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import { causeId, messageId } from '../../../protocol/message.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
+import { messageOf } from '../../../trace/record-filter.ts';
 import type { ListingEntry } from '../entries.ts';
 import { formatEntryEvent, formatEntryTime, type LineFormat } from '../entry-line.ts';
 import type { Line, ListingOutput } from '../listing-output.ts';

@@ -1,8 +1,8 @@
 /** The view of a listing as a sequence diagram: a column for each component, and an arrow for each message. */
 
-import { messageOf } from '../../../deploy/trace/record-filter.ts';
 import type { RecordedInput } from '../../../engine/core/engine-input.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
+import { messageOf } from '../../../trace/record-filter.ts';
 import type { ListingEntry } from '../entries.ts';
 import { formatEntryEvent, formatEntryTime, type LineFormat } from '../entry-line.ts';
 import { type Lanes, laneHeader, laneWidth } from '../lanes.ts';

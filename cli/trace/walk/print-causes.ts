@@ -1,10 +1,10 @@
 /** Prints the causes and the consequences of an event in a trace. */
 
-import { CausedEvents, type CauseId, causeChainOf } from '../../../deploy/trace/causality.ts';
 import type { TraceRecord } from '../../../protocol/trace/records.ts';
 import { findActorIn } from '../../../replay/walk/addresses.ts';
 import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
+import { CausedEvents, type CauseId, causeChainOf } from '../../../trace/causality.ts';
 import { printReceived } from './print-step.ts';
 
 /** The most consequences that are printed, as those of one request may never end. */

@@ -1,12 +1,12 @@
 /** `troupe trace walk --page`: serves the page of a trace until Ctrl-C. */
 
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import { runOnce } from '../../../lab/trial/run-once.ts';
 import { StoryPage } from '../../../page/recorded/story-page.ts';
 import { storyOfTrace, TracePage } from '../../../page/recorded/trace-page.ts';
 import { isOwnTrace } from '../../../replay/rerun/other-troupe.ts';
 import { notesOnAddons } from '../../../replay/rerun/recorded-addons.ts';
 import { headerOf } from '../../../replay/rerun/recorded-run.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { openPage, type PageAccess } from '../../live/page-access.ts';
 import { whenAborted } from '../../live/start-up.ts';
 import { untilSignal } from '../../live/until-signal.ts';

@@ -1,8 +1,5 @@
 /** Parses the change of `troupe trace whatif` and its time. */
 
-import { causeChainOf } from '../../../deploy/trace/causality.ts';
-import { messageOf } from '../../../deploy/trace/record-filter.ts';
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
 import type { RecordedRun } from '../../../replay/rerun/recorded-run.ts';
@@ -10,6 +7,9 @@ import { lossChange, type RunChange, settingChange, stepChange } from '../../../
 import { definedObjects, nodeNames } from '../../../replay/whatif/names.ts';
 import { readSetting, readStep } from '../../../replay/whatif/requested-change.ts';
 import { withoutFault } from '../../../replay/whatif/without-fault.ts';
+import { causeChainOf } from '../../../trace/causality.ts';
+import { messageOf } from '../../../trace/record-filter.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import { parseCauseId } from '../selection.ts';
 import { parseDurationOption } from '../units.ts';

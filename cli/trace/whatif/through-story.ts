@@ -1,7 +1,6 @@
 /** `troupe trace whatif` for the trace of several hosts, or of one of them: it imports the trace, and changes its story. */
 
 import { rmSync } from 'node:fs';
-import { type RecordingOptions, RunRecorder } from '../../../deploy/trace/run-recorder.ts';
 import { version } from '../../../engine/process/version.ts';
 import { formatMs } from '../../../lab/story/value-formats.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
@@ -12,6 +11,7 @@ import type { IncidentFault } from '../../../replay/incident/fault-steps.ts';
 import { compareWithPlay, courseOfPlay, playImported } from '../../../replay/incident/trace-import.ts';
 import { readRecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../../replay/whatif/what-if.ts';
+import { type RecordingOptions, RunRecorder } from '../../../trace/run-recorder.ts';
 import { UsageError } from '../../shared/arguments.ts';
 import { printLine, printNote } from '../../shared/terminal.ts';
 import { formatSeconds } from '../damage.ts';

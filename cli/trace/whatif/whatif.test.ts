@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Cluster } from '../../../cluster/cluster.ts';
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { messageId } from '../../../protocol/message.ts';
 import { recordShortStory } from '../../../replay/diff/testing/short-story.ts';
 import { castWith, recordShortRun } from '../../../replay/rerun/testing/short-run.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { captureOutput } from '../../testing/captured-output.ts';
 import { runTroupe } from '../../troupe.ts';
 

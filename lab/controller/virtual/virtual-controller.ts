@@ -2,11 +2,11 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
-import { mayBeStale, streamingListRefusal } from '../../../deploy/faults/client-faults.ts';
-import { type ClientWrite, hasChanged, revisionOfUpdate, writeOf } from '../../../deploy/faults/client-write.ts';
 import { newestRevision } from '../../../deploy/live/newest-revision.ts';
 import type { FakeAnswer, MessageFault, MessageVerdict } from '../../../engine/core/faults.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
+import { mayBeStale, streamingListRefusal } from '../../../faults/client-faults.ts';
+import { type ClientWrite, hasChanged, revisionOfUpdate, writeOf } from '../../../faults/client-write.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ObjectList, ObjectWatch } from '../../../protocol/messages/api.ts';
 import type { Status } from '../../../protocol/objects.ts';

@@ -1,9 +1,9 @@
 /** The faults of plans in virtual time. */
 
-import { type ErrorSubject, statusOf } from '../../../deploy/faults/api-errors.ts';
-import { isAbout, mayBeStale } from '../../../deploy/faults/client-faults.ts';
-import { writeOf } from '../../../deploy/faults/client-write.ts';
 import type { FaultHandle } from '../../../engine/core/faults.ts';
+import { type ErrorSubject, statusOf } from '../../../faults/api-errors.ts';
+import { isAbout, mayBeStale } from '../../../faults/client-faults.ts';
+import { writeOf } from '../../../faults/client-write.ts';
 import { keyOf, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { failure } from '../../../protocol/kubernetes/status.ts';
 import type { Message } from '../../../protocol/message.ts';

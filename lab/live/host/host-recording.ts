@@ -1,12 +1,12 @@
 /** Records a host while a story plays. Its blocks go to the runner, which merges those of all hosts. */
 
-import { encodeBlock } from '../../../deploy/trace/format/frame.ts';
-import type { PublishedBlock } from '../../../deploy/trace/hosts/received-blocks.ts';
-import { TraceRecorder } from '../../../deploy/trace/trace-recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { currentCode } from '../../../engine/process/code-version.ts';
 import { version } from '../../../engine/process/version.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
+import { encodeBlock } from '../../../trace/format/frame.ts';
+import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
+import { TraceRecorder } from '../../../trace/trace-recorder.ts';
 import { realNow } from '../story-protocol.ts';
 
 /** How long a block that is not full may wait, in ms of real time. */

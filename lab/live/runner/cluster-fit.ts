@@ -4,7 +4,7 @@ import { describeProgram } from '../../../actors/outside/registry/actor.ts';
 import { findEntry } from '../../../actors/outside/registry/catalogue.ts';
 import { type ClusterSpec, type ControlPlane, nodesOf } from '../../../cluster/cluster-spec.ts';
 import { componentsOf, parseSettings } from '../../../cluster/components.ts';
-import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents } from '../../../faults/fault-target.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import type { KubernetesObject, Node } from '../../../protocol/objects.ts';

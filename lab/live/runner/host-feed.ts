@@ -1,7 +1,7 @@
 /** Polls the hosts of a story, and merges their events into one sequence. */
 
-import type { PublishedBlock } from '../../../deploy/trace/hosts/received-blocks.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
+import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
 import { StoryError } from '../../story/play/story-error.ts';
 import type { HostCalls } from '../host/host-calls.ts';
 import { type HostCall, type HostReport, realNow, type StoryPlan, type TimedEvent } from '../story-protocol.ts';

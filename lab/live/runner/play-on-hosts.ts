@@ -1,10 +1,10 @@
 /** Plays a story on the hosts of a live cluster: checks that it fits, plays it with the one story runner, and cleans up. */
 
 import { hostname } from 'node:os';
-import type { PublishedBlock } from '../../../deploy/trace/hosts/received-blocks.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import type { KubernetesEvent } from '../../../protocol/objects.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import type { PublishedBlock } from '../../../trace/hosts/received-blocks.ts';
 import { safetyInvariants } from '../../invariants/cluster/built-in.ts';
 import { cacheConsistency } from '../../invariants/cluster/cache-consistency.ts';
 import type { LiveRun, RunOutcome } from '../../story/outcome.ts';

@@ -18,7 +18,7 @@ import { scale } from './scale.ts';
 import { show } from './show.ts';
 import { upgrade } from './upgrade.ts';
 
-/** All actions by the names of their fields. Faults are in `deploy/faults`. */
+/** All actions by the names of their fields. Faults are in `faults`. */
 export const actionDefinitions = {
   apply,
   play,

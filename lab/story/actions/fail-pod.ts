@@ -16,7 +16,7 @@ import { runInOrder } from './kubectl.ts';
 /** As in chaos-mesh, controllers/chaosimpl/podchaos/podfailure/impl.go. */
 const pauseImage = 'gcr.io/google-containers/pause:latest';
 
-/** It is a lasting fault, but not one of `deploy/faults`, since it goes through the API. */
+/** It is a lasting fault, but not one of `faults`, since it goes through the API. */
 export const failPod: ActionDefinition<{ pod: PodChoice }> = {
   schema: objectSchema(
     'Replaces the images of pods with one that does nothing, so that they stay down even if they restart.',

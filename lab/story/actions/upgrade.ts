@@ -3,7 +3,7 @@
 import { controlPlaneMachine } from '../../../cluster/cluster-part.ts';
 import type { Waits } from '../../../cluster/kubectl/pass-time.ts';
 import { versionsOf } from '../../../cluster/upgrades.ts';
-import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents } from '../../../faults/fault-target.ts';
 import { refuseUpgrade } from '../../../protocol/version-skew.ts';
 import { explainVersion, readVersion } from '../../../protocol/versions.ts';
 import type { NodeChoice } from '../format/target.ts';

@@ -1,5 +1,5 @@
 /**
- * Types of the targets of actions as a story file writes them: those of `deploy/faults/fault-target.ts`, with selections that are
+ * Types of the targets of actions as a story file writes them: those of `faults/fault-target.ts`, with selections that are
  * made when a step runs.
  */
 

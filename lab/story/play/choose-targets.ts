@@ -1,6 +1,6 @@
 /** Selects nodes and pods when a step runs: by name, by labels, or by the pods they run. */
 
-import { parsePods } from '../../../deploy/faults/parse-target.ts';
+import { parsePods } from '../../../faults/parse-target.ts';
 import { groupResource, type ResourceKind } from '../../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, OwnerReference, Pod } from '../../../protocol/objects.ts';
 import { byName } from '../../../protocol/text/lists.ts';

@@ -2,7 +2,7 @@
 
 import { certificates } from '../../../cluster/certificates/certificates.ts';
 import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
-import { controlPlaneComponents } from '../../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents } from '../../../faults/fault-target.ts';
 import { trafficMethods } from '../../../protocol/messages/traffic.ts';
 import { clientSchema, programSchema } from '../../../protocol/program-schema.ts';
 import { referenceForm } from '../code/reference.ts';

@@ -1,6 +1,6 @@
 /** The JSON schema of targets: nodes, pods, components and links. */
 
-import { controlPlaneComponents, nodeComponents } from '../../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents, nodeComponents } from '../../../faults/fault-target.ts';
 import type { Target } from '../format/target.ts';
 import {
   type FieldSchemas,

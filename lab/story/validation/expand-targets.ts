@@ -1,10 +1,10 @@
 /** Rewrites the short spellings of targets as objects, so that checks, runs and shrinking only know one form. */
 
-import type { ComponentTable } from '../../../deploy/faults/component-table.ts';
-import { type FaultKind, formOf } from '../../../deploy/faults/fault-catalog.ts';
-import { FaultError } from '../../../deploy/faults/fault-error.ts';
-import { isPod } from '../../../deploy/faults/fault-target.ts';
-import { fieldsOfText, parsePods, parseTarget } from '../../../deploy/faults/parse-target.ts';
+import type { ComponentTable } from '../../../faults/component-table.ts';
+import { type FaultKind, formOf } from '../../../faults/fault-catalog.ts';
+import { FaultError } from '../../../faults/fault-error.ts';
+import { isPod } from '../../../faults/fault-target.ts';
+import { fieldsOfText, parsePods, parseTarget } from '../../../faults/parse-target.ts';
 import type { YamlPath } from '../field-path.ts';
 import {
   type LinkEnd,

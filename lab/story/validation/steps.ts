@@ -1,10 +1,10 @@
 /** Checks the steps of a story: times, names and targets. */
 
 import { type NodeGroup, nodesOf } from '../../../cluster/cluster-spec.ts';
-import { type AddonFaultChoice, readAddonFault } from '../../../deploy/faults/addon-faults.ts';
-import { type FaultKind, faultCatalog, faultKindsOn } from '../../../deploy/faults/fault-catalog.ts';
-import { FaultError } from '../../../deploy/faults/fault-error.ts';
-import { checkParameters } from '../../../deploy/faults/parse-command.ts';
+import { type AddonFaultChoice, readAddonFault } from '../../../faults/addon-faults.ts';
+import { type FaultKind, faultCatalog, faultKindsOn } from '../../../faults/fault-catalog.ts';
+import { FaultError } from '../../../faults/fault-error.ts';
+import { checkParameters } from '../../../faults/parse-command.ts';
 import { definedActions } from '../actions/actions.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionName, type LinkActionName, linkActions, type Step, type StoryAction } from '../format/step.ts';

@@ -1,7 +1,7 @@
 /** The context that all checks of a story share: the story, the names in it, and the mistakes. */
 
 import { type Components, componentsOf } from '../../../cluster/components.ts';
-import { type ComponentTable, componentTableOf } from '../../../deploy/faults/component-table.ts';
+import { type ComponentTable, componentTableOf } from '../../../faults/component-table.ts';
 import { parseSelector, SelectorError } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { closestWord } from '../../../protocol/spelling.ts';

@@ -3,8 +3,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TraceReader } from '../../../deploy/trace/trace-reader.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
 import { recordShortRun } from '../../rerun/testing/short-run.ts';
 import { exportTrace, type FormatName } from '../export.ts';
 import type { ExportSelection } from '../export-selection.ts';

@@ -4,14 +4,14 @@ import { type ClusterSpec, nodesOf, singleControlPlane } from '../../../cluster/
 import { actorDefinitions } from '../../../cluster/components.ts';
 import { Kubectl } from '../../../cluster/kubectl/kubectl.ts';
 import { setUpCluster } from '../../../cluster/set-up.ts';
-import type { FaultSpec } from '../../../deploy/faults/fault-command.ts';
-import { HostFaults } from '../../../deploy/faults/host-faults.ts';
-import { localHost, localInventory } from '../../../deploy/faults/make-inventory.ts';
 import { LiveTraffic } from '../../../deploy/live/live-traffic.ts';
-import { TraceFile } from '../../../deploy/trace/trace-file.ts';
-import { fileBlocks, TraceRecorder } from '../../../deploy/trace/trace-recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
+import type { FaultSpec } from '../../../faults/fault-command.ts';
+import { HostFaults } from '../../../faults/host-faults.ts';
+import { localHost, localInventory } from '../../../faults/make-inventory.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
+import { TraceFile } from '../../../trace/trace-file.ts';
+import { fileBlocks, TraceRecorder } from '../../../trace/trace-recorder.ts';
 
 /** A running cluster. Nothing is recorded before `record`. */
 export class LiveRun {

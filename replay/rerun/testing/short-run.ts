@@ -5,13 +5,13 @@ import { externalMachine } from '../../../cluster/cluster-part.ts';
 import { nodesOf, singleControlPlane } from '../../../cluster/cluster-spec.ts';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import { setUpCluster } from '../../../cluster/set-up.ts';
-import { RunRecorder } from '../../../deploy/trace/run-recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { ExternalActor } from '../../../engine/external-actor.ts';
 import type { ActorDefinition } from '../../../protocol/actor.ts';
 import type { ObjectCreate } from '../../../protocol/messages/api.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
 import type { TraceLevel } from '../../../protocol/trace/records.ts';
+import { RunRecorder } from '../../../trace/run-recorder.ts';
 
 /** A cluster with one node. */
 export const smallCluster = {

@@ -1,6 +1,6 @@
 /** Records the faults that a story has injected: their targets, how long they lasted, and their impact. Heals them. */
 
-import type { ImpactCounter, ImpactUnit } from '../../../../deploy/faults/impact-counter.ts';
+import type { ImpactCounter, ImpactUnit } from '../../../../faults/impact-counter.ts';
 import type { Target } from '../../format/target.ts';
 import type { InjectedFault } from '../../outcome.ts';
 import { type ActionContext, elapsed } from '../run-context.ts';

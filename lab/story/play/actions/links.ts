@@ -1,6 +1,6 @@
 /** Finds the links that a fault of a step affects: all links of a machine or a process, or the one between two ends. */
 
-import type { FaultLink, NamedTarget } from '../../../../deploy/faults/fault-target.ts';
+import type { FaultLink, NamedTarget } from '../../../../faults/fault-target.ts';
 import { type LinkSelector, type LinkSide, type Target, targetFields } from '../../format/target.ts';
 import type { TargetContext } from '../run-context.ts';
 import { resolveTargets } from './resolve-targets.ts';

@@ -1,9 +1,9 @@
 /** Resolves the targets of an action: chooses machines, processes and containers, and names each. */
 
-import { type ComponentEntry, componentTableOf, replicaCountOf } from '../../../../deploy/faults/component-table.ts';
-import { addressesOf, type NamedTarget } from '../../../../deploy/faults/fault-target.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import type { StateValue } from '../../../../engine/statechart/chart.ts';
+import { type ComponentEntry, componentTableOf, replicaCountOf } from '../../../../faults/component-table.ts';
+import { addressesOf, type NamedTarget } from '../../../../faults/fault-target.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { containerAddress, controlPlaneAddress, pauseAddress } from '../../../../protocol/subjects.ts';
 import type { Target } from '../../format/target.ts';

@@ -4,7 +4,7 @@ import type { NodeGroup } from '../../../../cluster/cluster-spec.ts';
 import { markChanges } from '../../../../cluster/control-plane-marks.ts';
 import type { Waits } from '../../../../cluster/kubectl/pass-time.ts';
 import { startWithVersion, versionAt } from '../../../../cluster/upgrades.ts';
-import { controlPlaneComponents } from '../../../../deploy/faults/fault-target.ts';
+import { controlPlaneComponents } from '../../../../faults/fault-target.ts';
 import { nodeStatus } from '../../../../protocol/kubernetes/kinds/core/node.ts';
 import type { NodeConfig } from '../../../../protocol/node-config.ts';
 import { controlPlaneAddress, nodeAddress } from '../../../../protocol/subjects.ts';

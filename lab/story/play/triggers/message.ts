@@ -3,12 +3,12 @@
  * mention.
  */
 
-import { addressesOf, isMachine } from '../../../../deploy/faults/fault-target.ts';
-import { isOnMachine } from '../../../../deploy/faults/impact-counter.ts';
-import { ObjectMentions } from '../../../../deploy/trace/object-mentions.ts';
+import { addressesOf, isMachine } from '../../../../faults/fault-target.ts';
+import { isOnMachine } from '../../../../faults/impact-counter.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import { clusterOf, nodeAddress, nodeOf, podOf } from '../../../../protocol/subjects.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
+import { ObjectMentions } from '../../../../trace/object-mentions.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';
 import { findObjectName } from '../../value-formats.ts';

@@ -1,6 +1,6 @@
 /** Watches a run for the trigger point of a step, and stops it there. */
 
-import { addressesOf } from '../../../../deploy/faults/fault-target.ts';
+import { addressesOf } from '../../../../faults/fault-target.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { TriggerPoint } from '../../format/step.ts';
 import type { Target } from '../../format/target.ts';

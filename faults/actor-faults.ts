@@ -1,0 +1,65 @@
+/** Faults of single actors that last: a message to the actor begins each fault, and another ends it. */
+
+import type { Engine } from '../engine/engine.ts';
+import type { Message } from '../protocol/message.ts';
+
+type MessageContent<M extends Message> = readonly [type: M['type'], body: M['body']];
+
+/** A fault of one kind of actor, with the messages that begin and end it. */
+export interface ActorFault {
+  /** The kind of actor that can have this fault. */
+  readonly kind: string;
+  readonly begin: MessageContent<Message>;
+  readonly end: MessageContent<Message>;
+  /** Several such faults add up, and one end message ends all. Of other faults only the latest is in force. */
+  readonly isCumulative?: true;
+}
+
+/** Returns the type and the body of a message, which the compiler checks. */
+export function messageContent<M extends Message>(...content: MessageContent<M>): MessageContent<Message> {
+  return content;
+}
+
+/** A fault and the incarnation of the actor that has it: a restart ends the fault. */
+interface FaultRecord {
+  readonly ailment: ActorFault;
+  readonly incarnation: number;
+}
+
+/** The active faults of all actors. When one ends, the others of its kind stay in force. */
+export class ActorFaults {
+  private readonly engine: Engine;
+  /** By address and end message. */
+  private readonly records = new Map<string, FaultRecord[]>();
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+  }
+
+  /**
+   * Begins a fault of an actor. Returns a function that ends it. Does nothing where no actor is alive at the address.
+   */
+  begin(address: string, ailment: ActorFault): () => void {
+    const { incarnation } = this.engine.summarizeActor(address) ?? {};
+    if (incarnation === undefined) return () => {};
+    const key = `${JSON.stringify(ailment.end)} ${address}`;
+    const record = { ailment, incarnation };
+    const others = () =>
+      (this.records.get(key) ?? []).filter((other) => other !== record && other.incarnation === incarnation);
+    this.records.set(key, [...others(), record]);
+    this.#send(address, ailment.begin);
+    return () => {
+      if (this.engine.summarizeActor(address)?.incarnation !== incarnation) return;
+      const remaining = others();
+      if (remaining.length === 0) this.records.delete(key);
+      else this.records.set(key, remaining);
+      if (remaining.length === 0 || ailment.isCumulative) this.#send(address, ailment.end);
+      for (const other of ailment.isCumulative ? remaining : remaining.slice(-1))
+        this.#send(address, other.ailment.begin);
+    };
+  }
+
+  #send(address: string, [type, body]: MessageContent<Message>): void {
+    this.engine.inject(address, type, body);
+  }
+}

@@ -1,0 +1,103 @@
+/** Crashes of machines, processes and containers, and their end. */
+
+import type { Engine } from '../../engine/engine.ts';
+import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
+import { defineFault } from '../fault-definition.ts';
+import { addressesOf, isPlace, type PlaceTarget } from '../fault-target.ts';
+import { countImpact } from '../impact-counter.ts';
+import { affectMachines, matchMachines, matchProcesses } from '../match-targets.ts';
+import { shutDown } from '../node-shutdowns.ts';
+
+export const crashFaults = {
+  crash: defineFault({
+    says: "Cuts a machine's power, kills a component's process, or makes a container exit.",
+    aim: 'machines and processes',
+    parameters: {
+      silent: {
+        format: 'yes',
+        says: 'For a process: its peers are not notified, as if a cable were pulled.',
+        notForMachines: 'powering off a machine already implies it',
+      },
+      loseUnsynced: {
+        format: 'yes',
+        says: 'For a process: unsynced writes are lost, as in a power failure.',
+        notForMachines: 'powering off a machine already implies it',
+      },
+    },
+    button: { name: 'Crash', for: ['node', 'pod', 'replica', 'API server'], parameters: {} },
+    examples: [
+      'crash kube-scheduler',
+      'crash master.scheduler.0',
+      'crash node-2 --for 5m',
+      'crash master.etcd.1 --silent --lose-unsynced',
+    ],
+    /** The end gives power back, and starts what is still down. */
+    apply(context, target, { silent, loseUnsynced }, { id }) {
+      if (isPlace(target)) return powerOff(context, target, id);
+      const { engine } = context;
+      const options = { ...(silent && { silent }), ...(loseUnsynced && { loseUnsynced }) };
+      const crashed = matchProcesses(context, target).filter((address) => engine.crash(address, options));
+      return activeFaultOn(crashed, () => {
+        for (const address of crashed) if (canStart(engine, address)) engine.restart(address);
+      });
+    },
+    describe: ({ silent, loseUnsynced }, target) =>
+      `crash ${target}${silent ? ', silently' : ''}${loseUnsynced ? ', with what it had not synced' : ''}`,
+    heading: () => 'crash',
+    endedBy: 'restart',
+    impact: 'actors',
+    measure: ({ engine }) => countImpact(engine, (note) => ({ ended: note })),
+    missing: 'is not running',
+  }),
+
+  shutdown: defineFault({
+    says: "Shuts a node down. Within the kubelet's shutdown-grace-period its pods are terminated, then it powers off.",
+    aim: 'machines',
+    parameters: {},
+    examples: ['shutdown node-2 --for 5m'],
+    apply: (context, target, _, { id }) => shutDown(context, target, id),
+    describe: (_, target) => `shut down ${target}`,
+    endedBy: 'restart',
+    impact: 'actors',
+  }),
+
+  restart: defineFault({
+    says: 'Powers a machine back on, or restarts a component.',
+    aim: 'machines and processes',
+    parameters: {},
+    examples: ['restart node-2', 'restart node.node-1.kubelet'],
+    /** An exact address also starts a crashed process; a pattern only restarts live ones. */
+    apply(context, target) {
+      const { engine, inventory, inForce } = context;
+      if (isPlace(target)) {
+        const machines = matchMachines(context, target);
+        for (const machine of machines) inForce.machines.restart(machine);
+        return activeFaultOn(machines);
+      }
+      const down = (addressesOf(inventory.cluster, target) ?? []).filter((address) => canStart(engine, address));
+      const addresses = down.length > 0 ? down : matchProcesses(context, target);
+      for (const address of addresses) engine.restart(address);
+      return activeFaultOn(addresses);
+    },
+    describe: (_, target) => `restart ${target}`,
+    endedBy: 'nothing',
+    isRepair: true,
+    impact: 'actors',
+  }),
+};
+
+function powerOff(context: FaultContext, target: PlaceTarget, id: string): ActiveFault {
+  const activeFault = affectMachines(context, target, id, { isOff: true });
+  const { targets } = activeFault;
+  return {
+    ...activeFault,
+    isEndedByRestart: () => targets.length > 0 && targets.every((machine) => context.engine.isUp(machine)),
+  };
+}
+
+/** Returns whether a process is down on a machine that has power. */
+function canStart(engine: Engine, address: string): boolean {
+  if (engine.summarizeActor(address) !== undefined) return false;
+  const actor = engine.inspectActor(address);
+  return actor !== undefined && engine.isUp(actor.machine);
+}

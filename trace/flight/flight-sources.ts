@@ -1,0 +1,137 @@
+/**
+ * Where the segments of a flight recorder are read from: a folder on this machine, or a running host over NATS.
+ *
+ *   flight                                             the host's clock and segments, as JSON
+ *   flight {"number":17,"part":"messages","at":0}      a zero byte, then the next bytes of that file
+ */
+
+import { open } from 'node:fs/promises';
+import type { NatsConnection } from 'nats';
+import type { Engine } from '../../engine/engine.ts';
+import { payloadLimitOf } from '../../engine/nats/payload-limit.ts';
+import { traceSubject } from '../hosts/recording-protocol.ts';
+import type { FlightRecorder } from './flight-recorder.ts';
+import { type ListedSegment, listSegments, type SegmentPart, segmentParts, segmentPath } from './segment-files.ts';
+
+/** A position in a file of a segment. */
+export interface FilePosition {
+  readonly number: number;
+  readonly part: SegmentPart;
+  readonly at: number;
+}
+
+/** The segments of one host. */
+export interface FlightSource {
+  /** For people: the host, or the folder. */
+  readonly name: string;
+  readonly segments: readonly ListedSegment[];
+  /** Whether the last segment is still being written. */
+  readonly isRunning: boolean;
+  /** For a host that has answered: its clock when it did, in ms since the Unix epoch, and how far that is ahead. */
+  readonly clock?: { readonly atMs: number; readonly offsetMs: number };
+  /** Why the host is not recording at the moment. */
+  readonly trouble?: string | undefined;
+  /** Returns some bytes from a position; none where the file has been deleted. @throws Error */
+  read(position: FilePosition): Promise<Uint8Array>;
+}
+
+/** A host's answer to `flight`; without `segments` where it has no flight recorder. */
+interface FlightStatus {
+  readonly atMs: number;
+  readonly segments?: readonly ListedSegment[];
+  readonly trouble?: string | undefined;
+  readonly error?: string;
+}
+
+/** The most bytes in one answer: the messages of the host's actors wait behind it. */
+const chunkBytesMax = 256 * 1024;
+/** The timeout of a request in ms, and how often one is made. */
+const [timeoutMs, attempts] = [5_000, 3];
+
+/** Returns the segments in a folder. @throws Error of the system */
+export function folderSource(folder: string, isRunning: boolean): FlightSource {
+  const read = (position: FilePosition) => readChunk(folder, position, 16 * chunkBytesMax);
+  return { name: folder, segments: listSegments(folder), isRunning, read };
+}
+
+async function readChunk(folder: string, { number, part, at }: FilePosition, bytesMax: number): Promise<Uint8Array> {
+  const file = await open(segmentPath(folder, number, part)).catch((error: NodeJS.ErrnoException) =>
+    error.code === 'ENOENT' ? undefined : Promise.reject(error),
+  );
+  try {
+    const buffer = Buffer.allocUnsafe(bytesMax);
+    return buffer.subarray(0, (await file?.read(buffer, 0, bytesMax, at))?.bytesRead ?? 0);
+  } finally {
+    await file?.close();
+  }
+}
+
+/** Returns the function with which a host answers. It returns undefined for other commands. */
+export function flightAnswers(
+  engine: Pick<Engine, 'now'>,
+  connection: NatsConnection,
+  recorder: FlightRecorder | undefined,
+): (command: string) => Promise<Uint8Array | string> | undefined {
+  const answer = async (argument: string) => {
+    if (argument === '' || recorder === undefined) {
+      recorder?.flush();
+      const kept = recorder && { segments: listSegments(recorder.options.folder), trouble: recorder.trouble };
+      return JSON.stringify({ atMs: engine.now(), ...kept } satisfies FlightStatus);
+    }
+    const { number, part, at } = JSON.parse(argument) as FilePosition;
+    if (![number, at].every((one) => Number.isSafeInteger(one) && one >= 0) || !segmentParts.includes(part))
+      throw new Error('write flight {"number":17,"part":"messages","at":0}');
+    const bytesMax = Math.min(chunkBytesMax, Math.floor(payloadLimitOf(connection) / 2));
+    return Buffer.concat([Buffer.of(0), await readChunk(recorder.options.folder, { number, part, at }, bytesMax)]);
+  };
+  return (command) => (/^flight\b/.test(command) ? answer(command.slice('flight'.length).trim()) : undefined);
+}
+
+/** Why a host cannot be read over NATS. */
+export type HostAbsence = 'silent' | 'off' | 'older';
+
+/**
+ * Asks hosts for their segments. Their clocks are compared with each other, as all may differ from this machine's. That
+ * is not possible with `hasClusterClock`, when they follow a common clock that may be paused or faster.
+ */
+export async function askHosts(
+  connection: NatsConnection,
+  cluster: string,
+  hosts: readonly string[],
+  hasClusterClock: boolean,
+): Promise<Map<string, FlightSource | HostAbsence>> {
+  const request = async (host: string, command: string, timeout = timeoutMs) =>
+    connection.request(traceSubject(cluster, host), command, { timeout });
+  const ask = async (host: string) => {
+    let best: { status: FlightStatus; askedMs: number; tookMs: number } | undefined;
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      const askedMs = performance.now();
+      const status = (await request(host, 'flight').catch(() => undefined))?.json<FlightStatus>();
+      const tookMs = performance.now() - askedMs;
+      if (status === undefined) break;
+      if (best === undefined || tookMs < best.tookMs) best = { status, askedMs, tookMs };
+    }
+    return best && { ...best, aheadMs: best.status.atMs - best.askedMs - best.tookMs / 2 };
+  };
+  const answers = await Promise.all(hosts.map(ask));
+  const timed = answers.flatMap((one) => (one?.status.segments === undefined ? [] : [one]));
+  const median = timed.sort((a, b) => a.aheadMs - b.aheadMs)[timed.length >> 1];
+  const sourceOf = (host: string, answer: (typeof answers)[number]): FlightSource | HostAbsence => {
+    if (answer === undefined) return 'silent';
+    const { atMs, segments, trouble, error } = answer.status;
+    if (segments === undefined || median === undefined) return error === undefined ? 'off' : 'older';
+    const differenceMs = answer.aheadMs - median.aheadMs;
+    // A difference that the measurement cannot tell from none would only disturb the order of records.
+    const isCertain = !hasClusterClock && Math.abs(differenceMs) > (answer.tookMs + median.tookMs) / 2;
+    const offsetMs = isCertain ? Math.round(differenceMs) : 0;
+    const read = async (position: FilePosition, attempt = 1): Promise<Uint8Array> => {
+      const reply = await request(host, `flight ${JSON.stringify(position)}`).catch(() => undefined);
+      if (reply?.data[0] === 0) return reply.data.subarray(1);
+      if (reply !== undefined) throw new Error(reply.json<FlightStatus>().error);
+      if (attempt === attempts) throw new Error('it stopped answering');
+      return read(position, attempt + 1);
+    };
+    return { name: `host ${host}`, segments, isRunning: true, clock: { atMs, offsetMs }, trouble, read };
+  };
+  return new Map(hosts.map((host, i) => [host, sourceOf(host, answers[i])]));
+}

@@ -4,15 +4,15 @@
  */
 
 import { join } from 'node:path';
-import { newestBuild } from './build/output-folder.mjs';
+import { newestBuild } from './cli/build/output-folder.mjs';
 
 const root = import.meta.dirname;
 /** The modules that users start or import. */
-const entries = ['cli/main', 'harness/testing-api', 'cluster/extensions/typescript/actors-api', 'bench/main'];
+const entries = ['cli/main', 'lab/harness/testing-api', 'cluster/extensions/typescript/actors-api', 'bench/main'];
 
 async function build(folder) {
   // Loaded only when there is something to build.
-  const { buildInto } = await import('./build/bundle.mjs').catch((error) => {
+  const { buildInto } = await import('./cli/build/bundle.mjs').catch((error) => {
     if (error.code !== 'ERR_MODULE_NOT_FOUND' || !error.message.startsWith('Cannot find package')) throw error;
     process.stderr.write('Troupe cannot be built: its dependencies are not installed\n    fix: run npm ci first\n');
     process.exit(1);

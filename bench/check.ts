@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { checkApplication } from '../check/check-application.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
-import { checkApplication } from '../lab/check/check-application.ts';
 import { readApplication } from '../lab/sources/read-application.ts';
 import { throwMistakes } from '../lab/story/prepared-story.ts';
 import { TrialPool } from '../lab/trial/pool.ts';

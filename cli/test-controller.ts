@@ -1,8 +1,8 @@
 /** `troupe test controller`: looks for the bugs of a controller that a crash or a stale cache brings out. */
 
-import { TrialPool } from '../harness/controller/trial-pool.ts';
 import { buildController } from '../lab/controller/virtual/go-controller.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
+import { TrialPool } from '../lab/harness/controller/trial-pool.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { checkOutputFile, makeOutputFolder } from './shared/output-files.ts';

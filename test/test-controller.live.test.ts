@@ -11,14 +11,14 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { playRun } from '../harness/controller/trial.ts';
-import { patienceOf } from '../harness/controller/trial-waits.ts';
 import { judgeRun } from '../lab/controller/judge.ts';
 import { learnReference } from '../lab/controller/learn.ts';
 import { makePlans, planName } from '../lab/controller/plan.ts';
 import { type PlanResult, playPlans } from '../lab/controller/play.ts';
 import type { RecordedRun } from '../lab/controller/recorded-run.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
+import { playRun } from '../lab/harness/controller/trial.ts';
+import { patienceOf } from '../lab/harness/controller/trial-waits.ts';
 import { builtProgram } from './built.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments', 'controller');

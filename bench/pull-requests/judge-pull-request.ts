@@ -1,10 +1,10 @@
 /** Checks pull requests for a shop in this process, as `troupe check --base` does. */
 
+import type { ComparedReport } from '../../check/base.ts';
+import { checkApplication } from '../../check/check-application.ts';
+import type { CheckReport } from '../../check/check-report.ts';
+import { checkPullRequest } from '../../check/pull-request.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
-import type { ComparedReport } from '../../lab/check/base.ts';
-import { checkApplication } from '../../lab/check/check-application.ts';
-import type { CheckReport } from '../../lab/check/check-report.ts';
-import { checkPullRequest } from '../../lab/check/pull-request.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';

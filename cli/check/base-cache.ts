@@ -2,8 +2,8 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { CheckReport } from '../../check/check-report.ts';
 import { cacheFolder } from '../../cluster/files/cache-folder.ts';
-import type { CheckReport } from '../../lab/check/check-report.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 
 const basesMax = 100;

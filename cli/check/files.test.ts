@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { reportOf } from '../../lab/check/output/testing/made-up-reports.ts';
+import { reportOf } from '../../check/output/testing/made-up-reports.ts';
 import { cachedBase } from './base-cache.ts';
 import { writeStories } from './work-folder.ts';
 import { writeEdits } from './write-fixes.ts';

@@ -1,8 +1,8 @@
 /** The options of `troupe check`. */
 
+import type { CheckCluster } from '../../check/check-report.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { applicationFileName } from '../../lab/application/file/file-format.ts';
-import type { CheckCluster } from '../../lab/check/check-report.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';

@@ -1,8 +1,8 @@
 /** The report of a check as a page: for `--report`, and served beside the site that plays its stories for `--page`. */
 
 import { randomUUID } from 'node:crypto';
+import type { ComparedReport } from '../../check/base.ts';
 import { version } from '../../engine/process/version.ts';
-import type { ComparedReport } from '../../lab/check/base.ts';
 import { checkContentsOf } from '../../page/exported/check-contents.ts';
 import { renderCheck } from '../../page/exported/report-file.ts';
 import { siteFiles } from '../../page/site/site-files.ts';

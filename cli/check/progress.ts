@@ -1,6 +1,6 @@
 /** The progress bar of a check. */
 
-import type { CheckProgress } from '../../lab/check/scenarios/scenario-player.ts';
+import type { CheckProgress } from '../../check/scenarios/scenario-player.ts';
 import { StatusLine, type StatusOutput } from '../lab/status-line.ts';
 
 const barWidth = 24;

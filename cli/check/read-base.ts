@@ -1,9 +1,9 @@
 /** The base of `--base`: its manifests from git, and its reports from the cache. */
 
 import { createHash } from 'node:crypto';
+import { type CheckInput, checkApplication } from '../../check/check-application.ts';
+import type { PullRequestBase } from '../../check/pull-request.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
-import { type CheckInput, checkApplication } from '../../lab/check/check-application.ts';
-import type { PullRequestBase } from '../../lab/check/pull-request.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
 import { cachedBase } from './base-cache.ts';
 import { type CheckCommandOptions, filesOfCheck } from './options.ts';

@@ -1,7 +1,7 @@
 /** Writes the edits of `--fix`: all files or none. */
 
 import { accessSync, constants, readFileSync, statSync, writeFileSync } from 'node:fs';
-import type { FileEdit } from '../../lab/check/edit/fix-plan.ts';
+import type { FileEdit } from '../../check/edit/fix-plan.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 
 /** Writes the files in place, so that their modes, owners and links stay. @throws FileError, after which none has changed */

@@ -5,6 +5,7 @@ import { beginFault } from '../../faults/begin-fault.ts';
 import { readFaultWords } from '../../faults/fault-arguments.ts';
 import { HostFaults } from '../../faults/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
+import { type LiveFault, TestFaults } from '../../lab/harness/world/test-faults.ts';
 import { endFaults } from '../../lab/story/play/actions/fault-effect.ts';
 import { performAction } from '../../lab/story/play/actions/perform-action.ts';
 import { hasUnnoticedDamage, isRoutingBehind } from '../../lab/story/play/cluster-lag.ts';
@@ -13,7 +14,6 @@ import { combineObservers } from '../../lab/story/play/run-observer.ts';
 import { silentReporter } from '../../lab/story/play/run-reporter.ts';
 import { setUpRun } from '../../lab/story/play/set-up-run.ts';
 import { playSmall, smallStory } from '../../lab/story/testing/small-stories.ts';
-import { type LiveFault, TestFaults } from '../../lab/world/test-faults.ts';
 import { stepChange } from '../../replay/whatif/change.ts';
 import { readStep } from '../../replay/whatif/requested-change.ts';
 

@@ -1,11 +1,11 @@
 /** The options of `troupe test controller`. */
 
 import { resolve } from 'node:path';
-import type { AttachedCommand, ControllerTest } from '../../harness/controller/controller-test.ts';
-import type { Isolation } from '../../harness/controller/isolated-process.ts';
 import type { ControllerCommand } from '../../lab/controller/controller-command.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { bugPatterns } from '../../lab/controller/patterns.ts';
+import type { AttachedCommand, ControllerTest } from '../../lab/harness/controller/controller-test.ts';
+import type { Isolation } from '../../lab/harness/controller/isolated-process.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { limitJobs } from '../lab/seeds.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';

@@ -2,11 +2,6 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ControllerTest } from '../../harness/controller/controller-test.ts';
-import { defaultJobs, plansForEachJob, virtualJobs } from '../../harness/controller/default-jobs.ts';
-import { GoCoverage } from '../../harness/controller/go-coverage.ts';
-import { SavedProgress } from '../../harness/controller/saved-progress.ts';
-import type { TrialPool } from '../../harness/controller/trial-pool.ts';
 import { maskOf } from '../../lab/controller/differences.ts';
 import { findingPage } from '../../lab/controller/finding-page.ts';
 import { learnReference, type Reference, unfinishedFields } from '../../lab/controller/learn.ts';
@@ -21,6 +16,11 @@ import {
 import { type PassedHandler, type PlanResult, playPlans } from '../../lab/controller/play.ts';
 import type { RecordedRun } from '../../lab/controller/recorded-run.ts';
 import { controllerJunit, describeCauses, selectPatterns } from '../../lab/controller/report.ts';
+import type { ControllerTest } from '../../lab/harness/controller/controller-test.ts';
+import { defaultJobs, plansForEachJob, virtualJobs } from '../../lab/harness/controller/default-jobs.ts';
+import { GoCoverage } from '../../lab/harness/controller/go-coverage.ts';
+import { SavedProgress } from '../../lab/harness/controller/saved-progress.ts';
+import type { TrialPool } from '../../lab/harness/controller/trial-pool.ts';
 import { livenessProperties } from '../../lab/invariants/cluster/built-in.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';

@@ -1,6 +1,5 @@
 /** Tells a test to people. Plans that pass are only counted. */
 
-import type { ProgramCoverage } from '../../harness/controller/go-coverage.ts';
 import type { CommandForPlan } from '../../lab/controller/describe-error.ts';
 import { detailOf, listPlans, planName, sortPlans, type TestPlan } from '../../lab/controller/plan.ts';
 import type { PlanResult } from '../../lab/controller/play.ts';
@@ -14,6 +13,7 @@ import {
   describeWarnings,
   wordForTest,
 } from '../../lab/controller/report.ts';
+import type { ProgramCoverage } from '../../lab/harness/controller/go-coverage.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { formatColumns } from '../shared/columns.ts';
 import type { TestOutcome, TestReporter } from './test-reporter.ts';

@@ -10,11 +10,11 @@ import { loadCombinations, parseVariedFields } from '../compare/varied-fields.ts
 import { loadBaseStory } from '../explore/base-story.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { Explorer } from '../explore/explorer.ts';
+import { cluster } from '../harness/world/cluster.ts';
 import { shrink } from '../shrink/shrink.ts';
 import { ResultsFile } from '../trial/results-file.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { packJob, unpackJob } from '../workers/job-files.ts';
-import { cluster } from '../world/cluster.ts';
 import { loadStory } from './load-story.ts';
 import { writeBellAddon } from './testing/bell-addon.ts';
 

@@ -1,10 +1,9 @@
 /** The report of a check as its page has it: all sentences are written, so that the page only draws them. */
 
-import type { Application } from '../../lab/application/application.ts';
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../lab/check/base.ts';
-import { type ScenarioName, type ScenarioResult, scenarioNames } from '../../lab/check/check-report.ts';
-import { groupFindings } from '../../lab/check/output/finding-groups.ts';
-import { describeFix, formatLine, listChanges } from '../../lab/check/output/fix-text.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/base.ts';
+import { type ScenarioName, type ScenarioResult, scenarioNames } from '../../check/check-report.ts';
+import { groupFindings } from '../../check/output/finding-groups.ts';
+import { describeFix, formatLine, listChanges } from '../../check/output/fix-text.ts';
 import {
   describeApplication,
   describeConclusion,
@@ -12,7 +11,8 @@ import {
   formatLoss,
   remarksOf,
   scenarioRules,
-} from '../../lab/check/output/sentences.ts';
+} from '../../check/output/sentences.ts';
+import type { Application } from '../../lab/application/application.ts';
 import { parseMs } from '../../lab/story/value-formats.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 

@@ -1,4 +1,4 @@
-/** Unpacks the program of the site's worker, as `pack` in `build/site.mjs` has packed it. */
+/** Unpacks the program of the site's worker, as `pack` in `cli/build/site.mjs` has packed it. */
 
 import { decompress } from './block-sorting.ts';
 

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { currentContextOf } from '../../cli/live/kubeconfig-contexts.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
-import { RestClient } from '../../harness/cluster/rest-client.ts';
+import { RestClient } from '../../lab/harness/cluster/rest-client.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
 import { runTrial } from '../../lab/trial/run-trial.ts';
 import { withBeginnings } from '../../lab/trial/trial-job.ts';

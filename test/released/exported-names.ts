@@ -102,4 +102,4 @@ export type {
   Wanted,
   World,
   WorldOptions,
-} from '../../harness/testing-api.ts';
+} from '../../lab/harness/testing-api.ts';

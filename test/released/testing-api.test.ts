@@ -23,7 +23,7 @@ import {
   type Wanted,
   type World,
   type WorldOptions,
-} from '../../lab/world/cluster.ts';
+} from '../../lab/harness/world/cluster.ts';
 
 const web: Given = [
   {

@@ -2,15 +2,15 @@
 
 import { basename } from 'node:path';
 import { zipSync } from 'fflate';
+import { failingFindings } from '../../../check/base.ts';
+import { type CheckInput, checkApplication } from '../../../check/check-application.ts';
+import type { CheckReport } from '../../../check/check-report.ts';
+import { planFixes } from '../../../check/edit/fix-plan.ts';
+import { RenderedSources } from '../../../check/edit/rendered-sources.ts';
+import { clusterLike } from '../../../check/setup/nodes.ts';
 import { type Files, filesInMemory } from '../../../cluster/files/files.ts';
 import { ManifestError } from '../../../cluster/manifests/problem.ts';
 import { applicationFileName } from '../../../lab/application/file/file-format.ts';
-import { failingFindings } from '../../../lab/check/base.ts';
-import { type CheckInput, checkApplication } from '../../../lab/check/check-application.ts';
-import type { CheckReport } from '../../../lab/check/check-report.ts';
-import { planFixes } from '../../../lab/check/edit/fix-plan.ts';
-import { RenderedSources } from '../../../lab/check/edit/rendered-sources.ts';
-import { clusterLike } from '../../../lab/check/setup/nodes.ts';
 import { type ApplicationRead, readApplication } from '../../../lab/sources/read-application.ts';
 import { mistakeOfProblem } from '../../../lab/story/story-manifests.ts';
 import { plural } from '../../../protocol/text/counts.ts';

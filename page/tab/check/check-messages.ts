@@ -1,6 +1,6 @@
 /** The messages between the page and the worker that checks an application. */
 
-import type { CheckProgress } from '../../../lab/check/scenarios/scenario-player.ts';
+import type { CheckProgress } from '../../../check/scenarios/scenario-player.ts';
 import type { Mistake } from '../../../protocol/text/input-error.ts';
 import type { CheckContents } from '../../exported/check-contents.ts';
 

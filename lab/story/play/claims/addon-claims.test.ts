@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { addonWriter } from '../../../../cluster/testing/inline-addons.ts';
 import { definition, play } from '../../../assumptions/testing/small-app.ts';
-import { cluster } from '../../../world/cluster.ts';
+import { cluster } from '../../../harness/world/cluster.ts';
 
 const write = addonWriter();
 const agent = join(import.meta.dirname, '../../../../cluster/testing/jamming-addon.ts');

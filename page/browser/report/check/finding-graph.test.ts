@@ -1,7 +1,7 @@
 /** The graph of a finding. */
 
 import { expect, test } from 'vitest';
-import { shopOf } from '../../../../lab/check/testing/small-shop.ts';
+import { shopOf } from '../../../../check/testing/small-shop.ts';
 import { findingGraph, nearFailure } from './finding-graph.ts';
 
 const { application } = shopOf([{ name: 'ui' }, { name: 'cart' }, { name: 'db', call: { isAssumed: true } }]);

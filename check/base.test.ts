@@ -1,0 +1,88 @@
+/** Tests the comparison of a check with that of its base. */
+
+import { expect, test } from 'vitest';
+import { readManifestText } from '../cluster/manifests/manifests.ts';
+import type { Application, ServiceCall } from '../lab/application/application.ts';
+import { compareWithBase, conclusionOf, withCallsOf } from './base.ts';
+import type { CheckFinding, CheckReport } from './check-report.ts';
+import { findingOf, reportOf } from './output/testing/made-up-reports.ts';
+
+const main = { ref: 'main', commit: 'abcdef0' };
+const pod = (kind: number, harsh: number, rest: Partial<CheckFinding> = {}) => findingOf('pod/ui', kind, harsh, rest);
+const found = (...given: Parameters<typeof pod>) => reportOf([pod(...given)]);
+const asked = (kind: number, harsh: number) => found(kind, harsh, { question: '?' });
+const quiet = (kind: number, harsh: number) => reportOf([], { results: [pod(kind, harsh)] });
+const broken = reportOf([], { verdict: 'not-judged', obstacles: [{ what: 'no pods', fix: '' }] });
+const leftOut = { ...quiet(0, 0), leftOut: [{ name: 'ui', what: 'no pods', fix: '' }] };
+
+test.each<[string, CheckReport | undefined, CheckReport, string]>([
+  ['a new finding', quiet(0, 0), found(2, 9), 'failed'],
+  ['a new finding that is accepted', quiet(0, 0), found(2, 9, { accepted: 'why not' }), 'passed'],
+  ['a loss that has only just become a finding', quiet(0.3, 0.3), found(0.4, 0.4), 'passed'],
+  ['a loss that grows by 5 s and by half', found(10, 10), found(15, 15), 'failed'],
+  ['a loss that grows by half, but not by 5 s', found(2, 8), found(6, 20), 'passed'],
+  ['a loss that grows by 5 s, but not by half', found(300, 300), found(360, 360), 'passed'],
+  ['a loss that no longer ends', found(300, 300), found(360, 360, { isLasting: true }), 'failed'],
+  ['a new question', quiet(0, 0), asked(0, 1), 'failed'],
+  ['a question that grows', asked(0, 1), asked(0, 9), 'failed'],
+  ['a question that becomes a finding', asked(0, 9), found(2, 9), 'failed'],
+  ['a finding that becomes a question', found(2, 9), asked(0, 9), 'passed'],
+  ['an application that no longer works', found(2, 9), broken, 'failed'],
+  ['a part that no longer works', quiet(0, 0), leftOut, 'failed'],
+  ['a part that never worked', leftOut, leftOut, 'passed'],
+  ['an application that never worked', broken, broken, 'not-judged'],
+  ['findings beside a base that did not work', broken, found(2, 9), 'not-judged'],
+  ['no findings beside a base that did not work', broken, quiet(0, 0), 'passed'],
+  ['a finding in new manifests', undefined, found(2, 9), 'failed'],
+  ['a question in new manifests', undefined, asked(0, 9), 'passed'],
+])('%s', (_, base, head, conclusion) => {
+  expect(conclusionOf(compareWithBase(head, base, main))).toBe(conclusion);
+});
+
+test('the finding on a single pod is worse if the death of its node costs clearly more', () => {
+  const withNode = (seconds: number) =>
+    reportOf([pod(2, 9)], { results: [pod(2, 9), findingOf('node/ui', seconds, seconds)] });
+  expect([360, 900].map((now) => conclusionOf(compareWithBase(withNode(now), withNode(350), main)))).toEqual([
+    'passed',
+    'failed',
+  ]);
+});
+
+test('a finding is only gone if its loss is', () => {
+  const goneIn = (head: CheckReport) => compareWithBase(head, found(2, 9), main).base?.gone.length;
+  expect([goneIn(quiet(0, 0)), goneIn(quiet(2, 9)), goneIn(reportOf([]))]).toEqual([1, 0, 1]);
+});
+
+test('a renamed workload keeps its findings', () => {
+  const named = (name: string): CheckReport => {
+    const report = reportOf([findingOf(`pod/${name}`, 2, 9)]);
+    const services = [{ name: 'ui', object: pod(0, 0).object, workloads: [name] }];
+    return { ...report, application: { ...report.application, services } };
+  };
+  expect(compareWithBase(named('ui-v2'), named('ui'), main)).toMatchObject({
+    findings: [{ sinceBase: 'unchanged' }],
+    base: { gone: [] },
+  });
+});
+
+test('a side gets the calls of the other in place of assumed ones, unless it lacks their port or they close a ring', () => {
+  const names = ['ui', 'api', 'db'];
+  const text = names.map(
+    (name) => `{ apiVersion: v1, kind: Service, metadata: { name: ${name} }, spec: { ports: [{ port: 80 }] } }`,
+  );
+  const { manifests } = readManifestText(text.join('\n---\n'), { file: '' });
+  const call = (from: string, to: string, rest: Partial<ServiceCall> = {}) =>
+    ({ from, to, port: 80, ...rest }) as ServiceCall;
+  const withCalls = (...calls: ServiceCall[]): Application => ({
+    ...reportOf(names.map((name) => findingOf(`pod/${name}`, 0, 0))).application,
+    services: names.map((name) => ({
+      name,
+      object: { kind: 'Service', namespace: 'default', name },
+      workloads: [name],
+    })),
+    calls,
+  });
+  const own = withCalls(call('ui', 'api'), call('ui', 'db', { isAssumed: true }));
+  const other = withCalls(call('api', 'db'), call('api', 'ui'), call('ui', 'db', { port: 81 }), call('gone', 'db'));
+  expect(withCallsOf(own, manifests, other).calls).toEqual([call('ui', 'api'), call('api', 'db')]);
+});

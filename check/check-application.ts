@@ -1,0 +1,114 @@
+/** Checks an application: starts it, plays the scenarios under both guesses, and searches for fixes. */
+
+import { dryRunManifests } from '../cluster/manifests/dry-run.ts';
+import { type Manifest, ManifestError } from '../cluster/manifests/manifests.ts';
+import type { Application, AppWorkload } from '../lab/application/application.ts';
+import { findWorkloads } from '../lab/application/play/workloads.ts';
+import type { Trial } from '../lab/trial/run-trial.ts';
+import type { TrialJob } from '../lab/trial/trial-job.ts';
+import { findStrayServices } from './baseline.ts';
+import type { CheckCluster, CheckReport, Obstacle } from './check-report.ts';
+import { findAssumptions, findNotTried } from './findings/caveats.ts';
+import { judge } from './findings/judge.ts';
+import { FixSearch, type VerifiedFix } from './fixes/fix-search.ts';
+import { BrokenRun, type CheckProgress, ScenarioPlayer } from './scenarios/scenario-player.ts';
+import { flowsOf } from './setup/flows.ts';
+import { clusterFor, nodeGroupsFor } from './setup/nodes.ts';
+import { TestBed } from './setup/test-bed.ts';
+import { findWorkingPart } from './working-part.ts';
+
+/** What is checked, and who plays the runs. */
+export interface CheckInput {
+  readonly manifests: readonly Manifest[];
+  readonly application: Application;
+  /** Sentences on what was assumed while the application was read. */
+  readonly notes?: readonly string[];
+  /** The reasons for accepted findings, by key. */
+  readonly accepted?: Readonly<Record<string, string>>;
+  readonly seed?: number;
+  readonly cluster?: Partial<CheckCluster> | undefined;
+  readonly triesFixes: boolean;
+  readonly play: (job: TrialJob, seed: number) => Promise<Trial>;
+  readonly onProgress?: (progress: CheckProgress) => void;
+}
+
+/** The most pods that a check plays. Its time grows with the pods times the length of the longest rollout. */
+export const podsMax = 1000;
+
+/** Checks an application. @throws ManifestError for objects that an API server refuses */
+export async function checkApplication(input: CheckInput): Promise<CheckReport> {
+  const { manifests, application, seed = 1, play, onProgress = () => {} } = input;
+  const flows = flowsOf(application);
+  const onTheWay = new Set(flows.flatMap(({ workloads }) => workloads));
+  // Telemetry is often larger than the application, and cannot fail a visitor.
+  const isPlayed = ({ name, role }: AppWorkload) =>
+    onTheWay.has(name) || (role !== 'telemetry' && role !== 'load-generator');
+  const played = { ...application, workloads: application.workloads.filter(isPlayed) };
+  const deployed = findWorkloads(played, manifests);
+  const usual = clusterFor(deployed);
+  const nodeCount = input.cluster?.nodes ?? usual.nodes;
+  const cluster = { nodes: nodeCount, zones: Math.min(nodeCount, input.cluster?.zones ?? usual.zones) };
+  const nodes = nodeGroupsFor(cluster, deployed);
+  const checked = { manifests, application: played, flows, cluster, nodes, readyMs: 0 };
+  const { notes = [] } = input;
+  const empty = { application, cluster, seed, findings: [], questions: [], results: [], notTried: [] };
+  const notJudged = (obstacles: Obstacle[]): CheckReport => ({
+    verdict: 'not-judged',
+    ...empty,
+    obstacles,
+    assumptions: notes,
+  });
+
+  const pods = deployed.reduce((sum, { replicas = cluster.nodes }) => sum + replicas, 0);
+  const stray = findStrayServices(manifests, application);
+  if (stray.length > 0) return notJudged(stray);
+  if (application.entries.length === 0)
+    return notJudged([{ what: 'no Service is known at which visitors enter', fix: 'name one with --entry SERVICE' }]);
+  if (pods > podsMax)
+    return notJudged([
+      {
+        what: `the application has ${pods} pods, and a check plays at most ${podsMax}`,
+        fix: 'check its parts one by one, or an overlay with fewer replicas',
+      },
+    ]);
+  const problems = dryRunManifests(new TestBed(checked, 'harsh').objects);
+  if (problems.length > 0) throw new ManifestError(problems);
+
+  const player = new ScenarioPlayer(play, onProgress);
+  try {
+    player.beginStage('starting the application');
+    const working = await findWorkingPart(checked, player, seed);
+    if ('obstacles' in working) return notJudged(working.obstacles);
+    const { leftOut } = working;
+    player.beginStage('playing faults');
+    const beds = { kind: new TestBed(working.bed.checked, 'kind'), harsh: working.bed };
+    const [harsh, kind] = await Promise.all([player.measure(beds.harsh, seed), player.measure(beds.kind, seed)]);
+    const losses = { kind, harsh };
+    const notTried: string[] = [];
+    let fixes = new Map<string, VerifiedFix>();
+    try {
+      if (input.triesFixes) fixes = await new FixSearch(beds.harsh, player, seed, losses).search();
+    } catch (error) {
+      if (!(error instanceof BrokenRun)) throw error;
+      notTried.push(`Fixes: with them, ${error.message}.`);
+    }
+    const pods = await player.podsOf(beds.harsh, seed);
+    const judged = judge({ bed: beds.harsh, pods, losses, fixes, seed, accepted: input.accepted ?? {} });
+    return {
+      verdict: judged.findings.length > 0 ? 'found' : 'nothing-found',
+      ...empty,
+      ...judged,
+      obstacles: [],
+      leftOut,
+      notTried: [...notTried, ...findNotTried(beds.harsh, judged.results)],
+      assumptions: [
+        ...notes,
+        ...leftOut.map(({ what }) => `Left out, since ${what}.`),
+        ...findAssumptions(beds.harsh, application, working.trial),
+      ],
+    };
+  } catch (error) {
+    if (!(error instanceof BrokenRun)) throw error;
+    return notJudged([{ what: error.message, fix: 'watch the story to see why', story: error.story }]);
+  }
+}

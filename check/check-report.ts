@@ -1,0 +1,117 @@
+/** The result of `troupe check` as plain data. All its outputs are made from this, and `--json` prints it. */
+
+import type { FilePosition } from '../cluster/manifests/problem.ts';
+import type { Application, Guesses, ManifestName } from '../lab/application/application.ts';
+import type { KubernetesObject } from '../protocol/objects.ts';
+
+/** What can happen to a workload, the most frequent first. `data` and `start` are seen without a fault. */
+export const scenarioNames = ['rollout', 'drain', 'pod', 'node', 'zone', 'slow', 'load', 'start', 'data'] as const;
+export type ScenarioName = (typeof scenarioNames)[number];
+
+/** The result of a check. */
+export interface CheckReport {
+  /** `not-judged`: the application fails without any fault, or visitors cannot enter; `obstacles` says why. */
+  readonly verdict: 'nothing-found' | 'found' | 'not-judged';
+  readonly application: Application;
+  readonly cluster: CheckCluster;
+  readonly seed: number;
+  /** What fails under both guesses, the weakest point first. */
+  readonly findings: readonly CheckFinding[];
+  /** What fails only under the harsh guesses. Their `question` names the guess. */
+  readonly questions: readonly CheckFinding[];
+  /** Every scenario that was played for a workload, also those that lost nothing. */
+  readonly results: readonly ScenarioResult[];
+  readonly obstacles: readonly Obstacle[];
+  /** The workloads and Services that do not work, and that visitors are not known to need. Each is among the assumptions. */
+  readonly leftOut?: readonly (Obstacle & { readonly name: string })[];
+  /** Sentences on the scenarios that were not tried, each with what it would take. */
+  readonly notTried: readonly string[];
+  /** Sentences on what was assumed or not simulated. */
+  readonly assumptions: readonly string[];
+}
+
+/** The cluster that the application was played on. */
+export interface CheckCluster {
+  readonly nodes: number;
+  readonly zones: number;
+}
+
+/** Why nothing could be judged. */
+export interface Obstacle {
+  readonly what: string;
+  readonly fix: string;
+  readonly position?: FilePosition;
+  /** The text of a story that shows it. */
+  readonly story?: string;
+}
+
+/** What a scenario cost the requests that need a workload. */
+export interface ScenarioResult {
+  /** `SCENARIO/WORKLOAD`. It stays the same from one check to the next. */
+  readonly key: string;
+  readonly scenario: ScenarioName;
+  readonly workload: string;
+  /** Failed requests ÷ their rate, in seconds. For `node` and `zone`, only what a second replica could have saved. */
+  readonly loss: Readonly<Record<Guesses, number>>;
+  /** Whether requests still failed when the run ended, or a drain or a rollout never finished, under both guesses. */
+  readonly isLasting: boolean;
+}
+
+/** A weak point. */
+export interface CheckFinding extends ScenarioResult {
+  /** One sentence: `Each time you deploy ui, all requests fail for 5 to 29 seconds.` */
+  readonly headline: string;
+  /** Why that happens, in a sentence or two. */
+  readonly explanation: string;
+  /** The Services from the entry to the workload's. */
+  readonly chain: readonly string[];
+  /** Whether a call of the chain is only assumed. */
+  readonly isAssumed: boolean;
+  /** The workload's object, and where it is written. */
+  readonly object: ManifestName;
+  readonly position: FilePosition;
+  /** Changes of the manifests that removed the loss and made nothing else worse. */
+  readonly fix?: Fix;
+  /** What to do where no such change helps, such as a change of the code. */
+  readonly advice?: string;
+  /** For a question: `How long does checkout take to start? If 10 seconds, …` */
+  readonly question?: string;
+  /** The reason with which the team accepts it. */
+  readonly accepted?: string;
+  /** The text of a story that shows it. Its paths are relative to the folder that the check was told. */
+  readonly story?: string;
+}
+
+/** A fix that was tried. */
+export interface Fix {
+  /** Several findings may share a change; equal changes are one. */
+  readonly changes: readonly Change[];
+  /** What the runs showed: `With both, no request failed. A second replica does not help.` */
+  readonly result: string;
+}
+
+/** A change of the manifests. */
+export type Change = FieldChange | NewObject;
+
+/** Sets a field of an object, and creates the maps on the way to it. `null` removes it. */
+export interface FieldChange {
+  readonly type: 'set';
+  /** `a readiness probe` */
+  readonly title: string;
+  readonly object: ManifestName;
+  /** Such as `['spec', 'template', 'spec', 'containers', 0, 'readinessProbe']`. */
+  readonly path: readonly (string | number)[];
+  readonly value: unknown;
+  /** Of the field, or of the innermost one on the way to it. */
+  readonly position: FilePosition;
+}
+
+/** Adds an object beside another one. */
+export interface NewObject {
+  readonly type: 'add';
+  readonly title: string;
+  /** The object that it belongs to, and where that is. */
+  readonly object: ManifestName;
+  readonly position: FilePosition;
+  readonly value: KubernetesObject;
+}

@@ -1,0 +1,152 @@
+/** Finds where an object is written that Kustomize or Helm rendered: its file in a base, or its template. */
+
+import { join } from 'node:path';
+import type { Files } from '../../cluster/files/files.ts';
+import { pathOf } from '../../cluster/manifests/field-path.ts';
+import { flattenList } from '../../cluster/manifests/object.ts';
+import type { FilePosition } from '../../cluster/manifests/problem.ts';
+import { kustomizeFiles } from '../../cluster/manifests/project.ts';
+import { readTextFile } from '../../cluster/manifests/text-file.ts';
+import { type LocatedValue, readYaml } from '../../cluster/manifests/yaml-text.ts';
+import type { ManifestName } from '../../lab/application/application.ts';
+import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import { FileError } from '../../protocol/text/file-error.ts';
+import type { CheckFinding, CheckReport } from '../check-report.ts';
+import { type FieldPath, fieldAt } from './field-values.ts';
+import { findObject } from './object-changes.ts';
+
+const renderedMark = ' (as rendered)';
+
+/** Returns the folder of the chart or overlay in whose output a position is; undefined for a plain file. */
+export function renderedFolderOf({ file }: FilePosition): string | undefined {
+  return file.endsWith(renderedMark) ? file.slice(0, -renderedMark.length) : undefined;
+}
+
+/** Looks up the sources of rendered objects. It reads each file once. */
+export class RenderedSources {
+  readonly #files: Files;
+  readonly #values = new Map<string, readonly LocatedValue[]>();
+
+  /** `files` have what Helm printed for each chart. */
+  constructor(files: Files) {
+    this.#files = files;
+  }
+
+  /** Returns a report whose positions are in the files that people edit. */
+  relocate<Report extends CheckReport>(report: Report): Report {
+    const moved = (one: CheckFinding): CheckFinding => {
+      const changes = one.fix?.changes.map((change) => ({
+        ...change,
+        position: this.positionOf(change.position, change.object, change.type === 'set' ? change.path : []),
+      }));
+      const position = this.positionOf(one.position, one.object, []);
+      return { ...one, position, ...(one.fix && changes && { fix: { ...one.fix, changes } }) };
+    };
+    return {
+      ...report,
+      findings: report.findings.map(moved),
+      questions: report.questions.map(moved),
+      obstacles: report.obstacles.map((one) =>
+        one.position ? { ...one, position: this.positionOf(one.position) } : one,
+      ),
+    };
+  }
+
+  /** Returns the best position of an object's field; at worst the main file of its chart or overlay. */
+  positionOf(position: FilePosition, object?: ManifestName, path: FieldPath = []): FilePosition {
+    const folder = renderedFolderOf(position);
+    if (folder === undefined) return position;
+    const kustomization = this.kustomizationIn(folder);
+    if (kustomization === undefined) return this.#templateOf(folder, position, object, path);
+    const written = object && this.writtenObject(folder, object);
+    return written?.locate(pathOf(path.map(String))) ?? { file: kustomization.position.file, line: 1 };
+  }
+
+  /** Returns the kustomization of a folder; undefined if it has none. */
+  kustomizationIn(folder: string): LocatedValue | undefined {
+    return kustomizeFiles.flatMap((name) => this.#valuesOf(join(folder, name)))[0];
+  }
+
+  /** Returns the name of an object before the kustomization of a folder added its prefix and suffix. */
+  nameBelow(folder: string, name: string): string {
+    const { value } = this.kustomizationIn(folder) ?? {};
+    const [prefix, suffix] = [textOf(fieldAt(value, ['namePrefix'])), textOf(fieldAt(value, ['nameSuffix']))];
+    return name.startsWith(prefix) && name.endsWith(suffix)
+      ? name.slice(prefix.length, name.length - suffix.length)
+      : name;
+  }
+
+  /** Returns a name for a new YAML file in a folder. */
+  unusedName(folder: string, stem: string): string {
+    for (let n = 1; ; n++) {
+      const name = `${stem}${n === 1 ? '' : `-${n}`}.yaml`;
+      if (this.#files.kindOf(join(folder, name)) === undefined) return name;
+    }
+  }
+
+  /** Returns an object as it is written in the resources of a kustomization, or of those below it. */
+  writtenObject(folder: string, object: ManifestName, seen = new Set<string>()): LocatedValue | undefined {
+    const { value } = this.kustomizationIn(folder) ?? {};
+    if (seen.has(folder)) return undefined;
+    seen.add(folder);
+    const below = { ...object, name: this.nameBelow(folder, object.name) };
+    for (const entry of ['resources', 'bases', 'components'].flatMap((field) => listOf(fieldAt(value, [field])))) {
+      const path = join(folder, textOf(entry));
+      // Any kustomization on the way may have changed the namespace.
+      const anywhere = (one: LocatedValue) => ({
+        kind: fieldAt(one.value, ['kind']),
+        metadata: { name: fieldAt(one.value, ['metadata', 'name']) },
+      });
+      const values = this.#valuesOf(path);
+      const found =
+        findObject(values, below, (one) => one.value) ??
+        findObject(values, below, anywhere) ??
+        this.writtenObject(path, below, seen);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Helm puts `# Source: CHART/templates/FILE` before each object. */
+  #templateOf(
+    folder: string,
+    { line = 1 }: FilePosition,
+    object: ManifestName | undefined,
+    path: FieldPath,
+  ): FilePosition {
+    const source = (this.#files.rendered?.get(folder) ?? '')
+      .split('\n', line)
+      .findLast((one) => one.startsWith('# Source: '));
+    const file = join(folder, source?.slice(source.indexOf('/') + 1).trim() ?? '');
+    const lines = this.#textOf(file)
+      ?.split('\n')
+      .map((one) => one.trim());
+    if (lines === undefined) return { file: join(folder, 'Chart.yaml'), line: 1 };
+    let at = Math.max(0, lines.indexOf(`kind: ${object?.kind}`));
+    const end = lines.includes('---', at) ? lines.indexOf('---', at) : lines.length;
+    for (const step of path.filter((one) => typeof one === 'string')) {
+      const next = lines.findIndex((one, i) => i > at && i < end && one.startsWith(`${step}:`));
+      if (next < 0) break;
+      at = next;
+    }
+    return { file, line: at + 1 };
+  }
+
+  #valuesOf(file: string): readonly LocatedValue[] {
+    const values =
+      this.#values.get(file) ??
+      readYaml(this.#textOf(file) ?? '', { file }).values.flatMap((one) => flattenList(one, new KindLookup()));
+    this.#values.set(file, values);
+    return values;
+  }
+
+  #textOf(file: string): string | undefined {
+    try {
+      return readTextFile(file, this.#files);
+    } catch (error) {
+      if (error instanceof FileError) return undefined;
+      throw error;
+    }
+  }
+}

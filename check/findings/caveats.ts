@@ -1,0 +1,72 @@
+/** Says what a check has not tried, and what it has assumed. */
+
+import type { Application } from '../../lab/application/application.ts';
+import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
+import type { Trial } from '../../lab/trial/run-trial.ts';
+import type { AssumptionName } from '../../protocol/assumptions.ts';
+import type { ScenarioResult } from '../check-report.ts';
+import { listWords } from '../output/fix-text.ts';
+import { claimTemplatesOf } from '../setup/played-objects.ts';
+import type { TestBed } from '../setup/test-bed.ts';
+
+const listSome = (names: readonly string[]) => listWords(names, 8);
+
+/** Returns a sentence for each scenario that was not played. */
+export function findNotTried(bed: TestBed, results: readonly ScenarioResult[]): string[] {
+  const { nodes, zones } = bed.checked.cluster;
+  const lacks = (name: ScenarioResult['scenario']) => !results.some(({ scenario }) => scenario === name);
+  const bare = bed.workloads.filter(({ manifest }) => manifest.kind.kind === 'Pod').map(({ name }) => name);
+  return [
+    lacks('load') && 'More load: it needs the rate of a call and cpuMsPerRequest of its callee in troupe-app.yaml.',
+    lacks('slow') && 'Slow dependencies: they need the timeout of a call in troupe-app.yaml.',
+    bare.length > 0 && `Drains: kubectl refuses to evict the bare pod ${listSome(bare)}.`,
+    zones > 1 &&
+      lacks('zone') &&
+      'A failed zone: it costs what its nodes cost, as no Service has all its replicas in one.',
+    nodes === 1 && 'A dead node: the cluster has only one.',
+    nodes > 1 && zones === 1 && 'A failed zone: the cluster has only one.',
+  ].filter((sentence) => sentence !== false);
+}
+
+/** The assumptions of a run that a check does not state in its own words. */
+const passedOn: readonly AssumptionName[] = ['sidecars', 'proxies', 'kinds'];
+
+/** Returns a sentence for each thing that the results rest on. `start` is the run in which the application started. */
+export function findAssumptions(bed: TestBed, whole: Application, start: Trial): string[] {
+  const { cluster, flows } = bed.checked;
+  const about = (isMeant: (workload: DeployedWorkload) => unknown, sentence: (names: string) => string) => {
+    const names = bed.workloads.filter(isMeant).map(({ name }) => name);
+    return names.length > 0 && sentence(listSome(names));
+  };
+  const isOnTheWay = ({ name }: { name: string }) => bed.flowsTo({ name }).length > 0;
+  const offTheWay = whole.workloads.filter((workload) => !isOnTheWay(workload)).map(({ name }) => name);
+  const hasGuessedNeeds = flows.some(({ call }) => call?.need === 'required' && call.origin.source !== 'team');
+  const hasClaims = (one: DeployedWorkload) =>
+    claimTemplatesOf(one).length > 0 || one.pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim);
+  return [
+    'Start times, timeouts and retries are guessed both kindly and harshly, unless troupe-app.yaml has them; hence the ranges.',
+    hasGuessedNeeds &&
+      'A request fails when a call that it makes fails, unless troupe-app.yaml marks the call as optional.',
+    offTheWay.length > 0 && `No visitor waits for ${listSome(offTheWay)}, so no faults were played there.`,
+    `The cluster has ${cluster.nodes} nodes with plenty of room, in ${cluster.zones === 1 ? 'one zone' : `${cluster.zones} zones`}. Visitors reach the entry's Service directly. Init containers succeed at once, and probes pass once a program listens.`,
+    about(
+      ({ autoscaler }) => autoscaler,
+      (names) => `Autoscalers are at their minimum: ${names}.`,
+    ),
+    about(
+      ({ role, replicas }) => role === 'store' && replicas !== 1,
+      (names) => `Any replica can answer, without a failover: ${names}.`,
+    ),
+    about(hasClaims, (names) => `Claims get cloud disks, which can move within their zone: ${names}.`),
+    about(
+      ({ pod: { spec } }) =>
+        spec.affinity?.nodeAffinity ??
+        Object.keys(spec.nodeSelector ?? {}).some((label) => !/kubernetes\.io\/(os|arch)$/.test(label)),
+      (names) =>
+        `Every node matches the node selectors and node affinity of ${names}, except those for one host or zone.`,
+    ),
+    ...(start.assumptions ?? [])
+      .filter(({ name }) => passedOn.includes(name as AssumptionName))
+      .map(({ text }) => `Not simulated: ${text}.`),
+  ].filter((sentence) => sentence !== false);
+}

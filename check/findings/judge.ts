@@ -1,0 +1,192 @@
+/** Turns losses into findings and questions, and ranks them. */
+
+import type { Guesses } from '../../lab/application/application.ts';
+import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
+import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
+import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../check-report.ts';
+import type { VerifiedFix } from '../fixes/fix-search.ts';
+import { isSignificant, type Loss } from '../scenarios/losses.ts';
+import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
+import { chainOf, findUnsureCall, isAssumed } from '../setup/flows.ts';
+import type { TestBed } from '../setup/test-bed.ts';
+import { describeFix, describeWeakness, type Weakness } from './sentences.ts';
+import {
+  findLostData,
+  findTightStart,
+  findUnknownProbePort,
+  findWrongAddress,
+  type StaticFinding,
+} from './static-findings.ts';
+
+/** What a check has measured. */
+export interface CheckMeasurements {
+  readonly bed: TestBed;
+  readonly pods: readonly PodSummary[];
+  readonly losses: Readonly<Record<Guesses, Losses>>;
+  readonly fixes: ReadonlyMap<string, VerifiedFix>;
+  readonly seed: number;
+  readonly accepted: Readonly<Record<string, string>>;
+}
+
+/** About how often each scenario happens to a workload in a year. Only the order of findings rests on it. */
+const timesAYear: Record<ScenarioName, number> = {
+  rollout: 100,
+  drain: 12,
+  pod: 12,
+  node: 0.5,
+  zone: 0.1,
+  slow: 4,
+  load: 1,
+  start: 1,
+  data: 12,
+};
+/** The seconds that a lasting outage, a blocked drain and lost data count for in that order. */
+const rankedSeconds = { lasting: 900, blocked: 20, data: 20 };
+
+/** Returns the findings, the questions, and all results. */
+export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings' | 'questions' | 'results'> {
+  const { bed, losses } = measured;
+  const results = bed.workloads.flatMap((workload) =>
+    playedScenarios.flatMap((scenario) =>
+      losses.harsh.has(keyOf(scenario, workload)) ? [resultOf(scenario, workload, losses)] : [],
+    ),
+  );
+  const ranked = bed.workloads
+    .flatMap((workload) => [
+      ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
+      ...[
+        findLostData(workload),
+        findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
+      ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
+    ])
+    .sort((a, b) => b.weight - a.weight)
+    .map(({ finding }) => finding);
+  return {
+    findings: ranked.filter(({ question }) => question === undefined),
+    questions: ranked.filter(({ question }) => question !== undefined),
+    results,
+  };
+}
+
+function resultOf(
+  scenario: ScenarioName,
+  workload: DeployedWorkload,
+  losses: CheckMeasurements['losses'],
+): ScenarioResult {
+  const key = keyOf(scenario, workload);
+  const [kind, harsh] = [losses.kind.get(key), losses.harsh.get(key)];
+  const secondsOf = (loss: Loss | undefined) => Math.round((loss?.seconds ?? 0) * 10) / 10;
+  const isLasting = [kind, harsh].every((loss) => loss?.isUnfinished === true || loss?.isStuck === true);
+  return {
+    key,
+    scenario,
+    workload: workload.name,
+    loss: { kind: secondsOf(kind), harsh: secondsOf(harsh) },
+    isLasting,
+  };
+}
+
+/** A caller's retries cover a gap of about a second or do not, by luck. Visitors do not retry. In seconds. */
+const retriedSeconds = 1.5;
+
+/** Returns whether a loss under the kind guesses is beyond luck. */
+function holdsKindly(loss: Loss | undefined): boolean {
+  return isSignificant(loss) && (loss.isUnfinished || loss.flow?.parent === undefined || loss.seconds > retriedSeconds);
+}
+
+/** Returns the weak points of a workload. All that follows from a single pod is one of them. */
+function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurements): Weakness[] {
+  const all = playedScenarios.flatMap((scenario): Weakness[] => {
+    const [kind, harsh] = [losses.kind.get(keyOf(scenario, workload)), losses.harsh.get(keyOf(scenario, workload))];
+    if (!isSignificant(harsh)) return [];
+    const unsure = harsh.isUnfinished && harsh.seconds === 0 ? undefined : harsh.flow && findUnsureCall(harsh.flow);
+    return [{ scenario, workload, bed, kind, harsh, isSure: holdsKindly(kind), unsure }];
+  });
+  const find = (scenario: PlayedScenario) => all.find((one) => one.scenario === scenario);
+  const [pod, node, drain, rollout] = [find('pod'), find('node'), find('drain'), find('rollout')];
+  const isBlocked = drain?.harsh.isUnfinished === true;
+  const merged = new Set<Weakness | undefined>();
+  const isSingle = workload.replicas === 1 && node?.harsh.wasEmpty === true;
+  // A pod that is never replaced has a cause of its own.
+  const onEviction = isSingle && !node.harsh.isUnfinished ? pod : undefined;
+  if (isSingle) {
+    for (const one of [onEviction, isBlocked ? undefined : drain]) merged.add(one);
+  } else if (pod !== undefined && rollout !== undefined && (rollout.isSure || !pod.isSure)) {
+    // A pod that does not end or start cleanly shows in every scenario, and most often in rollouts.
+    merged.add(pod);
+  }
+  // What a drain costs while a Service has pods, an eviction shows without other workloads moving beside it.
+  if (drain?.harsh.wasEmpty === false && !isBlocked) merged.add(drain);
+  return all
+    .filter((one) => !merged.has(one))
+    .map((one) => (one === node && onEviction ? { ...one, onEviction } : one));
+}
+
+interface Ranked {
+  readonly finding: CheckFinding;
+  /** About the seconds that visitors lose by it in a year. */
+  readonly weight: number;
+}
+
+function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
+  const { scenario, workload, harsh, onEviction } = weakness;
+  const { flow } = harsh;
+  const result = resultOf(scenario, workload, measured.losses);
+  const fix = describeFix(weakness, measured.fixes.get(workload.name));
+  const { advice, ...sentences } = describeWeakness(weakness);
+  const finding: CheckFinding = {
+    ...result,
+    ...sentences,
+    ...placeOf(workload, result.key, measured),
+    chain: flow === undefined ? [] : chainOf(flow).map(({ service }) => service),
+    isAssumed: flow !== undefined && isAssumed(flow),
+    ...(fix === undefined ? advice !== undefined && { advice } : { fix }),
+    story: storyOf(weakness, sentences.headline, measured),
+  };
+  const costOf = ({ scenario, kind, harsh }: Weakness) => {
+    const lasting = harsh.seconds === 0 ? rankedSeconds.blocked : rankedSeconds.lasting;
+    return (
+      timesAYear[scenario] *
+      (harsh.isUnfinished || harsh.isStuck ? lasting : ((kind?.seconds ?? 0) + harsh.seconds) / 2)
+    );
+  };
+  // All requests need an entry, and only some need the rest.
+  const share = (flow?.parent === undefined ? 1 : 0.3) * (finding.isAssumed ? 0.5 : 1);
+  return { finding, weight: share * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)) };
+}
+
+function staticFindingOf(
+  { scenario, ...sentences }: StaticFinding,
+  workload: DeployedWorkload,
+  measured: CheckMeasurements,
+): Ranked {
+  const result = resultOf(scenario, workload, measured.losses);
+  const [flow] = measured.bed.flowsTo(workload);
+  const chain = flow === undefined ? [] : chainOf(flow).map(({ service }) => service);
+  const finding = { ...result, ...sentences, ...placeOf(workload, result.key, measured), chain, isAssumed: false };
+  // What is wrong from the start needs no fault, and comes first.
+  const isBroken = scenario === 'start' && sentences.question === undefined;
+  return { finding, weight: isBroken ? Number.MAX_VALUE : 0.3 * timesAYear[scenario] * rankedSeconds.data };
+}
+
+function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: CheckMeasurements) {
+  return {
+    object,
+    position: manifest.position,
+    ...(Object.hasOwn(accepted, key) && { accepted: accepted[key] as string }),
+  };
+}
+
+/** Returns the story of a finding: its scenario under the harsh guesses, with this workload alone. */
+function storyOf(
+  { scenario, workload, harsh }: Weakness,
+  headline: string,
+  { bed, pods, seed }: CheckMeasurements,
+): string {
+  const runs = scenarios[scenario](bed, [workload], pods);
+  const run = runs.find(({ nodes }) => nodes?.[0] === harsh.run.nodes?.[0]) ?? harsh.run;
+  const { plot } = run;
+  const about = `${headline} This story plays it with the harsh guesses: slow starts, and no retries.`;
+  const expect = plot.traffic.length > 0 ? { expect: [{ traffic: { success: '100%' }, say: 'no request fails' }] } : {};
+  return run.bed.write({ ...plot, about, ...expect }, seed);
+}

@@ -1,0 +1,88 @@
+/** The weak points that need no run: data that is lost with a pod, wrong addresses, and probes that may never pass. */
+
+import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { allowedStartMs, unlimitedStartMs } from '../../lab/application/play/guesses.ts';
+import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/application/play/workloads.ts';
+import type { CheckFinding } from '../check-report.ts';
+import { claimTemplatesOf } from '../setup/played-objects.ts';
+import type { TestBed } from '../setup/test-bed.ts';
+
+/** A finding without its place. */
+export type StaticFinding = Pick<CheckFinding, 'scenario' | 'headline' | 'explanation' | 'advice' | 'question'>;
+
+/** Stores that never keep data, and those that are often only caches or pass messages on. */
+const [cacheImage, maybeCacheImage] = [
+  /memcache|varnish|proxy|bouncer/,
+  /redis|valkey|keydb|dragonfly|nats|consul|hazelcast/,
+];
+/** The volumes that end with their pod. */
+const passingVolumes = ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'ephemeral'];
+
+/** Returns whether a store never keeps data. */
+export function isCache({ main }: DeployedWorkload): boolean {
+  return cacheImage.test(main.image ?? '');
+}
+
+/** Finds a database or queue without a lasting volume. */
+export function findLostData(workload: DeployedWorkload): StaticFinding | undefined {
+  const { name, role, pod, main, replicas } = workload;
+  const { image = '' } = main;
+  const hasVolume = pod.spec.volumes?.some((volume) => !passingVolumes.some((kind) => kind in volume));
+  if (role !== 'store' || hasVolume || claimTemplatesOf(workload).length > 0 || isCache(workload)) return undefined;
+  const isSure = !maybeCacheImage.test(image) && replicas === 1;
+  return {
+    scenario: 'data',
+    headline: `${name} loses its data with its pod.`,
+    explanation: 'It has no persistent volume.',
+    advice: 'Give it a PersistentVolumeClaim. If it can be refilled, accept the finding.',
+    ...(!isSure && { question: `Is all data in ${name} safe to lose?` }),
+  };
+}
+
+/** Finds a workload on a visitor's way whose probes would kill it during a slow start. */
+export function findTightStart(workload: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
+  const { name, main, startupMs } = workload;
+  const allowedMs = allowedStartMs(main);
+  const isTight =
+    startupMs === undefined &&
+    allowedMs < Math.min(unlimitedStartMs(workload, 'harsh'), workload.startupMsMax ?? Number.POSITIVE_INFINITY);
+  if (!isTight || bed.flowsTo(workload).length === 0) return undefined;
+  const probe = main.startupProbe === undefined ? 'liveness' : 'startup';
+  return {
+    scenario: 'start',
+    headline: `A slow start can keep ${name} from ever getting ready.`,
+    explanation: `Its ${probe} probe can kill it after ${allowedMs / 1000} seconds.`,
+    advice: probe === 'liveness' ? 'Give it a startup probe.' : 'Raise the failureThreshold of its startup probe.',
+    question: `Can ${name} take more than ${allowedMs / 1000} seconds to start?`,
+  };
+}
+
+/** Finds a probe on a port that nothing else names. The simulated program answers there, and the real one may not. */
+export function findUnknownProbePort(workload: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
+  const { name, pod, main } = workload;
+  const declared = pod.spec.containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort));
+  const named = [...declared, ...targetPortsOf(workload), ...numbersInSettings(main)];
+  const port = probedPorts(main).find((one) => !named.includes(one));
+  if (port === undefined || main.ports === undefined || bed.flowsTo(workload).length === 0) return undefined;
+  return {
+    scenario: 'start',
+    headline: `If ${name} does not listen on port ${port}, it never gets ready.`,
+    explanation: 'A probe or a hook uses that port, but neither the container nor a Service has it.',
+    advice: 'Correct the port, or declare it in the container.',
+    question: `Does ${name} listen on port ${port}?`,
+  };
+}
+
+/** Finds an address that misses its Service. Runs cannot show that: they make the call that seems to be meant. */
+export function findWrongAddress({ name }: DeployedWorkload, bed: TestBed): StaticFinding | undefined {
+  const wrong = bed.checked.application.wrongAddresses?.find(({ from }) => from === name);
+  if (wrong === undefined) return undefined;
+  const { to, address, setting } = wrong;
+  return {
+    scenario: 'start',
+    headline: `No Service in these files matches the address ${address} that ${name} uses.`,
+    explanation: `It is set in ${setting}, and seems to mean the Service ${to}.`,
+    advice:
+      'Correct the address. If it is unused, or leads to something that is deployed separately, accept the finding.',
+  };
+}

@@ -1,0 +1,30 @@
+/** Tests which Services count as cut off by a change. */
+
+import { expect, test } from 'vitest';
+import { manifestOf, type ShopObjects, shop } from '../bench/pull-requests/well-built-shop.ts';
+import { filesInMemory } from '../cluster/files/files.ts';
+import { readApplication } from '../lab/sources/read-application.ts';
+import { withField } from './edit/field-values.ts';
+import { findLostServices } from './lost-services.ts';
+
+const read = (objects: unknown) =>
+  readApplication(['a.yaml'], { files: filesInMemory({ 'a.yaml': manifestOf(objects as ShopObjects) }) });
+const base = read(shop);
+const address = 'deployment/api.spec.template.spec.containers.0.env.0.value';
+
+test.each<[Record<string, unknown>, string[]]>([
+  [{ 'service/stock.spec.selector.app': 'stok' }, ['the Service stock no longer selects any pod']],
+  [{ 'service/web.spec.selector.app': 'wep' }, ['the Service web no longer selects any pod']],
+  [{ 'deployment/stock': null }, ['the Service stock no longer selects any pod']],
+  [{ 'service/stock.metadata.name': 'store' }, ['the Service stock is gone, but api still has its address']],
+  [{ 'service/stock.metadata.name': 'store', [address]: 'http://store' }, []],
+  [{ 'deployment/stock': null, [address]: '' }, []],
+  [{ 'deployment/stock': null, 'service/stock.spec': { type: 'ExternalName', externalName: 'example.com' } }, []],
+])('after %j, the obstacles are %j', (fields, expected) => {
+  const pathOf = (field: string) => field.split('.').map((step) => (step === '0' ? 0 : step));
+  const head = read(
+    Object.entries(fields).reduce<unknown>((all, [field, value]) => withField(all, pathOf(field), value), shop),
+  );
+  expect(head.mistakes).toEqual([]);
+  expect(findLostServices(head, base).map(({ what }) => what)).toEqual(expected);
+});

@@ -1,0 +1,51 @@
+/** Finds the Services that a change has cut off. Without pods they are in no call, so no run would miss them. */
+
+import type { AppService } from '../lab/application/application.ts';
+import type { CheckInput } from './check-application.ts';
+import type { Obstacle } from './check-report.ts';
+import { fieldAt } from './edit/field-values.ts';
+import { findObject } from './edit/object-changes.ts';
+import { flowsOf, isOptional } from './setup/flows.ts';
+
+type Side = Pick<CheckInput, 'manifests' | 'application'>;
+
+/** Returns an obstacle for each Service that visitors needed at the base, and that is not removed on purpose. */
+export function findLostServices(head: Side, base: Side): Obstacle[] {
+  const flows = flowsOf(base.application).filter((flow) => !isOptional(flow));
+  const needed = new Set(flows.map(({ service }) => service));
+  return base.application.services
+    .filter(({ name }) => needed.has(name))
+    .flatMap((service) => whyLost(service, head, base) ?? []);
+}
+
+function whyLost({ name, object, workloads }: AppService, head: Side, base: Side): Obstacle | undefined {
+  if (head.application.services.some((one) => one.object.name === object.name)) return undefined;
+  const manifest = findObject(head.manifests, object, (one) => one.object);
+  // A Service without a selector leads to something outside the cluster.
+  if (manifest !== undefined && fieldAt(manifest.object, ['spec', 'selector']) === undefined) return undefined;
+  const remains = head.application.workloads.some((one) => workloads.includes(one.name));
+  const caller = base.application.calls.find(
+    ({ from, to, isAssumed }) => to === name && !isAssumed && stillNames(head, from, object.name),
+  );
+  if (manifest !== undefined && (remains || caller !== undefined)) {
+    const fix = "correct its selector, or the labels of the workload's pods";
+    return { what: `the Service ${name} no longer selects any pod`, fix, position: manifest.position };
+  }
+  if (!remains || caller === undefined) return undefined;
+  return {
+    what: `the Service ${name} is gone, but ${caller.from} still has its address`,
+    fix: 'restore it, or change the address',
+  };
+}
+
+/** Returns whether the variables or arguments of a workload have a host. */
+function stillNames({ application, manifests }: Side, workload: string, host: string): boolean {
+  const name = application.workloads.find((one) => one.name === workload)?.object;
+  const played =
+    name && findObject(manifests, { ...name, kind: name.kind.replace('Rollout', 'Deployment') }, (one) => one.object);
+  const containers = fieldAt(played?.object, ['spec', 'template', 'spec', 'containers']);
+  const settings = (Array.isArray(containers) ? containers : []).map(({ env, args, command }) => [env, args, command]);
+  return JSON.stringify(settings)
+    .split(/[^\w-]/)
+    .includes(host);
+}

@@ -1,0 +1,72 @@
+/** A fix as short pieces of YAML, each with the place where it belongs. */
+
+import { pathOf } from '../../cluster/manifests/field-path.ts';
+import type { FilePosition } from '../../cluster/manifests/problem.ts';
+import type { Change, CheckFinding, FieldChange } from '../check-report.ts';
+import { withField } from '../edit/field-values.ts';
+import type { CaptionedYaml } from '../edit/patches.ts';
+import { formatBlock, formatFlow } from '../edit/yaml-style.ts';
+
+/** Characters of a field that is written in one line. */
+const lineMax = 88;
+
+/** Returns the pieces of a finding's fix. The YAML of a piece that only removes something is empty. */
+export function describeFix({ fix, object }: CheckFinding): CaptionedYaml[] {
+  const pieces = new Map<string, { caption: string; value: unknown }>();
+  for (const change of fix?.changes ?? []) {
+    const where = formatLine(change.position);
+    if (change.type === 'add') {
+      pieces.set(String(pieces.size), { caption: `Add this ${change.value.kind} (${where}):`, value: change.value });
+      continue;
+    }
+    const { part, depth } = partOf(change);
+    const isOwn = change.object.name === object.name && change.object.kind === object.kind;
+    const place = isOwn ? `its ${part}` : `the ${part} of the ${change.object.kind} ${change.object.name}`;
+    const path = change.path.slice(depth);
+    const field = pathOf(path.map(String));
+    const key = place + change.path.slice(0, depth).join();
+    if (change.value === null)
+      pieces.set(key + field, { caption: `Remove ${field} from ${place} (${where}).`, value: {} });
+    else {
+      const { caption = `Set this in ${place} (${where}):`, value = {} } = pieces.get(key) ?? {};
+      pieces.set(key, { caption, value: withField(value, path, change.value) });
+    }
+  }
+  return [...pieces.values()].map(({ caption, value }) => ({ caption, yaml: formatFields(value as object) }));
+}
+
+/** Returns the part of a workload that has a field, and how many steps of the path lead to it. */
+function partOf({ path }: FieldChange): { part: string; depth: number } {
+  const depth = path.slice(0, -1).findLastIndex((step) => typeof step === 'number') + 1;
+  if (depth > 0) {
+    const part = path[depth - 2] === 'containers' ? 'container' : pathOf(path.slice(0, depth).map(String));
+    return { part, depth };
+  }
+  if (path.length > 3 && path.slice(0, 3).join('.') === 'spec.template.spec') return { part: 'pod spec', depth: 3 };
+  return path.length > 1 ? { part: String(path[0]), depth: 1 } : { part: 'manifest', depth: 0 };
+}
+
+function formatFields(fields: object): string {
+  return Object.entries(fields)
+    .map(([name, value]) => {
+      const line = `${formatFlow(name)}: ${formatFlow(value)}`;
+      return line.length <= lineMax ? line : formatBlock({ [name]: value });
+    })
+    .join('\n');
+}
+
+/** Names the changes of a fix: `a readiness probe and a preStop hook`. */
+export function listChanges(changes: readonly Change[]): string {
+  return listWords([...new Set(changes.map(({ title }) => title))]);
+}
+
+/** Joins words with commas and `and`. Beyond `max`, the rest is only counted. */
+export function listWords(words: readonly string[], max = words.length): string {
+  const shown = words.length > max + 1 ? [...words.slice(0, max), `${words.length - max} more`] : words;
+  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+}
+
+/** Formats a position without its column: `manifests/ui.yaml:31`. */
+export function formatLine({ file, line }: FilePosition): string {
+  return line === undefined ? file : `${file}:${line}`;
+}

@@ -1,0 +1,128 @@
+/** The sentences that all outputs of a check share. */
+
+import { plural } from '../../protocol/text/counts.ts';
+import { type ComparedFinding, type ComparedReport, failingFindings } from '../base.ts';
+import type { Obstacle, ScenarioName, ScenarioResult } from '../check-report.ts';
+import { describeFix, formatLine, listWords } from './fix-text.ts';
+
+/** Each scenario as a rule: what a finding of it means, and what is played. */
+export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: string; readonly description: string }>> = {
+  rollout: {
+    title: 'Requests fail during a rollout',
+    description: 'The pods of the workload are replaced, as in each deployment.',
+  },
+  drain: {
+    title: 'A node drain fails requests or gets stuck',
+    description: 'The nodes are drained in turn, as in a cluster upgrade.',
+  },
+  pod: { title: 'Requests fail when a pod is lost', description: 'A pod of the workload is deleted.' },
+  node: { title: 'Requests fail when a node dies', description: 'A node with a pod of the workload dies.' },
+  zone: { title: 'Requests fail when a zone is lost', description: 'All nodes of a zone die.' },
+  slow: { title: 'Requests fail when a dependency is slow', description: 'The workload answers slowly.' },
+  load: { title: 'Requests fail under more load', description: 'The rate of requests grows.' },
+  start: {
+    title: 'A workload may not work once it is deployed',
+    description: 'Its addresses are compared with the Services, and its probes with its ports and start time.',
+  },
+  data: {
+    title: 'Data is lost with a pod',
+    description: 'A database or queue needs a persistent volume for its data.',
+  },
+};
+
+/** `Found 9 workloads and 9 calls between them. Visitors enter at ui.` */
+export function describeApplication({ application }: ComparedReport): string {
+  const { workloads, calls, entries } = application;
+  const known = calls.filter(({ isAssumed }) => !isAssumed).length;
+  const between =
+    workloads.length < 2 ? '' : ` and ${known === 0 ? 'no calls' : plural(known, 'call', 'calls')} between them`;
+  const names = [...new Set(entries.map(({ service }) => service))];
+  const entry = names.length === 0 ? '' : ` Visitors enter at ${listWords(names, 6)}.`;
+  return `Found ${plural(workloads.length, 'workload', 'workloads')}${between}.${entry}`;
+}
+
+/** Returns the result in a sentence or two. */
+export function describeConclusion(report: ComparedReport): string {
+  const { verdict, findings, questions, results, cluster, base } = report;
+  const name =
+    base && (base.commit.startsWith(base.ref) ? base.commit.slice(0, 7) : `${base.ref} (${base.commit.slice(0, 7)})`);
+  if (verdict === 'not-judged') {
+    const worked = base?.verdict === 'found' || base?.verdict === 'nothing-found';
+    return worked ? `This change breaks the application, which worked at ${name}.` : 'Could not judge the application.';
+  }
+  const open = findings.filter(({ accepted }) => accepted === undefined);
+  const scenarios = [...new Set(results.map(({ scenario }) => scenario))];
+  const played = `${plural(results.length, 'scenario', 'scenarios')} (${scenarios.join(', ')}) on ${plural(cluster.nodes, 'node', 'nodes')} in ${plural(cluster.zones, 'zone', 'zones')}`;
+  const asked = questions.filter(({ accepted }) => accepted === undefined).length;
+  const but = asked === 0 ? '' : `, but ${plural(asked, 'question is', 'questions are')} open`;
+  const own =
+    open.length > 0
+      ? `${plural(open.length, 'finding', 'findings')} in ${played}.`
+      : `Nothing ${findings.length > 0 ? 'else ' : ''}found in ${played}${but}.`;
+  if (base === undefined) return own;
+  if (base.verdict === 'missing') return `${own} The manifests do not exist at ${name}, so all of them are new.`;
+  if (base.verdict === 'not-judged') return `${own} Could not compare with ${name}: ${base.obstacle}`;
+  const failing = failingFindings(report);
+  const count = (state: string) => failing.filter(({ sinceBase }) => sinceBase === state).length;
+  const counts = {
+    new: count('new'),
+    worse: count('worse'),
+    unchanged: open.filter((one) => !failing.includes(one)).length,
+    gone: base.gone.length,
+  };
+  const listed = Object.entries(counts).flatMap(([word, n]) => (n > 0 ? [`${n} ${word}`] : []));
+  if (failing.length > 0) return `Worse than ${name}: ${listed.join(', ')}.`;
+  return `Nothing is new or clearly worse than at ${name}, in ${played}${listed.length > 0 ? `: ${listed.join(', ')}` : ''}.`;
+}
+
+/** Formats what some scenarios cost, from the least to the most: `5 to 29 s`. */
+export function formatLoss(losses: readonly ScenarioResult['loss'][]): string {
+  const seconds = losses.flatMap(({ kind, harsh }) => [kind, harsh]);
+  const [least, most] = [Math.min(...seconds), Math.max(...seconds)].map((one) =>
+    one < 10 ? Number(one.toFixed(1)) : Math.round(one),
+  );
+  return least === most ? `${most} s` : `${least} to ${most} s`;
+}
+
+/** Returns what a finding costs, and for a question the guess that this rests on. */
+export function headlineOf({ headline, question }: ComparedFinding): string {
+  return question === undefined ? headline : `${headline} This rests on a guess. ${question}`;
+}
+
+/** Returns the sentences that explain a finding. */
+export function detailsOf({ explanation, chain, isAssumed, sinceBase, baseLoss, loss }: ComparedFinding): string[] {
+  const assumed = isAssumed ? ' (one of these calls is only assumed)' : '';
+  const hasGrown = baseLoss !== undefined && sinceBase !== 'unchanged' && loss.harsh > 0;
+  return [
+    explanation,
+    chain.length > 1 ? `Calls: ${chain.join(' → ')}${assumed}` : '',
+    hasGrown ? `Failed requests: ${formatLoss([baseLoss])} of traffic at the base, ${formatLoss([loss])} now.` : '',
+  ].filter((one) => one !== '');
+}
+
+/** Returns the sentences that follow the fix of a finding. */
+export function remarksOf({ fix, advice, accepted }: ComparedFinding): string[] {
+  return [fix?.result, advice, accepted === undefined ? '' : `Accepted: ${accepted}`].filter((one): one is string =>
+    Boolean(one),
+  );
+}
+
+/** Returns all about a finding as plain text. */
+export function findingText(finding: ComparedFinding): string {
+  const fix = describeFix(finding).flatMap(({ caption, yaml }) => [
+    caption,
+    ...(yaml === '' ? [] : [yaml.replace(/^/gm, '    ')]),
+  ]);
+  return [headlineOf(finding), ...detailsOf(finding), ...fix, ...remarksOf(finding)].join('\n');
+}
+
+/** Returns all about an obstacle as plain text. */
+export function obstacleText({ what, fix, position }: Obstacle): string {
+  return `${position === undefined ? '' : `${formatLine(position)}: `}${what}\nFix: ${fix}`;
+}
+
+/** Returns how serious a finding or question is, given those that fail the check. */
+export function levelOf(finding: ComparedFinding, failing: readonly ComparedFinding[]): 'error' | 'warning' | 'note' {
+  if (failing.includes(finding)) return 'error';
+  return finding.question === undefined && finding.accepted === undefined ? 'warning' : 'note';
+}

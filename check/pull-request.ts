@@ -1,0 +1,101 @@
+/** Checks an application and its base with the same seed, cluster and calls. */
+
+import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts';
+import type { Trial } from '../lab/trial/run-trial.ts';
+import {
+  type BaseCommit,
+  type ComparedFinding,
+  type ComparedReport,
+  compareWithBase,
+  failingFindings,
+  withCallsOf,
+} from './base.ts';
+import { type CheckInput, checkApplication } from './check-application.ts';
+import type { CheckReport } from './check-report.ts';
+import { findLostServices } from './lost-services.ts';
+
+/** The base of a pull request. */
+export interface PullRequestBase {
+  readonly commit: BaseCommit;
+  /** Its manifests, or why they cannot be read; undefined where the commit has none of them. */
+  readonly content: Pick<CheckInput, 'manifests' | 'application'> | { readonly obstacle: string } | undefined;
+  /** Checks the base, or returns the report of an earlier check with the same input. */
+  readonly check: (input: CheckInput) => Promise<CheckReport>;
+}
+
+/** The further seeds with which the base is played before a small loss counts as new. */
+const furtherSeeds = 2;
+/** A loss that the base did not have at all can be luck up to this many seconds. */
+const luckSeconds = 3;
+
+/**
+ * Returns the report of the head, compared with that of the base. Fixes are only searched for if something is new or
+ * worse.
+ *
+ * @throws ManifestError for objects of the head that an API server refuses
+ */
+export async function checkPullRequest(
+  input: CheckInput,
+  { commit, content, check }: PullRequestBase,
+): Promise<ComparedReport> {
+  if (content === undefined || 'obstacle' in content)
+    return compareWithBase(await checkApplication(input), content, commit);
+  const play = playingOnce(input.play);
+  const head = { ...input, play, application: withCallsOf(input.application, input.manifests, content.application) };
+  const played = await checkApplication({ ...head, triesFixes: false });
+  const lost = findLostServices(input, content);
+  const report: CheckReport =
+    lost.length === 0
+      ? played
+      : { ...played, verdict: 'not-judged', obstacles: lost, findings: [], questions: [], results: [] };
+  const application = withCallsOf(content.application, content.manifests, input.application);
+  const checkBase = (seed: number) =>
+    check({ manifests: content.manifests, application, cluster: report.cluster, seed, triesFixes: false, play });
+  let base: CheckReport;
+  try {
+    base = await checkBase(report.seed);
+  } catch (error) {
+    if (!(error instanceof ManifestError)) throw error;
+    return compareWithBase(report, { obstacle: error.problems.slice(0, 1).map(describeProblem).join() }, commit);
+  }
+  // Any change of a pod renames it, and so changes its luck. What the base loses with another seed is not new.
+  const lucky = new Set<string>();
+  const withoutLuck = (one: ComparedFinding) =>
+    lucky.has(one.key) ? { ...one, sinceBase: 'unchanged' as const } : one;
+  const compare = (own: CheckReport): ComparedReport => {
+    const compared = compareWithBase(own, base, commit);
+    return {
+      ...compared,
+      findings: compared.findings.map(withoutLuck),
+      questions: compared.questions.map(withoutLuck),
+    };
+  };
+  for (let i = 1; i <= furtherSeeds && failingFindings(compare(report)).some(mayBeLuck); i++) {
+    const { findings, questions } = compareWithBase(report, await checkBase(report.seed + i), commit);
+    for (const one of [...findings, ...questions]) if (one.sinceBase === 'unchanged') lucky.add(one.key);
+  }
+  const needsFixes = input.triesFixes && failingFindings(compare(report)).length > 0;
+  return compare(needsFixes ? await checkApplication(head) : report);
+}
+
+function mayBeLuck({ baseLoss, loss, isLasting }: ComparedFinding): boolean {
+  return (
+    baseLoss !== undefined && !isLasting && loss.harsh > 0 && loss.harsh <= Math.max(luckSeconds, 3 * baseLoss.harsh)
+  );
+}
+
+/** The search for fixes begins with the runs of the first pass, and two sides without a difference have the same runs. */
+function playingOnce(play: CheckInput['play']): CheckInput['play'] {
+  const trials = new Map<string, Map<string, Promise<Trial>>>();
+  const texts = new WeakMap<object, string>();
+  return (job, seed) => {
+    const { manifests, story } = job.script;
+    const objects = texts.get(manifests) ?? JSON.stringify(manifests.first.map(({ object }) => object));
+    texts.set(manifests, objects);
+    const own = trials.get(objects) ?? new Map<string, Promise<Trial>>();
+    const key = JSON.stringify([seed, story]);
+    const trial = own.get(key) ?? play(job, seed);
+    trials.set(objects, own.set(key, trial));
+    return trial;
+  };
+}

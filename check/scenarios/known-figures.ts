@@ -1,0 +1,75 @@
+/** The scenarios that need figures from the team or its telemetry: a slow dependency, and twice the load. */
+
+import type { Application } from '../../lab/application/application.ts';
+import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
+import type { Step } from '../../lab/story/format/step.ts';
+import { formatMs } from '../../lab/story/value-formats.ts';
+import { type Flow, isOptional } from '../setup/flows.ts';
+import { TestBed } from '../setup/test-bed.ts';
+import { runOf, type Scenario, usualRate } from './scenario.ts';
+
+/** How much slower a dependency gets, in ms: as in a pause of its garbage collector, or a failover of its disk. */
+export const slowerByMs = 200;
+
+/** Returns whether the timeout of a flow's last call is known. */
+export function hasKnownTimeout({ call }: Flow): boolean {
+  return (call?.client?.timeout ?? call?.client?.deadline) !== undefined;
+}
+
+/** A dependency with a known timeout answers late. An optional one hangs, which its callers should survive. */
+export const slow: Scenario = (bed, workloads) =>
+  workloads.flatMap((workload) =>
+    bed.checked.flows
+      .filter((flow) => flow.workloads.includes(workload.name) && hasKnownTimeout(flow))
+      .map((flow) => {
+        const { kind, namespace, name } = objectNameOf(workload.manifest);
+        const pod =
+          kind === 'Pod'
+            ? `${namespace}/pod/${name}`
+            : { namespace, workload: `${kind.toLowerCase()}/${name}`, pick: 'all' };
+        const by = formatMs(slowerByMs + (workload.latencyMs ?? 0));
+        const fault: Step = isOptional(flow) ? { hang: { pod } } : { slow: { from: { pod }, by } };
+        const story = [{ ...fault, for: '20s' }, { after: '35s' }];
+        return runOf(bed, `${workload.name} is slow`, { subjects: [workload], flows: [flow], rate: usualRate, story });
+      }),
+  );
+
+/** Returns the requests per second that each pod set of a workload gets at busy times; undefined if unknown. */
+export function busyRateOf(
+  { name }: Pick<DeployedWorkload, 'name'>,
+  { entries, calls, services }: Application,
+): number | undefined {
+  const rates = services
+    .filter(({ workloads }) => workloads.includes(name))
+    .flatMap((service) =>
+      [
+        ...entries.filter((one) => one.service === service.name),
+        ...calls.filter(({ to }) => to === service.name),
+      ].flatMap(({ rate }) => (rate === undefined ? [] : [rate / service.workloads.length])),
+    );
+  return rates.length === 0 ? undefined : rates.reduce((sum, rate) => sum + rate);
+}
+
+/** The most requests per second of a run, and the most CPU ms of one. Beyond the first, fewer and larger ones stand in. */
+const [rateMax, cpuMsMax] = [40, 100];
+
+/** Twice the busy load comes at once, for three minutes. Autoscalers react. */
+export const load: Scenario = (bed, workloads) =>
+  workloads.flatMap((workload) => {
+    const { name, cpuMsPerRequest } = workload;
+    const [flow] = bed.flowsTo(workload);
+    const busyRate = busyRateOf(workload, bed.checked.application);
+    if (flow === undefined || !busyRate || !cpuMsPerRequest) return [];
+    const doubled = 2 * busyRate * flow.workloads.length;
+    const scale = Math.max(1, Math.min(doubled / rateMax, cpuMsMax / cpuMsPerRequest));
+    const rate = Math.max(0.1, Math.round((doubled / scale) * 10) / 10);
+    const loaded = new TestBed(bed.checked, bed.guesses, bed.changes, new Map([[name, cpuMsPerRequest * scale]]));
+    return [
+      runOf(loaded, `twice the load on ${name}`, {
+        subjects: [workload],
+        flows: [flow],
+        rate,
+        story: [{ after: '3m' }],
+      }),
+    ];
+  });

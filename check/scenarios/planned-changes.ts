@@ -1,0 +1,114 @@
+/** The scenarios in which pods end in an orderly way: a rollout, a deleted pod, and drained nodes. */
+
+import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
+import type { Step } from '../../lab/story/format/step.ts';
+import { formatMs } from '../../lab/story/value-formats.ts';
+import type { StatefulSet } from '../../protocol/objects.ts';
+import { listNames } from '../../protocol/text/lists.ts';
+import { nodeNames } from '../setup/nodes.ts';
+import {
+  flowsTo,
+  flowsUpTo,
+  independentGroups,
+  podsOf,
+  referenceTo,
+  replacementMs,
+  routeLag,
+  runOf,
+  type Scenario,
+  untilServing,
+  usualRate,
+} from './scenario.ts';
+
+/** A drain has all flows at once, and its gaps are those of whole starts. In requests per second. */
+const drainRate = 1;
+
+const namesOf = (workloads: readonly DeployedWorkload[]) => listNames(workloads.map(({ name }) => name));
+
+/** Returns whether a workload replaces its pods when its template changes. */
+function rollsOut({ manifest, role, replicas }: DeployedWorkload): boolean {
+  const { updateStrategy } = (manifest.object as StatefulSet).spec;
+  // Teams do not deploy a single database with their releases, and its deleted pod costs the same.
+  const isSingleStore = role === 'store' && replicas === 1;
+  const isRolling = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(manifest.kind.kind);
+  return isRolling && updateStrategy?.type !== 'OnDelete' && !isSingleStore;
+}
+
+/** A new version is deployed. */
+export const rollout: Scenario = (bed, workloads, pods) =>
+  independentGroups(bed, workloads.filter(rollsOut)).map((subjects) => {
+    const restart = { spec: { template: { metadata: { annotations: { 'troupe/release': 'next' } } } } };
+    const patch = Object.fromEntries(subjects.map((workload) => [referenceTo(workload), restart]));
+    const withinMs = Math.max(...subjects.map((one) => replacementMs(bed, one) * (podsOf(one, pods).length + 1)));
+    const story = [
+      ...routeLag(bed),
+      { say: 'A new version is deployed.', patch },
+      ...untilServing(bed, subjects, withinMs),
+    ];
+    return runOf(bed, `a rollout of ${namesOf(subjects)}`, {
+      subjects,
+      flows: flowsTo(bed, subjects),
+      rate: usualRate,
+      story,
+    });
+  });
+
+/** One pod is deleted, as by an eviction or a preemption. */
+export const pod: Scenario = (bed, workloads) =>
+  independentGroups(bed, workloads).map((subjects) => {
+    const deletions = subjects.map(({ manifest }): Step => {
+      const { kind, namespace, name } = objectNameOf(manifest);
+      const workload = `${kind.toLowerCase()}/${name}`;
+      return {
+        say: `A pod of ${name} is evicted.`,
+        delete: { pod: kind === 'Pod' ? `${namespace}/${workload}` : { namespace, workload } },
+      };
+    });
+    const withinMs = 2 * Math.max(...subjects.map((one) => replacementMs(bed, one)));
+    const story = [...routeLag(bed), ...deletions, ...untilServing(bed, subjects, withinMs)];
+    return runOf(bed, `a lost pod of ${namesOf(subjects)}`, {
+      subjects,
+      flows: flowsTo(bed, subjects),
+      rate: usualRate,
+      story,
+    });
+  });
+
+/**
+ * New nodes join, and the old ones are drained together, as when a node pool is replaced. With one node at a time, the
+ * result would depend on where the pods happen to be.
+ */
+export const drain: Scenario = (bed, workloads, pods) => {
+  const subjects = workloads.filter(({ manifest }) => manifest.kind.kind !== 'DaemonSet');
+  // kubectl refuses to drain the node of a bare pod.
+  if (subjects.length === 0 || bed.workloads.some(({ manifest }) => manifest.kind.kind === 'Pod')) return [];
+  const nodes = nodeNames(bed.checked.cluster);
+  const withinMs = Math.max(...bed.workloads.map((one) => replacementMs(bed, one) * podsOf(one, pods).length));
+  // The pods of DaemonSets stay.
+  const emptied = nodes.map(
+    (node): Step => ({
+      when: { pods: { node, matching: '!pod-template-generation', count: 0 } },
+      within: formatMs(withinMs),
+    }),
+  );
+  const story: Step[] = [
+    { say: 'New nodes join.', join: bed.checked.nodes.map(({ labels, ...group }) => group) },
+    { when: { nodes: { status: 'Ready', count: 2 * nodes.length } } },
+    { after: '2s' },
+    ...routeLag(bed),
+    { say: 'The old nodes are drained together.' },
+    ...nodes.map((node): Step => ({ cordon: node })),
+    ...nodes.map((node): Step => ({ steps: [{ drain: node }] })),
+    ...emptied,
+    ...untilServing(bed, subjects, withinMs),
+  ];
+  return [
+    runOf(bed, 'all nodes are replaced', {
+      subjects,
+      flows: flowsUpTo(bed, subjects),
+      rate: drainRate,
+      nodes,
+      story,
+    }),
+  ];
+};

@@ -1,0 +1,217 @@
+/**
+ * The objects that a check applies. They keep all that decides about availability, and lose what only a real cluster
+ * could serve: labels of nodes, storage drivers, commands of probes, and the values of Secrets.
+ */
+
+import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
+import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { startsServer } from '../../actors/programs/server-commands.ts';
+import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
+import { isTrivial } from '../../lab/application/play/guesses.ts';
+import { type DeployedWorkload, objectNameOf, targetPortsOf, withField } from '../../lab/application/play/workloads.ts';
+import { istioRoleOf } from '../../protocol/istio.ts';
+import type {
+  Container,
+  KubernetesObject,
+  PersistentVolumeClaim,
+  PodSpec,
+  Probe,
+  StatefulSet,
+} from '../../protocol/objects.ts';
+
+export const zoneLabel = 'topology.kubernetes.io/zone';
+export const hostLabel = 'kubernetes.io/hostname';
+
+/** The kinds that are applied as they are, in this order. Autoscalers come only with more load. */
+const plainKinds = [
+  'Namespace',
+  'PriorityClass',
+  'ServiceAccount',
+  'LimitRange',
+  'ResourceQuota',
+  'Service',
+  'NetworkPolicy',
+  'PodDisruptionBudget',
+];
+
+/** Returns the objects besides the workloads themselves. `entries` are the workloads that visitors reach. */
+export function supportingObjects(
+  manifests: readonly Manifest[],
+  workloads: readonly DeployedWorkload[],
+  entries: readonly DeployedWorkload[],
+): Manifest[] {
+  const ofKind = (kind: string) => manifests.filter((manifest) => manifest.kind.kind === kind);
+  const mentioned = new Set(workloads.flatMap(({ pod }) => JSON.stringify(pod.spec).split('"')));
+  const used = (kind: string) => ofKind(kind).filter(({ object }) => mentioned.has(object.metadata.name));
+  const hooks = JSON.stringify(workloads.map(({ pod }) => pod.spec.containers.map(({ lifecycle }) => lifecycle)));
+  const claims = used('PersistentVolumeClaim');
+  const hasClaims = claims.length > 0 || workloads.some((workload) => claimTemplatesOf(workload).length > 0);
+  const isOfIstio = ({ kind, object }: Manifest) =>
+    kind.group.endsWith('istio.io') ||
+    (kind.kind === 'CustomResourceDefinition' && /istio\.io$/.test(object.metadata.name));
+  return [
+    ...plainKinds.flatMap(ofKind),
+    ...[...used('ConfigMap'), ...used('Secret')].map((one) => ({ ...one, object: withoutValues(one.object, hooks) })),
+    ...(hasClaims ? storageObjects.map((object) => besides(workloads[0] as DeployedWorkload, object)) : []),
+    ...claims.map((one) => ({ ...one, object: inTheCloud(one.object as PersistentVolumeClaim) })),
+    ...manifests.filter(isOfIstio),
+    ...(ofKind('NetworkPolicy').length > 0 ? entries.map((entry) => besides(entry, admittingVisitors(entry))) : []),
+  ];
+}
+
+/** Returns the manifest of a new object, with the position of the workload that it is for. */
+export function besides({ manifest }: DeployedWorkload, value: object): Manifest {
+  const { position } = manifest;
+  return readLocated([{ value, position, locate: () => position }]).manifests[0] as Manifest;
+}
+
+/** The stories of a check are files that people pass on. Only `hooks` read values: the scripts in ConfigMaps. */
+function withoutValues(object: KubernetesObject, hooks: string): KubernetesObject {
+  const { apiVersion, kind, metadata, data, stringData, binaryData } = object as KubernetesObject &
+    Record<string, object | undefined>;
+  const keys = Object.keys({ ...data, ...stringData, ...binaryData });
+  const { name, namespace } = metadata;
+  const blank = Object.fromEntries(
+    keys.map((key) => [
+      key,
+      (kind === 'ConfigMap' && hooks.includes(key) && (data as Record<string, string>)?.[key]) || '',
+    ]),
+  );
+  return { apiVersion, kind, metadata: { name, ...(namespace && { namespace }) }, data: blank } as KubernetesObject;
+}
+
+const storageObjects = [
+  ['disk', 'ebs.csi.aws.com'],
+  ['shared', 'efs.csi.aws.com'],
+].flatMap(([name, driver]) => [
+  {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name: driver },
+    spec: { attachRequired: name === 'disk' },
+  },
+  {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name },
+    provisioner: driver,
+    volumeBindingMode: 'WaitForFirstConsumer',
+  },
+]);
+
+/** Returns whether several nodes can mount a claim. */
+export function isShared({ spec }: Pick<PersistentVolumeClaim, 'spec'>): boolean {
+  return spec?.accessModes?.some((mode) => mode.endsWith('Many')) === true;
+}
+
+function inTheCloud<Claim extends Pick<PersistentVolumeClaim, 'spec'>>(claim: Claim): Claim {
+  const { accessModes, resources } = claim.spec ?? {};
+  const kept = withField(claim, ['metadata', 'annotations'], null);
+  return { ...kept, spec: { accessModes, resources, storageClassName: isShared(claim) ? 'shared' : 'disk' } };
+}
+
+/** Returns the templates from which a StatefulSet makes claims. */
+export function claimTemplatesOf({ manifest }: DeployedWorkload): readonly Pick<PersistentVolumeClaim, 'spec'>[] {
+  return (manifest.object as StatefulSet).spec.volumeClaimTemplates ?? [];
+}
+
+/** Visitors come through an ingress controller or a load balancer, which the team's policies admit. */
+function admittingVisitors({ manifest, pod }: DeployedWorkload): object {
+  const { namespace, name } = objectNameOf(manifest);
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: `visitors-of-${name}`, namespace },
+    spec: { podSelector: { matchLabels: pod.metadata.labels ?? {} }, ingress: [{}] },
+  };
+}
+
+/** Returns a workload's object, which has its program already, as the cluster of a check can run it. */
+export function playedWorkload(workload: DeployedWorkload, object: KubernetesObject, zone: string): KubernetesObject {
+  const { podPath, replicas, manifest } = workload;
+  const templates = claimTemplatesOf(workload).map(inTheCloud);
+  let played = withField(object, podPath, playedPod(workload, zone));
+  if (replicas !== undefined && manifest.kind.kind !== 'Pod')
+    played = withField(played, ['spec', 'replicas'], replicas);
+  return templates.length === 0 ? played : withField(played, ['spec', 'volumeClaimTemplates'], templates);
+}
+
+const keptVolumes = ['configMap', 'secret', 'projected', 'downwardAPI', 'emptyDir', 'persistentVolumeClaim'];
+
+function playedPod(workload: DeployedWorkload, zone: string): PodSpec {
+  const { nodeName, nodeSelector, runtimeClassName, schedulerName, readinessGates, resourceClaims, ...spec } =
+    workload.pod.spec;
+  const { nodeAffinity, ...affinity } = spec.affinity ?? {};
+  const pin = findPin(workload);
+  const { initContainers, volumes } = spec;
+  return {
+    ...spec,
+    ...(spec.affinity && { affinity }),
+    ...(pin && { nodeSelector: pin === hostLabel ? { [firstNodeLabel]: 'true' } : { [zoneLabel]: zone } }),
+    containers: spec.containers.map((container) => playedContainer(workload, container)),
+    ...(initContainers && { initContainers: initContainers.map((container) => playedContainer(workload, container)) }),
+    ...(volumes && {
+      volumes: volumes.map((volume) =>
+        keptVolumes.some((kind) => kind in volume) ? volume : { name: volume.name, emptyDir: {} },
+      ),
+    }),
+  };
+}
+
+/** The label of the one node that stands for all that pods are tied to. */
+export const firstNodeLabel = 'troupe/first-node';
+
+/** Returns the label by which a workload's pods are tied to one node or one zone. */
+export function findPin({ pod }: DeployedWorkload): typeof hostLabel | typeof zoneLabel | undefined {
+  const { nodeName, nodeSelector = {}, affinity } = pod.spec;
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const isTied = (label: string) =>
+    label in nodeSelector ||
+    (terms.length === 1 &&
+      terms[0]?.matchExpressions?.some(
+        ({ key, operator, values }) => key === label && operator === 'In' && values?.length === 1,
+      ));
+  return nodeName !== undefined || isTied(hostLabel) ? hostLabel : isTied(zoneLabel) ? zoneLabel : undefined;
+}
+
+const probeNames = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
+
+function playedContainer(workload: DeployedWorkload, container: Container): Container {
+  const port = container === workload.main ? servedPortOf(workload) : undefined;
+  // Istio's own containers are known by their arguments.
+  if (istioRoleOf(container) !== undefined) return container;
+  const { env, command, args, ...kept } = container;
+  const { lifecycle } = container;
+  // Variables and arguments can hold passwords, too. Only a hook could read one, as in `sleep $DELAY`.
+  const hooks = JSON.stringify(lifecycle ?? {});
+  const played: Container = { ...kept, ...(env && { env: env.filter(({ name }) => hooks.includes(name)) }) };
+  // A port that only a flag names is open, too.
+  if (container !== workload.main && (command ?? args) !== undefined)
+    played.ports = [...listeningPorts(workload.pod, container)];
+  // Without its arguments and variables, a stock server would lack its settings and its password.
+  const isConfigured = (command ?? args ?? env ?? container.envFrom) !== undefined;
+  // An init container would start the server of its image.
+  const isServer = isPlainServer(container.image ?? '') || startsServer(kept);
+  if (container !== workload.main && isConfigured && isServer) played.args = ['configured'];
+  for (const name of probeNames) {
+    const probe = container[name];
+    if (probe?.exec !== undefined) played[name] = withoutCommand(probe, port);
+  }
+  return played;
+}
+
+/** A command such as `pg_isready` is taken to succeed once the program listens. */
+function withoutCommand(probe: Probe, port: number | undefined): Probe {
+  const { exec, ...timing } = probe;
+  return {
+    ...timing,
+    ...(port === undefined || isTrivial(probe) ? { exec: { command: ['true'] } } : { tcpSocket: { port } }),
+  };
+}
+
+/** Returns the port on which a workload's main container gets its requests. */
+export function servedPortOf(workload: DeployedWorkload): number | undefined {
+  const declared = (workload.main.ports ?? []).map(({ containerPort }) => containerPort);
+  const targets = targetPortsOf(workload);
+  return targets.find((port) => declared.includes(port)) ?? declared[0] ?? targets[0];
+}

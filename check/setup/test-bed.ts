@@ -1,0 +1,168 @@
+/** A test bed: an application with some changes and one kind of guesses. Its stories share their beginning. */
+
+import { stringify } from 'yaml';
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { type Manifest, yamlOptions } from '../../cluster/manifests/manifests.ts';
+import type { Application, Guesses } from '../../lab/application/application.ts';
+import { addressOf, dependencyOf, programOf, withProgram } from '../../lab/application/play/programs.ts';
+import {
+  type DeployedWorkload,
+  findWorkloads,
+  keyOfObject,
+  objectNameOf,
+  withField,
+} from '../../lab/application/play/workloads.ts';
+import type { Step } from '../../lab/story/format/step.ts';
+import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';
+import type { PreparedStory } from '../../lab/story/prepared-story.ts';
+import type { TrialJob } from '../../lab/trial/trial-job.ts';
+import type { ContainerProgram, ProgramDependency } from '../../protocol/container-program.ts';
+import type { Change, CheckCluster } from '../check-report.ts';
+import { type Flow, isOptional } from './flows.ts';
+import { zoneOf } from './nodes.ts';
+import { besides, playedWorkload, supportingObjects } from './played-objects.ts';
+
+/** What all test beds of a check have in common. */
+export interface CheckedApplication {
+  readonly manifests: readonly Manifest[];
+  /** With only the workloads that are played. */
+  readonly application: Application;
+  readonly flows: readonly Flow[];
+  readonly cluster: CheckCluster;
+  readonly nodes: readonly NodeGroup[];
+  /** The ms since the start at which everything is ready, with a margin. */
+  readonly readyMs: number;
+}
+
+/** What a story does on a test bed. */
+export interface Plot extends Pick<Story, 'name' | 'about' | 'expect' | 'end'> {
+  readonly traffic: readonly TrafficPlan[];
+  readonly story: readonly Step[];
+}
+
+/** The workloads whose requests cost CPU time, with that time in ms. */
+export type CpuCosts = ReadonlyMap<string, number>;
+
+/** Visitors give up after this time, in ms. */
+export const visitorTimeoutMs = 10_000;
+
+let bedCount = 0;
+
+export class TestBed {
+  readonly checked: CheckedApplication;
+  readonly guesses: Guesses;
+  readonly changes: readonly Change[];
+  readonly workloads: readonly DeployedWorkload[];
+  /** The objects that are applied. */
+  readonly objects: readonly Manifest[];
+  readonly #manifests: PreparedStory['manifests'];
+  readonly #key = `check ${++bedCount}`;
+
+  /** Requests cost no time, except with `costs`: the flows of a check do not have the rates of real visitors. */
+  constructor(checked: CheckedApplication, guesses: Guesses, changes: readonly Change[] = [], costs?: CpuCosts) {
+    this.checked = checked;
+    this.guesses = guesses;
+    this.changes = changes;
+    const manifests = withChanges(checked, changes);
+    this.workloads = findWorkloads(checked.application, manifests);
+    const entries = checked.flows.filter(({ parent }) => parent === undefined).flatMap(({ workloads }) => workloads);
+    const visited = this.workloads.filter(({ name }) => entries.includes(name));
+    this.objects = [
+      ...supportingObjects(manifests, this.workloads, visited),
+      ...this.workloads.map((workload) => this.#played(workload, costs?.get(workload.name))),
+      ...this.workloads.flatMap(({ name, autoscaler }) => (costs?.has(name) && autoscaler) || []),
+    ];
+    const first = this.objects.map(({ locate, ...manifest }) => manifest);
+    this.#manifests = { first, applied: new Map(), placed: new Map(), leftOut: [] };
+  }
+
+  /** Returns the flows that end at a workload, and fail with it. */
+  flowsTo({ name }: Pick<DeployedWorkload, 'name'>): Flow[] {
+    return this.checked.flows.filter((flow) => flow.workloads.includes(name) && !isOptional(flow));
+  }
+
+  /** Returns the traffic of a flow. Each request has a new connection, so that they spread as a proxy spreads them. */
+  trafficOf({ name, entry, path }: Flow, perSecond: number): TrafficPlan {
+    const address = addressOf(entry.service, entry.port, this.checked.application, this.workloads);
+    const [rate, timeout] = [`${perSecond}/s`, `${visitorTimeoutMs / 1000}s`];
+    return { name, to: `http://${address}${path}`, rate, steady: true, timeout, client: 'python-requests' };
+  }
+
+  /** Returns the job of a plot. With `isShared`, nothing in it happens before `readyMs`. */
+  jobOf(plot: Plot, isShared = true): TrialJob {
+    const script: PreparedStory = {
+      file: plot.name,
+      text: '',
+      folder: '',
+      story: { cluster: { nodes: this.checked.nodes }, ...plot },
+      manifests: this.#manifests,
+      changes: new Map(),
+      code: [],
+      seed: 1,
+      set: [],
+      command: 'troupe check',
+      warnings: [],
+      skipsFingerprint: true,
+    };
+    const beginning = { key: this.#key, untilMs: this.checked.readyMs };
+    const observed = {
+      isWatched: false,
+      hasCoverage: false,
+      hasAssumptions: !isShared,
+      hasPods: true,
+      hasEndpointGaps: true,
+    };
+    return { script, ...observed, ...(isShared && { beginning }) };
+  }
+
+  /** Returns the text of a plot's story, with all objects in it. */
+  write({ name, about, ...plot }: Plot, seed: number): string {
+    const cluster = { nodes: this.checked.nodes };
+    const manifests = this.objects.map(({ object }) => object);
+    const story = { name, about, seed, cluster, ...plot, manifests };
+    return stringify(story, { ...yamlOptions, aliasDuplicateObjects: false, lineWidth: 120 });
+  }
+
+  #played(workload: DeployedWorkload, cpuMsPerRequest = 0): Manifest {
+    const program: ContainerProgram = {
+      ...programOf(workload, this.guesses),
+      cpuMsPerRequest,
+      latencyMs: 0,
+      dependencies: this.#dependenciesOf(workload),
+    };
+    const object = playedWorkload(workload, withProgram(workload, program), zoneOf(this.checked.cluster, 0));
+    return { ...workload.manifest, object };
+  }
+
+  /** A workload passes each flow on to the next Service of its chain, and makes no other call for it. */
+  #dependenciesOf({ name }: DeployedWorkload): ProgramDependency[] {
+    const { application, flows } = this.checked;
+    const called = new Set(application.calls.filter(({ from }) => from === name).map(({ to }) => to));
+    return flows.flatMap((flow) => {
+      const { call, parent, path } = flow;
+      if (call === undefined || !parent?.workloads.includes(name) || !called.has(call.to)) return [];
+      const dependency = dependencyOf(call, application, this.workloads, this.guesses);
+      return [{ ...dependency, onPath: path, ...(isOptional(flow) && { required: false }) }];
+    });
+  }
+}
+
+function withChanges({ manifests, application }: CheckedApplication, changes: readonly Change[]): readonly Manifest[] {
+  if (changes.length === 0) return manifests;
+  const changed = new Map(manifests.map((manifest) => [keyOfObject(objectNameOf(manifest)), manifest]));
+  const workloads = findWorkloads(application, manifests);
+  const added = changes.flatMap((change) => {
+    const named = keyOfObject(change.object);
+    // A Rollout is played together with the template of the Deployment that it refers to.
+    const referring = workloads.find(({ templateObject }) => templateObject && keyOfObject(templateObject) === named);
+    const key = referring === undefined ? named : keyOfObject(referring.object);
+    if (change.type === 'add') {
+      const owner = workloads.find(({ object }) => keyOfObject(object) === key) as DeployedWorkload;
+      return [besides(owner, change.value)];
+    }
+    const manifest = changed.get(key) as Manifest;
+    changed.set(key, { ...manifest, object: withField(manifest.object, change.path, change.value) });
+    return [];
+  });
+  return [...changed.values(), ...added];
+}

@@ -1,0 +1,76 @@
+/** Waits until nobody writes any more in a live cluster. */
+
+import { hasMovingPods } from '../../controller/moving-pods.ts';
+import { isObserved } from '../../controller/stable-objects.ts';
+import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
+import type { EphemeralCluster } from './ephemeral-cluster.ts';
+
+/** ms of real time between two looks at the cluster. */
+const lookEveryMs = 20;
+
+/** Follows the writes of a cluster. Leases, Events and the like do not count. */
+export class QuietWatch {
+  readonly #cluster: EphemeralCluster;
+  readonly #onWrite: (write: ObjectWrite) => boolean;
+  readonly #clock: { now(): number };
+  /** When anybody has written last, by the clock of the watch. */
+  lastWriteAt: number;
+  /** The same in real time. */
+  #lastRealWriteAt = performance.now();
+  /** ms of real time: the longest time between two writes, or between `restart` and a write. */
+  longestPauseMs = 0;
+  /** The object that was written last: `pods default/web`. */
+  lastWritten = 'nothing';
+
+  /** `onWrite` is called with each write, and returns whether it counts. `clock` has the ms that are waited. */
+  constructor(
+    cluster: EphemeralCluster,
+    onWrite: (write: ObjectWrite) => boolean = () => true,
+    clock: { now(): number } = performance,
+  ) {
+    this.#cluster = cluster;
+    this.#onWrite = onWrite;
+    this.#clock = clock;
+    this.lastWriteAt = clock.now();
+  }
+
+  /** Reads what was written since the last call. */
+  read(): void {
+    this.#cluster.read((write) => {
+      const counts = this.#onWrite(write);
+      if (!counts || !isObserved(write.resource, write.key, write.now ?? write.before)) return;
+      this.longestPauseMs = Math.max(this.longestPauseMs, performance.now() - this.#lastRealWriteAt);
+      this.restart();
+      this.lastWritten = `${write.resource} ${write.key}`;
+    });
+  }
+
+  /** Returns how many ms nobody has written; 0 while a pod starts or ends. */
+  quietMs(): number {
+    this.read();
+    if (hasMovingPods(this.#cluster.etcd.objects)) this.restart();
+    return this.#clock.now() - this.lastWriteAt;
+  }
+
+  /** Begins to count again: something outside the cluster has happened. */
+  restart(): void {
+    this.lastWriteAt = this.#clock.now();
+    this.#lastRealWriteAt = performance.now();
+  }
+
+  /** Looks at the cluster until a condition holds. Returns false when the time is over, or the cluster has ended. */
+  async until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    const endsAt = this.#clock.now() + timeoutMs;
+    let hasEnded = false;
+    const ended = this.#cluster.running.finally(() => {
+      hasEnded = true;
+    });
+    // An error of the cluster is thrown below, if anybody still waits.
+    ended.catch(() => {});
+    while (!holds()) {
+      if (hasEnded || this.#clock.now() > endsAt) return false;
+      await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, lookEveryMs))]);
+    }
+    return true;
+  }
+}

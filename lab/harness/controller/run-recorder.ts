@@ -1,0 +1,221 @@
+/** Records what a controller and everybody else write in a run. */
+
+import { type ClientWrite, revisionOfUpdate } from '../../../faults/client-write.ts';
+import { type LeaderLock, leaderLocks, leaseResource } from '../../controller/leader-locks.ts';
+import type { Reference } from '../../controller/learn.ts';
+import { connectionError, errorRestMs, loggedError } from '../../controller/logged-error.ts';
+import { LostStatuses } from '../../controller/lost-status.ts';
+import { ObjectChanges } from '../../controller/object-changes.ts';
+import { ObjectHistory } from '../../controller/object-history.ts';
+import type { RecordedRun } from '../../controller/recorded-run.ts';
+import { stableObjects } from '../../controller/stable-objects.ts';
+import { WriteDescriptions } from '../../controller/write-descriptions.ts';
+import { findDifference } from '../../controller/write-difference.ts';
+import { WriteNotes } from '../../controller/write-notes.ts';
+import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
+import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
+import { QuietWatch } from '../cluster/quiet-cluster.ts';
+import { PacedClock } from './paced-clock.ts';
+
+/** The user of the controller in the cluster. */
+export const controllerUser = 'controller-under-test';
+/**
+ * All clients outside the cluster of a run, as faults name them. They belong to the controller: some have a service account
+ * for each of several controllers in one process.
+ */
+export const outsideClients = '*';
+
+/** The part of a recording that the run itself knows. */
+type RunOutcome = Pick<
+  RecordedRun,
+  | 'isSettled'
+  | 'isPlayed'
+  | 'missed'
+  | 'isBroken'
+  | 'lastLines'
+  | 'problem'
+  | 'isUnfair'
+  | 'stuck'
+  | 'brokenClaims'
+  | 'passed'
+>;
+
+/** What a recording needs to know of the test. */
+interface RecordingOptions {
+  /** How much faster than the clock the cluster runs. */
+  readonly speed: number;
+  /** The fields that may differ: a write that changes nothing else does not count. */
+  readonly ignored: readonly string[];
+  /** What the undisturbed runs had; absent in those. */
+  readonly reference?: Reference;
+}
+
+/** Records one run. */
+export class ControllerRecorder {
+  readonly watch: QuietWatch;
+  readonly history = new ObjectHistory();
+  /** Leases that the controller has written: `namespace/name`. */
+  readonly #leases = new Set<string>();
+  readonly #cluster: EphemeralCluster;
+  readonly #changes: ObjectChanges;
+  readonly #writes: string[] = [];
+  /** The revisions of updates and patches. The object may have changed again when their answer comes. */
+  readonly #revisions = new WeakMap<ClientWrite, number>();
+  #writesSinceRest = 0;
+  readonly #clock: PacedClock;
+  #lastRequestAt = 0;
+  #lastError = { text: '', at: 0 };
+  #firstError: string | undefined;
+  readonly #lostStatuses: LostStatuses;
+  readonly #descriptions: WriteDescriptions;
+  readonly #reference: Reference | undefined;
+  readonly #notes: WriteNotes;
+  /** How many writes were noted before the last fault; undefined without one. */
+  #notesBeforeFault: number | undefined;
+  readonly #readKinds = new Set<string>();
+  readonly #cachedKinds = new Set<string>();
+  /** The kinds that the controller has read since it was started last. */
+  readonly #readSinceStart = new Set<string>();
+
+  /** `onWrite` is called after each write of anybody. */
+  constructor(cluster: EphemeralCluster, { ignored, speed, reference }: RecordingOptions, onWrite: () => void) {
+    this.#cluster = cluster;
+    this.#clock = new PacedClock(cluster.live.engine, speed);
+    this.#reference = reference;
+    this.#notes = new WriteNotes(() => this.#clock.now());
+    this.#lostStatuses = new LostStatuses(cluster.etcd.objects);
+    this.#changes = new ObjectChanges(ignored);
+    const handleWrite = (write: ObjectWrite) => {
+      this.history.note(write);
+      this.#notes.noteStored(write);
+      onWrite();
+      return this.#changes.note(write);
+    };
+    this.watch = new QuietWatch(cluster, handleWrite, this.#clock);
+    this.#descriptions = new WriteDescriptions(cluster.etcd.objects, () => this.watch.read());
+    cluster.clientFaults.listingClient = outsideClients;
+    cluster.clientFaults.onRequest = (_, resource) => {
+      if (resource === leaseResource) return;
+      this.#lastRequestAt = this.#clock.now();
+      this.#notes.heard.noteActivity();
+    };
+    cluster.clientFaults.onReply = (_, write, body, reply) => {
+      const revision = revisionOfUpdate(write, reply);
+      if (revision !== undefined) this.#revisions.set(write, revision);
+      this.#lostStatuses.note(write, body, reply);
+      this.#notes.noteReply(write, reply);
+    };
+    cluster.clientFaults.onEvents = (_, resource, messages) => this.#notes.heard.noteEvents(resource, messages);
+    cluster.clientFaults.onRead = (_, resource, mayBeStale) => this.#noteRead(resource, mayBeStale);
+    cluster.clientFaults.onWrite = (_, write) => {
+      const text = this.describeDone(write);
+      if (text === undefined) return;
+      this.#writes.push(text);
+      this.#notes.noteDone(write, text);
+      this.#writesSinceRest++;
+    };
+  }
+
+  /** Notes that a fault begins. What the controller writes from now on may differ because of it. */
+  noteFault(): void {
+    this.#notesBeforeFault = this.#notes.notes.length;
+  }
+
+  /** How often the controller has written since `noteRest`. */
+  get writesSinceRest(): number {
+    return this.#writesSinceRest;
+  }
+
+  /** Begins to count the writes again: what they are for is done, or something new is to be done. */
+  noteRest(): void {
+    this.#writesSinceRest = 0;
+  }
+
+  /** ms since the last request of the controller. Those for leases do not count. */
+  get idleMs(): number {
+    return this.#clock.now() - this.#lastRequestAt;
+  }
+
+  /** Whether the controller has read anything since it was started last. */
+  get hasStarted(): boolean {
+    return this.#readSinceStart.size > 0;
+  }
+
+  /** Notes that the controller is started. */
+  noteStart(): void {
+    this.#readSinceStart.clear();
+    this.#notes.heard.noteStart();
+    this.watch.restart();
+  }
+
+  /** Notes a line that the controller prints. */
+  noteOutput(line: string): void {
+    this.#firstError ??= loggedError(line);
+    const text = connectionError(line);
+    if (text !== undefined && this.watch.quietMs() >= errorRestMs) this.#lastError = { text, at: this.#clock.now() };
+  }
+
+  /** Describes a write of the controller, the same in every run. Returns undefined for one that does not count. */
+  describe(write: ClientWrite): string | undefined {
+    const { resource, namespace, name } = write;
+    if (resource === leaseResource) this.#leases.add(`${namespace}/${name}`);
+    return this.#descriptions.describe(write);
+  }
+
+  /** Describes a write that has just been done. Returns undefined also for one that has changed ignored fields alone. */
+  describeDone(write: ClientWrite): string | undefined {
+    const text = this.describe(write);
+    this.watch.read();
+    const revision = this.#revisions.get(write);
+    return revision === undefined || this.#changes.counts(revision) ? text : undefined;
+  }
+
+  /** Returns the locks of the controller's leader election. */
+  locks(): LeaderLock[] {
+    return leaderLocks(this.#cluster.etcd.objects, this.#leases);
+  }
+
+  /** Notes no more writes: the controller is told to end. */
+  detach(): void {
+    this.#cluster.clientFaults.onWrite = undefined;
+  }
+
+  /** Returns the recording until now. */
+  end(outcome: RunOutcome): RecordedRun {
+    this.watch.read();
+    const { text, at } = this.#lastError;
+    const { notes } = this.#notes;
+    const difference =
+      this.#reference === undefined || this.#notesBeforeFault === undefined
+        ? undefined
+        : findDifference(this.#reference, notes, this.#notesBeforeFault);
+    return {
+      ...outcome,
+      ...(at > this.watch.lastWriteAt && { connectionError: text }),
+      ...(!outcome.isSettled && { lastChange: this.#changes.last() }),
+      writes: this.#writes,
+      ...(this.#reference === undefined && { noted: notes }),
+      ...(difference !== undefined && { difference }),
+      objects: stableObjects(this.#cluster.etcd.objects),
+      creations: this.history.creations,
+      versions: this.history.versionsOf(this.#readKinds),
+      cachedKinds: [...this.#cachedKinds].sort(),
+      electsLeader: this.locks().length > 0,
+      longestPauseMs: this.watch.longestPauseMs,
+      leftOut: this.#descriptions.leftOut,
+      lostStatuses: this.#lostStatuses.describe(),
+      ...(this.#firstError !== undefined && { firstError: this.#firstError }),
+    };
+  }
+
+  #noteRead(resource: string, mayBeStale: boolean): void {
+    this.#readKinds.add(resource);
+    if (mayBeStale) {
+      this.#cachedKinds.add(resource);
+      this.#notes.heard.noteList();
+    }
+    if (this.#readSinceStart.has(resource)) return;
+    this.#readSinceStart.add(resource);
+    this.watch.restart();
+  }
+}

@@ -7,7 +7,7 @@ import { type DeployedWorkload, objectNameOf, targetPortOf } from '../lab/applic
 import { formatMs } from '../lab/story/value-formats.ts';
 import type { FlowResult, Trial } from '../lab/trial/run-trial.ts';
 import type { Service } from '../protocol/objects.ts';
-import type { Obstacle } from './check-report.ts';
+import type { Obstacle } from './report/check-report.ts';
 import { podsOf, referenceTo } from './scenarios/scenario.ts';
 import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { chainOf, type Flow } from './setup/flows.ts';

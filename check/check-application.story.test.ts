@@ -3,7 +3,7 @@ import { filesInMemory } from '../cluster/files/files.ts';
 import { learnApplication } from '../lab/application/learn/learn-application.ts';
 import { parseStory } from '../lab/story/prepared-story.ts';
 import { runTrial } from '../lab/trial/run-trial.ts';
-import type { CheckFinding, CheckReport } from './check-report.ts';
+import type { CheckFinding, CheckReport } from './report/check-report.ts';
 import { checkHere, type ShopPart, shopOf } from './testing/small-shop.ts';
 
 const cluster = { nodes: 3, zones: 1 };

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { manifestOf, type ShopObjects, shop } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
 import { readApplication } from '../lab/sources/read-application.ts';
-import { withField } from './edit/field-values.ts';
 import { findLostServices } from './lost-services.ts';
+import { withField } from './report/field-values.ts';
 
 const read = (objects: unknown) =>
   readApplication(['a.yaml'], { files: filesInMemory({ 'a.yaml': manifestOf(objects as ShopObjects) }) });

@@ -2,9 +2,9 @@
 
 import type { AppService } from '../lab/application/application.ts';
 import type { CheckInput } from './check-application.ts';
-import type { Obstacle } from './check-report.ts';
-import { fieldAt } from './edit/field-values.ts';
-import { findObject } from './edit/object-changes.ts';
+import type { Obstacle } from './report/check-report.ts';
+import { fieldAt } from './report/field-values.ts';
+import { findObject } from './report/object-changes.ts';
 import { flowsOf, isOptional } from './setup/flows.ts';
 
 type Side = Pick<CheckInput, 'manifests' | 'application'>;

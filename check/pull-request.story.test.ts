@@ -6,9 +6,9 @@ import { filesInMemory } from '../cluster/files/files.ts';
 import { readApplication } from '../lab/sources/read-application.ts';
 import type { Trial } from '../lab/trial/run-trial.ts';
 import { TrialPlayer } from '../lab/trial/trial-player.ts';
-import { conclusionOf } from './base.ts';
 import { type CheckInput, checkApplication } from './check-application.ts';
 import { checkPullRequest } from './pull-request.ts';
+import { conclusionOf } from './report/base.ts';
 
 test('a loss that the base escaped by luck is unchanged, and equal runs are played once', async () => {
   const text = manifestOf(wellBuilt('web', 2)).replace('seconds: 10', 'seconds: 1');

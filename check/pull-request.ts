@@ -2,6 +2,8 @@
 
 import { describeProblem, ManifestError } from '../cluster/manifests/problem.ts';
 import type { Trial } from '../lab/trial/run-trial.ts';
+import { type CheckInput, checkApplication } from './check-application.ts';
+import { findLostServices } from './lost-services.ts';
 import {
   type BaseCommit,
   type ComparedFinding,
@@ -9,10 +11,8 @@ import {
   compareWithBase,
   failingFindings,
   withCallsOf,
-} from './base.ts';
-import { type CheckInput, checkApplication } from './check-application.ts';
-import type { CheckReport } from './check-report.ts';
-import { findLostServices } from './lost-services.ts';
+} from './report/base.ts';
+import type { CheckReport } from './report/check-report.ts';
 
 /** The base of a pull request. */
 export interface PullRequestBase {

@@ -2,7 +2,7 @@
 
 import type { Trial } from '../lab/trial/run-trial.ts';
 import { findFailingFlows, start } from './baseline.ts';
-import type { Obstacle } from './check-report.ts';
+import type { Obstacle } from './report/check-report.ts';
 import type { ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { chainOf, type Flow, findUnsureCall, isAssumed, isOptional, withoutTwins } from './setup/flows.ts';
 import { type CheckedApplication, TestBed } from './setup/test-bed.ts';

@@ -17,7 +17,7 @@ import {
 import { newestVersion, olderOf } from '../protocol/versions.ts';
 import { addonInput } from './addon-input.ts';
 import { ApiServers } from './api-servers.ts';
-import { CertificateGuard } from './certificates/certificate-guard.ts';
+import { CertificateGuard } from './certificate-guard.ts';
 import {
   type ClusterPart,
   controlPlaneMachine,

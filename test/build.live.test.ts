@@ -46,10 +46,10 @@ async function buildProgram(folder: string): Promise<void> {
   const source = readFileSync(join(root, 'source.txt'), 'utf8');
   built.push(source);
   const bundle = await rolldown({
-    input: join(import.meta.dirname, '..', 'deploy', 'running-build.ts'),
+    input: join(import.meta.dirname, '..', 'engine', 'process', 'running-build.ts'),
     platform: 'node',
   });
-  await bundle.write({ file: join(folder, 'deploy', 'running-build.js'), format: 'esm' });
+  await bundle.write({ file: join(folder, 'engine', 'process', 'running-build.js'), format: 'esm' });
   await bundle.close();
   mkdirSync(join(folder, 'cli'));
   writeFileSync(join(folder, 'cli', 'late.js'), `console.log('late ${source}');`);

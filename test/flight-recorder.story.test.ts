@@ -18,7 +18,7 @@ import { readIncident } from '../replay/incident/incident.ts';
 import type { FlightOptions } from '../trace/flight/flight-folder.ts';
 import { FlightRecorder } from '../trace/flight/flight-recorder.ts';
 import { listSegments, segmentPath } from '../trace/flight/segment-files.ts';
-import type { RunHeader } from '../trace/header.ts';
+import type { RunHeader } from '../trace/format/header.ts';
 import { TraceFile } from '../trace/trace-file.ts';
 import { TraceReader } from '../trace/trace-reader.ts';
 import { startTestCluster } from './test-cluster.ts';

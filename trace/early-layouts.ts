@@ -9,10 +9,10 @@ import { readRecords } from './format/block-reader.ts';
 import { decodeHeader } from './format/header-block.ts';
 import { oldestVersion } from './format/layout.ts';
 import { checkPreamble, preambleBytes } from './format/preamble.ts';
+import { TraceError } from './format/trace-error.ts';
 import { ValueReader } from './format/value-reader.ts';
 import { largeMin, lastMax } from './format/written-objects.ts';
 import { RandomAccessFile } from './random-access-file.ts';
-import { TraceError } from './trace-error.ts';
 
 /** How many blocks are looked at. The first ones of a recording may have no messages. */
 const blocksMax = 16;

@@ -5,8 +5,8 @@ import type { RunCheckpoint } from '../engine/input-replay.ts';
 import { type RecordedMessage, recordKinds, type TraceRecord } from '../protocol/trace/records.ts';
 import { EventRecorder } from './event-recorder.ts';
 import type { BlockContent, BlockLimits, BlockTables, BlockWriter, RareKind } from './format/block-writer.ts';
+import type { RunHeader } from './format/header.ts';
 import { type BlockPlace, bitsOf, IndexBuilder, type TraceIndex } from './format/trace-index.ts';
-import type { RunHeader } from './header.ts';
 import type { RecordedSetUp, RunRecording } from './run-recorder.ts';
 import { matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
 

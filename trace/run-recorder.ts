@@ -4,7 +4,7 @@ import type { Recorder } from '../engine/core/recorder.ts';
 import type { RunCheckpoint } from '../engine/input-replay.ts';
 import { currentCode } from '../engine/process/code-version.ts';
 import type { TraceLevel } from '../protocol/trace/records.ts';
-import type { RunHeader } from './header.ts';
+import type { RunHeader } from './format/header.ts';
 import { TraceFile } from './trace-file.ts';
 import { fileBlocks, TraceRecorder } from './trace-recorder.ts';
 

@@ -3,12 +3,12 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { BlockContent } from './format/block-writer.ts';
 import { type BlockHead, encodeBlock } from './format/frame.ts';
+import type { TraceHeader } from './format/header.ts';
 import { encodeHeader } from './format/header-block.ts';
 import { encodeIndex } from './format/index-block.ts';
 import { addonsVersion, formatVersion } from './format/layout.ts';
 import { encodePreamble, encodeTrailer } from './format/preamble.ts';
 import { IndexBuilder } from './format/trace-index.ts';
-import type { TraceHeader } from './header.ts';
 
 /** A trace that is being written. Each added block is passed to the operating system at once. */
 export class TraceFile {

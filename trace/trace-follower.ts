@@ -5,10 +5,10 @@ import type { TraceRecord } from '../protocol/trace/records.ts';
 import { type BlockDamage, BlockScan, type ScanResult } from './block-scan.ts';
 import { openTrace } from './early-layouts.ts';
 import { readRecords } from './format/block-reader.ts';
+import type { TraceHeader } from './format/header.ts';
 import { decodeHeader } from './format/header-block.ts';
-import type { TraceHeader } from './header.ts';
+import { TraceError } from './format/trace-error.ts';
 import type { RandomAccessFile } from './random-access-file.ts';
-import { TraceError } from './trace-error.ts';
 import { lostRecordsOf } from './trace-range.ts';
 
 /** Interval between two reads, in ms. */

@@ -2,8 +2,8 @@
 
 import type { RecordsLost, TraceRecord } from '../protocol/trace/records.ts';
 import type { BlockDamage } from './block-scan.ts';
+import type { TraceHeader } from './format/header.ts';
 import type { BlockPlace, TraceIndex } from './format/trace-index.ts';
-import type { TraceHeader } from './header.ts';
 
 /** The part of a trace to read; all of it by default. */
 export interface TraceRange {

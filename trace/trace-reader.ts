@@ -5,11 +5,11 @@ import { type BlockDamage, BlockScan, damageOf } from './block-scan.ts';
 import { openTrace } from './early-layouts.ts';
 import { readRecords, readTables } from './format/block-reader.ts';
 import { decodeContent, decodeHead, headBytes, isSound } from './format/frame.ts';
+import type { TraceHeader } from './format/header.ts';
 import { decodeHeader } from './format/header-block.ts';
 import { decodeIndex } from './format/index-block.ts';
 import { decodeTrailer, preambleBytes, trailerBytes } from './format/preamble.ts';
 import { type BlockPlace, bitsOf, IndexBuilder, type TraceIndex } from './format/trace-index.ts';
-import type { TraceHeader } from './header.ts';
 import type { RandomAccessFile } from './random-access-file.ts';
 import { lostRecordsOf, matcherOf, type TraceRange, type TraceRecords } from './trace-range.ts';
 

@@ -1,9 +1,9 @@
 /** Checks pull requests for a shop in this process, as `troupe check --base` does. */
 
-import type { ComparedReport } from '../../check/base.ts';
 import { checkApplication } from '../../check/check-application.ts';
-import type { CheckReport } from '../../check/check-report.ts';
 import { checkPullRequest } from '../../check/pull-request.ts';
+import type { ComparedReport } from '../../check/report/base.ts';
+import type { CheckReport } from '../../check/report/check-report.ts';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';

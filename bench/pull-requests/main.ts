@@ -4,7 +4,7 @@
  * pattern, only those whose title matches it are judged.
  */
 
-import { conclusionOf, failingFindings } from '../../check/base.ts';
+import { conclusionOf, failingFindings } from '../../check/report/base.ts';
 import { judgePullRequest } from './judge-pull-request.ts';
 import { harmless, weakening, withWeakPoints } from './pull-requests.ts';
 import { type ShopObjects, shop } from './well-built-shop.ts';

@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import { filesInMemory } from '../../cluster/files/files.ts';
 import { readManifestText } from '../../cluster/manifests/manifests.ts';
-import type { Change } from '../check-report.ts';
 import { changeOf, findingOf, reportOf } from '../output/testing/made-up-reports.ts';
+import type { Change } from '../report/check-report.ts';
 import { planFixes } from './fix-plan.ts';
 import { RenderedSources } from './rendered-sources.ts';
 

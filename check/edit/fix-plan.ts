@@ -5,9 +5,9 @@ import type { Manifest } from '../../cluster/manifests/object.ts';
 import { decodeBeginning, decodeTextFile } from '../../cluster/manifests/text-file.ts';
 import type { Application } from '../../lab/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import type { Change, CheckFinding } from '../check-report.ts';
+import type { Change, CheckFinding } from '../report/check-report.ts';
+import { changeKey, distinctChanges } from '../report/object-changes.ts';
 import { editManifestText } from './manifest-text.ts';
-import { changeKey, distinctChanges } from './object-changes.ts';
 import { type CaptionedYaml, patchesOf } from './patches.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';
 

@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
-import type { Change } from '../check-report.ts';
+import type { Change } from '../report/check-report.ts';
+import type { FieldPath } from '../report/field-values.ts';
 import { editDocument } from './document-edit.ts';
-import type { FieldPath } from './field-values.ts';
 import { editManifestText } from './manifest-text.ts';
 
 const about = {

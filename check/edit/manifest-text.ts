@@ -4,10 +4,10 @@ import { splitJsonObjects } from '../../cluster/manifests/json-objects.ts';
 import { parseDocuments } from '../../cluster/manifests/yaml-parser.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
-import type { Change } from '../check-report.ts';
+import type { Change } from '../report/check-report.ts';
+import { type FieldPath, fieldAt, withField } from '../report/field-values.ts';
+import { changedObject, findObject, newObjectBeside } from '../report/object-changes.ts';
 import { applySplices, editDocument, type Splice } from './document-edit.ts';
-import { type FieldPath, fieldAt, withField } from './field-values.ts';
-import { changedObject, findObject, newObjectBeside } from './object-changes.ts';
 import { formatBlock, formatInBrackets, lineStartOf, startOf, styleOf, type YamlStyle } from './yaml-style.ts';
 
 /** A text with the changes that could be made. */

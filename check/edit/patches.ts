@@ -7,9 +7,9 @@ import type { ManifestName } from '../../lab/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
-import type { Change, FieldChange } from '../check-report.ts';
-import { fieldAt, withField } from './field-values.ts';
-import { findObject, newObjectBeside } from './object-changes.ts';
+import type { Change, FieldChange } from '../report/check-report.ts';
+import { fieldAt, withField } from '../report/field-values.ts';
+import { findObject, newObjectBeside } from '../report/object-changes.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';
 import { formatBlock } from './yaml-style.ts';
 

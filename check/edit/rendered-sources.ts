@@ -12,9 +12,9 @@ import type { ManifestName } from '../../lab/application/application.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
-import type { CheckFinding, CheckReport } from '../check-report.ts';
-import { type FieldPath, fieldAt } from './field-values.ts';
-import { findObject } from './object-changes.ts';
+import type { CheckFinding, CheckReport } from '../report/check-report.ts';
+import { type FieldPath, fieldAt } from '../report/field-values.ts';
+import { findObject } from '../report/object-changes.ts';
 
 const renderedMark = ' (as rendered)';
 

@@ -4,8 +4,8 @@ import type { Application } from '../../lab/application/application.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import type { AssumptionName } from '../../protocol/assumptions.ts';
-import type { ScenarioResult } from '../check-report.ts';
-import { listWords } from '../output/fix-text.ts';
+import { listWords } from '../edit/fix-text.ts';
+import type { ScenarioResult } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 

@@ -3,8 +3,8 @@
 import type { Guesses } from '../../lab/application/application.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
-import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../check-report.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
+import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
 import { chainOf, findUnsureCall, isAssumed } from '../setup/flows.ts';

@@ -3,7 +3,7 @@
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { allowedStartMs, unlimitedStartMs } from '../../lab/application/play/guesses.ts';
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/application/play/workloads.ts';
-import type { CheckFinding } from '../check-report.ts';
+import type { CheckFinding } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 

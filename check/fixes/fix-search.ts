@@ -5,7 +5,7 @@
 
 import { type Guesses, guessNames } from '../../lab/application/application.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
-import type { Change } from '../check-report.ts';
+import type { Change } from '../report/check-report.ts';
 import { isWhollyOn } from '../scenarios/dead-machines.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { podsOf } from '../scenarios/scenario.ts';

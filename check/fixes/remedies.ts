@@ -6,7 +6,7 @@ import { lacksReadiness } from '../../lab/application/play/guesses.ts';
 import { autoscalerSpecOf, type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
 import { amountsOf } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Deployment, PersistentVolumeClaim, PodDisruptionBudget, Service } from '../../protocol/objects.ts';
-import type { Change } from '../check-report.ts';
+import type { Change } from '../report/check-report.ts';
 import { busyRateOf } from '../scenarios/known-figures.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
 import { findPin, hostLabel, isShared, servedPortOf, zoneLabel } from '../setup/played-objects.ts';

@@ -1,7 +1,7 @@
 /** Puts like findings together, so that a report on a hundred workloads stays short. */
 
-import type { ComparedFinding } from '../base.ts';
-import { listChanges } from './fix-text.ts';
+import { listChanges } from '../edit/fix-text.ts';
+import type { ComparedFinding } from '../report/base.ts';
 
 /** Findings of one scenario with the same kind of fix. */
 export interface FindingGroup {

@@ -1,9 +1,9 @@
 /** The report of a check for GitHub Actions: annotations, and the Markdown of a job's summary. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import { showControls } from '../../protocol/text/visible-text.ts';
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../base.ts';
-import { describeFix, formatLine } from './fix-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
+import { describeFix, formatLine } from '../edit/fix-text.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
 import {
   describeApplication,
   describeConclusion,

@@ -1,7 +1,7 @@
 /** The report of a check in JUnit's format: a test case for each scenario of each workload. */
 
 import { formatJunit, type JunitCase } from '../../lab/trial/junit.ts';
-import { type ComparedReport, conclusionOf, failingFindings } from '../base.ts';
+import { type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
 import { describeConclusion, findingText, headlineOf, obstacleText } from './sentences.ts';
 
 /** Returns the report. A finding that does not fail the check is a skipped case. `path` is what was checked. */

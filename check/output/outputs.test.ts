@@ -5,7 +5,7 @@ import { Ajv } from 'ajv';
 import { gunzipSync, strFromU8 } from 'fflate';
 import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
-import { type ComparedReport, compareWithBase } from '../base.ts';
+import { type ComparedReport, compareWithBase } from '../report/base.ts';
 import { annotationsOf, summaryOf } from './github.ts';
 import { checkJunitOf } from './junit.ts';
 import { sarifOf } from './sarif.ts';

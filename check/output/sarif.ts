@@ -1,8 +1,8 @@
 /** The report of a check in SARIF 2.1.0, with the properties that GitHub's code scanning requires. */
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import { type ComparedFinding, type ComparedReport, failingFindings } from '../base.ts';
-import { scenarioNames } from '../check-report.ts';
+import { type ComparedFinding, type ComparedReport, failingFindings } from '../report/base.ts';
+import { scenarioNames } from '../report/check-report.ts';
 import { describeConclusion, findingText, levelOf, obstacleText, scenarioRules } from './sentences.ts';
 
 /** What a SARIF log needs besides the report. */

@@ -1,9 +1,9 @@
 /** The sentences that all outputs of a check share. */
 
 import { plural } from '../../protocol/text/counts.ts';
-import { type ComparedFinding, type ComparedReport, failingFindings } from '../base.ts';
-import type { Obstacle, ScenarioName, ScenarioResult } from '../check-report.ts';
-import { describeFix, formatLine, listWords } from './fix-text.ts';
+import { describeFix, formatLine, listWords } from '../edit/fix-text.ts';
+import { type ComparedFinding, type ComparedReport, failingFindings } from '../report/base.ts';
+import type { Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
 export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: string; readonly description: string }>> = {

@@ -1,10 +1,10 @@
 /** Prints the report of a check for people: the weakest point in full, the rest in short. */
 
 import { type TextOutput, wrap } from '../../protocol/text/text-output.ts';
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../base.ts';
+import { describeFix, formatLine, listChanges, listWords } from '../edit/fix-text.ts';
 import type { CaptionedYaml } from '../edit/patches.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
 import { groupFindings } from './finding-groups.ts';
-import { describeFix, formatLine, listChanges, listWords } from './fix-text.ts';
 import { describeApplication, describeConclusion, detailsOf, formatLoss, headlineOf, remarksOf } from './sentences.ts';
 
 /** Longer lines are hard to read. */

@@ -3,7 +3,7 @@
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
-import type { ScenarioName } from '../check-report.ts';
+import type { ScenarioName } from '../report/check-report.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
 import { noticedMs, watchedMs } from './dead-machines.ts';
 import { podsOf, readyEarlyMs, type ScenarioRun, warmUpMs } from './scenario.ts';

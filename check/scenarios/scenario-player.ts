@@ -5,7 +5,7 @@ import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/trial/trial-job.ts';
-import type { ScenarioName } from '../check-report.ts';
+import type { ScenarioName } from '../report/check-report.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { node, zone } from './dead-machines.ts';
 import { load, slow } from './known-figures.ts';

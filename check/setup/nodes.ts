@@ -3,7 +3,7 @@
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import { podRequests } from '../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
-import type { CheckCluster } from '../check-report.ts';
+import type { CheckCluster } from '../report/check-report.ts';
 import { firstNodeLabel, hostLabel } from './played-objects.ts';
 
 /** Two nodes in each of three zones: the smallest usual cluster in which a zone is more than a node. */

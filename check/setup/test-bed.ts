@@ -17,7 +17,7 @@ import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import type { TrialJob } from '../../lab/trial/trial-job.ts';
 import type { ContainerProgram, ProgramDependency } from '../../protocol/container-program.ts';
-import type { Change, CheckCluster } from '../check-report.ts';
+import type { Change, CheckCluster } from '../report/check-report.ts';
 import { type Flow, isOptional } from './flows.ts';
 import { zoneOf } from './nodes.ts';
 import { besides, playedWorkload, supportingObjects } from './played-objects.ts';

@@ -5,7 +5,7 @@ import type { Application, AppWorkload, ServiceCall } from '../../lab/applicatio
 import { withField } from '../../lab/application/play/workloads.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';
 import { type CheckInput, checkApplication } from '../check-application.ts';
-import type { CheckReport } from '../check-report.ts';
+import type { CheckReport } from '../report/check-report.ts';
 
 /** A workload with its Service and budget. */
 export interface ShopPart {

@@ -12,7 +12,7 @@ import { licencesOf } from './licences.mjs';
 import { bundleSite, pack } from './site.mjs';
 import { bundleStandIns } from './stand-ins.mjs';
 
-const root = dirname(import.meta.dirname);
+const root = join(import.meta.dirname, '..', '..');
 /** The modules of a build that are started or imported by their path. */
 const innerEntries = [
   'actors/addons/e2e-images/addon',
@@ -183,7 +183,7 @@ export async function buildInto(folder, entries) {
   if (spawnSync(tsc, options, { stdio: 'inherit' }).status !== 0) throw new Error('the types cannot be written');
   const pages = await bundlePages(folder);
   const modules = [...(await bundleProgram(folder, entries)), ...pages, ...(await bundleSite(folder, pages))];
-  const { sourceFingerprints } = await import(pathToFileURL(join(folder, 'deploy', 'code-version.js')).href);
+  const { sourceFingerprints } = await import(pathToFileURL(join(folder, 'engine/process/code-version.js')).href);
   const code = sourceFingerprints(root);
   writeFileSync(join(folder, 'code.json'), JSON.stringify(code));
   modules.push(...(await bundleStandIns(folder, code)));

@@ -2,18 +2,18 @@
 
 import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { createJiti } from 'jiti';
 import { rolldown } from 'rolldown';
 import { licencesOf } from './licences.mjs';
 
-const root = dirname(import.meta.dirname);
+const root = join(import.meta.dirname, '..', '..');
 
 /** Refuses modules of Node, with the module that wants one. Paths are those of POSIX here as well. */
 const withoutNode = {
   name: 'without-node',
   resolveId(id, importer) {
-    if (id === 'node:path') return this.resolve('pathe', join(root, 'build'));
+    if (id === 'node:path') return this.resolve('pathe', import.meta.dirname);
     if (!id.startsWith('node:')) return null;
     throw new Error(`${relative(root, importer)} imports ${id}, and browsers have no Node`);
   },

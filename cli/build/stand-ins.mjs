@@ -1,11 +1,11 @@
 /** Bundles the programs that `troupe test envtest` hands out. Each is one script, which needs nothing but Node. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { licencesOf } from './licences.mjs';
 
-const root = dirname(import.meta.dirname);
+const root = join(import.meta.dirname, '..', '..');
 /** The module of each program. */
 const programs = { 'kube-apiserver': 'api-server', etcd: 'etcd' };
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckReport } from '../../check/check-report.ts';
+import type { CheckReport } from '../../check/report/check-report.ts';
 import { cacheFolder } from '../../cluster/files/cache-folder.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 

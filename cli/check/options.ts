@@ -1,6 +1,6 @@
 /** The options of `troupe check`. */
 
-import type { CheckCluster } from '../../check/check-report.ts';
+import type { CheckCluster } from '../../check/report/check-report.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { applicationFileName } from '../../lab/application/file/file-format.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';

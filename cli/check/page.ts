@@ -1,7 +1,7 @@
 /** The report of a check as a page: for `--report`, and served beside the site that plays its stories for `--page`. */
 
 import { randomUUID } from 'node:crypto';
-import type { ComparedReport } from '../../check/base.ts';
+import type { ComparedReport } from '../../check/report/base.ts';
 import { version } from '../../engine/process/version.ts';
 import { checkContentsOf } from '../../page/exported/check-contents.ts';
 import { renderCheck } from '../../page/exported/report-file.ts';

@@ -1,11 +1,11 @@
 /** One check, from the files to the exit code. */
 
 import { writeFileSync } from 'node:fs';
-import { type ComparedReport, conclusionOf, failingFindings } from '../../check/base.ts';
 import { type CheckInput, checkApplication } from '../../check/check-application.ts';
 import { type FixPlan, planFixes } from '../../check/edit/fix-plan.ts';
 import { RenderedSources, renderedFolderOf } from '../../check/edit/rendered-sources.ts';
 import { checkPullRequest } from '../../check/pull-request.ts';
+import { type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
 import { clusterLike } from '../../check/setup/nodes.ts';
 import { readApplication } from '../../lab/sources/read-application.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';

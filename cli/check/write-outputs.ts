@@ -1,14 +1,14 @@
 /** Prints the result of a check, and writes the reports that were asked for. */
 
 import { writeFileSync } from 'node:fs';
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/base.ts';
 import type { FixPlan } from '../../check/edit/fix-plan.ts';
-import { listChanges, listWords } from '../../check/output/fix-text.ts';
+import { listChanges, listWords } from '../../check/edit/fix-text.ts';
 import { annotationsOf, summaryOf } from '../../check/output/github.ts';
 import { checkJunitOf } from '../../check/output/junit.ts';
 import { sarifOf } from '../../check/output/sarif.ts';
 import { describeConclusion } from '../../check/output/sentences.ts';
 import { printCheckReport, printParagraph, printYaml } from '../../check/output/terminal.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
 import { version } from '../../engine/process/version.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';

@@ -1,7 +1,7 @@
 /** The status line of a long task: on a terminal one line that is updated, elsewhere a new line now and then. */
 
+import { visibleText } from '../../engine/process/visible-text.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
-import { visibleText } from '../../protocol/text/visible-text.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 
 /** The stream that a status line is written to. */

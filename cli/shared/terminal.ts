@@ -1,8 +1,9 @@
 /** Prints for all commands. A text cannot control the terminal, and only a terminal gets colours. */
 
 import pc from 'picocolors';
+import { textOnly, visibleText } from '../../engine/process/visible-text.ts';
+import { escapeJsonControls, showControls } from '../../protocol/text/control-characters.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
-import { escapeJsonControls, showControls, textOnly, visibleText } from '../../protocol/text/visible-text.ts';
 
 /**
  * Returns whether a stream gets colours: a terminal does, a file or a pipe does not. `NO_COLOR` and `FORCE_COLOR`

@@ -3,7 +3,7 @@
 import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { option } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { printNote } from '../shared/terminal.ts';

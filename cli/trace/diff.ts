@@ -1,6 +1,6 @@
 /** `troupe trace diff`: compares two traces by cause, and prints where the runs diverge and what differs after that. */
 
-import { TraceError } from '../../trace/trace-error.ts';
+import { TraceError } from '../../trace/format/trace-error.ts';
 import { refuseExtra } from '../shared/arguments.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { printNote } from '../shared/terminal.ts';

@@ -1,7 +1,7 @@
 /** Prints long listings: coloured and cut to the width on a terminal, and complete elsewhere. */
 
 import pc from 'picocolors';
-import { showControls } from '../../protocol/text/visible-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
 import { hasColours } from '../shared/terminal.ts';
 
 /** A text style on a terminal. */

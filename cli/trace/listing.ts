@@ -1,7 +1,7 @@
 /** Lists the selected records of a trace for `troupe trace cat` and `troupe trace grep`. */
 
+import { escapeJsonControls } from '../../protocol/text/control-characters.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import { escapeJsonControls } from '../../protocol/text/visible-text.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { CausedEvents, type CauseId, causeChainOf } from '../../trace/causality.ts';

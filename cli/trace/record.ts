@@ -11,7 +11,7 @@ import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
-import { mergedHeader, type TraceHeader } from '../../trace/header.ts';
+import { mergedHeader, type TraceHeader } from '../../trace/format/header.ts';
 import type { MergedCounts } from '../../trace/hosts/merged-trace.ts';
 import { chooseCluster } from '../hosts/find-cluster.ts';
 import { untilSignal } from '../live/until-signal.ts';

@@ -11,7 +11,7 @@ import { TraceReplay } from '../../replay/actor/replay.ts';
 import { describeRerun, describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords, withAddonTokens } from '../../replay/walk/addresses.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';

@@ -4,7 +4,7 @@ import { findByAnyName, resourceKinds } from '../../protocol/kubernetes/resource
 import { closestWord } from '../../protocol/spelling.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
 import type { CauseId } from '../../trace/causality.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { ObjectQuery } from '../../trace/object-mentions.ts';
 import type { RecordQuery } from '../../trace/record-filter.ts';
 import { badValue, UsageError } from '../shared/arguments.ts';

@@ -1,7 +1,7 @@
 /** The source of records for a listing: a finished trace, or one that is still written. */
 
 import type { RecordsLost, TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceFollower } from '../../trace/trace-follower.ts';
 import type { TraceRange } from '../../trace/trace-range.ts';
 import type { TraceLosses } from './damage.ts';

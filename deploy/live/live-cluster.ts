@@ -17,7 +17,7 @@ import { Engine } from '../../engine/engine.ts';
 import type { TimeSource } from '../../engine/event-loop/wall-clock.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import { type EarlierTrace, keepEarlierTrace } from '../../trace/earlier-trace.ts';
-import type { RunHeader } from '../../trace/header.ts';
+import type { RunHeader } from '../../trace/format/header.ts';
 import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import type { Log } from '../log/log.ts';
 import { RunLog } from '../log/run-log.ts';

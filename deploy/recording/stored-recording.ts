@@ -1,10 +1,10 @@
 /** Writes what NATS holds of earlier recordings into a trace. No host is asked, and the stream is not changed. */
 
 import type { NatsConnection } from 'nats';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
+import { TraceError } from '../../trace/format/trace-error.ts';
 import { type MergedCounts, MergedTrace } from '../../trace/hosts/merged-trace.ts';
 import { lossReasons, type PublishedBlock } from '../../trace/hosts/received-blocks.ts';
-import { TraceError } from '../../trace/trace-error.ts';
 import { jetStreamManager, undefinedIfNotFound } from '../nats/kv-bucket.ts';
 import { serverOf } from '../nats/nats-error.ts';
 import { ClockEstimate } from './clock-estimate.ts';

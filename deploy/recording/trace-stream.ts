@@ -2,8 +2,8 @@
 
 import { JetStreamApiError, RetentionPolicy, StorageType, type StreamInfo } from '@nats-io/jetstream';
 import type { NatsConnection } from 'nats';
+import { TraceError } from '../../trace/format/trace-error.ts';
 import { blockPattern, retryForMs } from '../../trace/hosts/recording-protocol.ts';
-import { TraceError } from '../../trace/trace-error.ts';
 import { escapeKey } from '../nats/cluster-buckets.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { addReplicas, jetStreamManager, undefinedIfNotFound, withReplication } from '../nats/kv-bucket.ts';

@@ -2,7 +2,7 @@
  * The version of the code that this process runs. A recorded run and the trials of a lab are the same again only with
  * the same code. Which versions can share a cluster is another question: see `deploy/hosts/version-skew.ts`.
  *
- * The fingerprint is a hash over the code in `protocol/`, `actors/`, `engine/` and `deploy/`, which defines the actors
+ * The fingerprint is a hash over the code from `protocol/` up to `deploy/`, which defines the actors
  * and their messages, and over the exact versions of the packages in package.json. The gateway, the commands and the
  * tests are not part of it. A build has the fingerprints of its sources in `code.json`.
  */
@@ -10,7 +10,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { ownBuild } from './version.ts';
 
 /** The version of the code that a host runs. */
@@ -21,11 +20,9 @@ export interface CodeVersion {
   readonly fingerprint: string;
 }
 
+const hostLayers = ['protocol', 'actors', 'engine', 'cluster', 'faults', 'trace', 'deploy'];
 /** The layers of code that each fingerprint covers: what hosts share, and what results of the lab depend on. */
-const coveredLayers = {
-  actors: ['protocol', 'actors', 'engine', 'deploy'],
-  lab: ['protocol', 'actors', 'engine', 'deploy', 'lab'],
-} as const;
+const coveredLayers = { actors: hostLayers, lab: [...hostLayers, 'lab', 'check'] };
 /** Folders whose files no host runs: what tests use, and the generator of the API's tables. */
 const unusedFolders: readonly string[] = ['testing', 'generate'];
 const runtimeFile = /(?<!\.test|\.d)\.(ts|js)$/;
@@ -33,7 +30,7 @@ const runtimeFile = /(?<!\.test|\.d)\.(ts|js)$/;
 const fingerprintLength = 12;
 
 /** The folder of the layers, in the sources or in the build. */
-const codeFolder = dirname(dirname(fileURLToPath(import.meta.url)));
+const codeFolder = join(import.meta.dirname, '..', '..');
 const known: Partial<Record<keyof typeof coveredLayers, string>> = {};
 
 /** Returns the version of this process's code. `version` is the version for people. */

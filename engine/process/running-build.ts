@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 try {
-  writeFileSync(join(import.meta.dirname, '..', 'processes', String(process.pid)), '');
+  writeFileSync(join(import.meta.dirname, '..', '..', 'processes', String(process.pid)), '');
 } catch {
   // An installed package, or a checkout of another user.
 }

@@ -16,9 +16,9 @@
 import type { Engine } from '../../engine/engine.ts';
 import { every } from '../../engine/event-loop/clock.ts';
 import { isInbox } from '../../engine/nats/inboxes.ts';
+import { visibleText } from '../../engine/process/visible-text.ts';
 import { isJsonObject, tryParseJson } from '../../protocol/json-object.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
-import { visibleText } from '../../protocol/text/visible-text.ts';
 import { actorNameForm, readMessage } from './allowed-messages.ts';
 import type { IncomingMessage, RequestOutcome } from './connection.ts';
 import { type BridgingHost, JoinedActor, type ReplyTo } from './joined-actor.ts';

@@ -7,7 +7,7 @@ import { readTextFile } from '../../cluster/manifests/manifests.ts';
 import { mainFileIn } from '../../cluster/manifests/project.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { RecordedStory } from '../../trace/header.ts';
+import type { RecordedStory } from '../../trace/format/header.ts';
 import { type RecordingOptions, RunRecorder } from '../../trace/run-recorder.ts';
 import type { RunObserver } from './play/run-observer.ts';
 import type { PreparedStory } from './prepared-story.ts';

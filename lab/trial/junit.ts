@@ -1,6 +1,6 @@
 /** Formats trials as a JUnit report for CI systems: a test suite for the story, a test case for each seed. */
 
-import { showControls } from '../../protocol/text/visible-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
 import { assumptionsHeading } from '../assumptions/wording.ts';
 import { type PreparedStory, replayCommand } from '../story/prepared-story.ts';
 import type { Trial } from './run-trial.ts';

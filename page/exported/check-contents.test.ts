@@ -1,8 +1,8 @@
 /** What the page of a check shows of a report. */
 
 import { expect, test } from 'vitest';
-import { compareWithBase } from '../../check/base.ts';
 import { findingOf, reportOf } from '../../check/output/testing/made-up-reports.ts';
+import { compareWithBase } from '../../check/report/base.ts';
 import { type CheckContents, checkContentsOf } from './check-contents.ts';
 
 const options = { name: 'shop', playsStories: true };

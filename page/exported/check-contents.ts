@@ -1,9 +1,7 @@
 /** The report of a check as its page has it: all sentences are written, so that the page only draws them. */
 
-import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/base.ts';
-import { type ScenarioName, type ScenarioResult, scenarioNames } from '../../check/check-report.ts';
+import { describeFix, formatLine, listChanges } from '../../check/edit/fix-text.ts';
 import { groupFindings } from '../../check/output/finding-groups.ts';
-import { describeFix, formatLine, listChanges } from '../../check/output/fix-text.ts';
 import {
   describeApplication,
   describeConclusion,
@@ -12,6 +10,8 @@ import {
   remarksOf,
   scenarioRules,
 } from '../../check/output/sentences.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
+import { type ScenarioName, type ScenarioResult, scenarioNames } from '../../check/report/check-report.ts';
 import type { Application } from '../../lab/application/application.ts';
 import { parseMs } from '../../lab/story/value-formats.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';

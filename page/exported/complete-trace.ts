@@ -14,7 +14,7 @@ import { runOnce } from '../../lab/trial/run-once.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { ActorArchive } from '../recorded/actor-archive.ts';
 import { storyOfTrace } from '../recorded/trace-page.ts';

@@ -1,7 +1,7 @@
 /** Data inside an HTML file: compressed text that only the page's own script reads (`page/browser/data-elements.ts`). */
 
 import { deflateRawSync } from 'node:zlib';
-import { showControls } from '../../protocol/text/visible-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
 
 /** Returns a script element with compressed data. The attributes identify it. */
 export function embedData(about: Readonly<Record<string, string | number>>, bytes: Uint8Array | string): string {

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { showControls } from '../../protocol/text/visible-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
 import { ExportError } from '../../replay/export/format.ts';
 import { builtFolder } from '../server/page-files.ts';
 import { embedData } from './data-elements.ts';

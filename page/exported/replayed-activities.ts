@@ -10,7 +10,7 @@ import { activitiesOf } from '../../replay/actor/older-actors.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
 import { receiverOf } from '../../replay/walk/record-index.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 
 /** An activity that has entered a stage or ended. */
 export interface ChangedActivity {

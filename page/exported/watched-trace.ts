@@ -1,7 +1,7 @@
 /** What the page shows of a cluster, from the records of its trace. */
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { usualPatience } from '../recorded/trace-page.ts';
 import { callHook } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';

@@ -11,7 +11,7 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { explainRerunError, isOwnTrace, playsSameRun } from '../../replay/rerun/other-troupe.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { Rerun } from '../../replay/rerun/rerun.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';

@@ -1,6 +1,6 @@
 /** Writes tables as CSV (RFC 4180), as spreadsheets, R and pandas read them. */
 
-import { showControls } from './visible-text.ts';
+import { showControls } from './control-characters.ts';
 
 /** A cell; undefined stays empty. */
 export type CsvCell = string | number | boolean | undefined;

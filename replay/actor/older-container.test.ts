@@ -9,7 +9,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceReplay } from './replay.ts';
 

@@ -15,7 +15,7 @@ import type { Chart } from '../../engine/statechart/chart.ts';
 import { compiledChart } from '../../engine/statechart/compiled-chart.ts';
 import type { ActorDefinition } from '../../protocol/actor.ts';
 import type { ActorSaved, LineLogged, MessageDropped, MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { leftOutLine } from '../../trace/left-out.ts';
 import { availableComponents } from '../rerun/recorded-addons.ts';
 import {

@@ -6,7 +6,7 @@ import { describeModule } from '../../cluster/extensions/typescript/addon-module
 import { applyOverrides } from '../../lab/story/variants.ts';
 import { YamlSource } from '../../lab/story/yaml-source.ts';
 import { type Flag, formatDuration, parseDuration } from '../../protocol/flags.ts';
-import type { RecordedStory, TraceHeader } from '../../trace/header.ts';
+import type { RecordedStory, TraceHeader } from '../../trace/format/header.ts';
 import { describeChanges } from '../rerun/describe-changes.ts';
 import { recorderOf } from '../rerun/other-troupe.ts';
 import { differingFields, exactComparison } from './fields.ts';

@@ -1,7 +1,7 @@
 /** The interface of all export formats: each turns a stream of records into text. */
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 
 /** Describes the trace to a format, apart from its records. */
 export interface ExportContext {

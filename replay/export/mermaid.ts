@@ -10,7 +10,7 @@ import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/tracks/track-groups.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
-import { showControls } from '../../protocol/text/visible-text.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
 import type { FaultRecorded, MessageDelivered, MessageDropped } from '../../protocol/trace/records.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';

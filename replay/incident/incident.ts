@@ -10,7 +10,7 @@ import type { TrafficInput, TrafficSecond } from '../../protocol/messages/traffi
 import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { type FaultOrigin, FaultSpans } from '../../trace/fault-spans.ts';
-import type { RunHeader } from '../../trace/header.ts';
+import type { RunHeader } from '../../trace/format/header.ts';
 import { type LeftOutFields, leftOutLine, resultsLine } from '../../trace/left-out.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceCursor } from '../walk/trace-cursor.ts';

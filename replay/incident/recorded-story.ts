@@ -9,7 +9,7 @@ import { parseStory } from '../../lab/story/prepared-story.ts';
 import { filesOfRecorded } from '../../lab/story/record.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
-import type { RunHeader } from '../../trace/header.ts';
+import type { RunHeader } from '../../trace/format/header.ts';
 import type { RunCourse } from './course.ts';
 import { expectationsOf } from './expectations.ts';
 import type { Incident } from './incident.ts';

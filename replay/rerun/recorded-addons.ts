@@ -3,7 +3,7 @@
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { type Components, componentsOf } from '../../cluster/components.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 
 type Recorded = { readonly cluster: Pick<ClusterSpec, 'addons'> | undefined } | undefined;
 

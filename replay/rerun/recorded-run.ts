@@ -3,9 +3,9 @@
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { RunCheckpoint } from '../../engine/input-replay.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
+import type { RunHeader, TraceHeader } from '../../trace/format/header.ts';
+import { TraceError } from '../../trace/format/trace-error.ts';
 import type { BlockPlace } from '../../trace/format/trace-index.ts';
-import type { RunHeader, TraceHeader } from '../../trace/header.ts';
-import { TraceError } from '../../trace/trace-error.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 
 /** A recorded run as read from its file. */

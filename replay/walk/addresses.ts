@@ -2,7 +2,7 @@
 
 import { closestWord } from '../../protocol/spelling.ts';
 import { isAddress } from '../../protocol/subjects.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import type { TraceCursor } from './trace-cursor.ts';
 import { WalkError } from './walk-error.ts';
 

@@ -1,8 +1,8 @@
 /** A cursor in a trace: a position between two steps of its actors, and the ways to move to others. */
 
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { bitsOf } from '../../trace/format/trace-index.ts';
-import type { TraceHeader } from '../../trace/header.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import { type BlockChoice, type IndexedRecord, RecordIndex } from './record-index.ts';
 import { ReplayedActor } from './replayed-actor.ts';

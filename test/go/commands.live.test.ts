@@ -19,7 +19,7 @@ import { withBeginnings } from '../../lab/trial/trial-job.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { builtProgram } from '../built.ts';
 import { eventually } from '../hosts/eventually.ts';

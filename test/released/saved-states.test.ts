@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 import type { ActorSaved, TraceRecord } from '../../protocol/trace/records.ts';
 import type { OutputDifference } from '../../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
-import type { TraceHeader } from '../../trace/header.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 
 const reader = new TraceReader(join(import.meta.dirname, 'traces/saved-states.troupe'));

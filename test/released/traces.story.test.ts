@@ -9,10 +9,10 @@ import { inflateRawSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
-import { copyInSmallBlocks } from '../../deploy/trace/testing/small-blocks.ts';
-import { TraceReader } from '../../deploy/trace/trace-reader.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { copyInSmallBlocks } from '../../trace/testing/small-blocks.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
 import { builtProgram, runBuiltTroupe } from '../built.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));

@@ -33,7 +33,8 @@ const impure: readonly { word: RegExp; instead: string }[] = [
 const pureLayers = ['protocol', 'actors'];
 
 /** Packages the pure layers may use; each computes and does nothing else. */
-const purePackages = /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|yaml|@noble\/hashes\/.*|kubernetes-types\/.*)$/;
+const purePackages =
+  /^(xstate|msgpackr|protobufjs|re2js|tzdata|fflate|yaml|picocolors|@noble\/hashes\/.*|kubernetes-types\/.*)$/;
 
 /** Checks one source by all rules. */
 export function check(source: Source): Refusal[] {
@@ -107,7 +108,7 @@ function checkPurity(source: Source): Refusal[] {
 
 /** Where objects hold the state of a run. `cluster/saved-state.ts` saves their fields, and cannot see #private ones. */
 const savedLayers =
-  /^(engine\/|deploy\/kubectl\/|lab\/(controller|invariants|story\/play)\/|.*\/(kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
+  /^(engine\/|cluster\/kubectl\/|lab\/(controller|invariants|story\/play)\/|.*\/(kind-lookup|reported-omissions|service-addresses|program-errors|(actor|machine)-faults|paused-processes)\.ts)/;
 
 function privateMembers(source: Source): Refusal[] {
   return source.code.split('\n').flatMap((line, index) => {

@@ -6,19 +6,24 @@ import { dirname, join, normalize, sep } from 'node:path';
 /** The repository's root folder. */
 export const root = join(import.meta.dirname, '..', '..');
 
-/** The layers, lowest first; each may import itself and what `mayImport` names. */
+/** The layers, lowest first. Those in one list do not import each other. */
+const layers = [
+  ['protocol'],
+  ['engine', 'actors'],
+  ['cluster'],
+  ['faults', 'trace'],
+  ['deploy'],
+  ['gateway'],
+  ['lab'],
+  ['check', 'replay'],
+  ['page'],
+  ['cli'],
+  ['bench'],
+];
+
+/** What each layer may import besides itself: all that lies below it. */
 export const mayImport: Record<string, readonly string[]> = {
-  protocol: [],
-  engine: ['protocol'],
-  actors: ['protocol'],
-  deploy: ['protocol', 'engine', 'actors'],
-  lab: ['protocol', 'engine', 'actors', 'deploy'],
-  replay: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'gateway'],
-  gateway: ['protocol', 'engine', 'actors', 'deploy'],
-  page: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway'],
-  harness: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'gateway'],
-  cli: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page', 'harness'],
-  bench: ['protocol', 'engine', 'actors', 'deploy', 'lab', 'replay', 'gateway', 'page', 'harness', 'cli'],
+  ...Object.fromEntries(layers.flatMap((names, index) => names.map((name) => [name, layers.slice(0, index).flat()]))),
   'protocol/kubernetes/schema/generate': [],
 };
 
@@ -36,8 +41,8 @@ export interface Source {
 
 /** Returns the layer of a file. A layer can lie in the folder of another one. */
 export function layerOf(path: string): string {
-  const layers = Object.keys(mayImport).filter((layer) => path.startsWith(`${layer}/`));
-  return layers.reduce((inner, layer) => (layer.length > inner.length ? layer : inner), '');
+  const holding = Object.keys(mayImport).filter((layer) => path.startsWith(`${layer}/`));
+  return holding.reduce((inner, layer) => (layer.length > inner.length ? layer : inner), '');
 }
 
 /** Reads every TypeScript source of some folders, by default of the layers. */

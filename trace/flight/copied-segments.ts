@@ -1,8 +1,8 @@
 /** Copies the segments that a trace needs, since their host may delete them at any time. */
 
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import type { SegmentDescription, TraceHeader } from '../header.ts';
-import { TraceError } from '../trace-error.ts';
+import type { SegmentDescription, TraceHeader } from '../format/header.ts';
+import { TraceError } from '../format/trace-error.ts';
 import { TraceReader } from '../trace-reader.ts';
 import type { FlightSource } from './flight-sources.ts';
 import { type ListedSegment, type SegmentPart, segmentParts, segmentPath } from './segment-files.ts';

@@ -1,7 +1,7 @@
 /** The folder of a flight recorder. It deletes the oldest segments before a write, so it never exceeds its size. */
 
 import { chmodSync, existsSync, mkdirSync, rmSync } from 'node:fs';
-import type { TraceHeader } from '../header.ts';
+import type { TraceHeader } from '../format/header.ts';
 import { TraceFile } from '../trace-file.ts';
 import { listSegments, type SegmentPart, segmentParts, segmentPath } from './segment-files.ts';
 

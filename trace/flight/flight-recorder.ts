@@ -9,7 +9,7 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import { isFullDiskError } from '../../engine/disk/file-operations.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Clock } from '../../engine/event-loop/clock.ts';
-import { mergedHeader, type SegmentDescription, type TraceHeader } from '../header.ts';
+import { mergedHeader, type SegmentDescription, type TraceHeader } from '../format/header.ts';
 import type { TraceFile } from '../trace-file.ts';
 import { FlightFolder, type FlightOptions, NoRoomError } from './flight-folder.ts';
 import { InitialStates } from './initial-states.ts';

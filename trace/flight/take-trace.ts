@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { TraceHeader } from '../header.ts';
+import type { TraceHeader } from '../format/header.ts';
+import { TraceError } from '../format/trace-error.ts';
 import { MergedTrace } from '../hosts/merged-trace.ts';
 import { lossReasons } from '../hosts/received-blocks.ts';
-import { TraceError } from '../trace-error.ts';
 import { type CopiedSegment, isSameProcess, SegmentCopier } from './copied-segments.ts';
 import { quietFlushEveryMs } from './flight-recorder.ts';
 import type { FlightSource } from './flight-sources.ts';

@@ -1,7 +1,7 @@
 /** A header that its writer has got wrong is refused. */
 
 import { expect, test } from 'vitest';
-import type { TraceHeader } from '../header.ts';
+import type { TraceHeader } from './header.ts';
 import { decodeHeader, encodeHeader } from './header-block.ts';
 import { MalformedError } from './value-reader.ts';
 

@@ -1,6 +1,6 @@
 /** The first block of a trace: its header, encoded as one value in the format of records. */
 
-import type { TraceHeader } from '../header.ts';
+import type { TraceHeader } from './header.ts';
 import { pack } from './plain-msgpack.ts';
 import {
   decodeTables,

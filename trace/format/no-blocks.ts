@@ -1,6 +1,6 @@
 /** Stands for the writers and readers of trace files in browsers, where a trace is kept as its records. */
 
-import { TraceError } from '../trace-error.ts';
+import { TraceError } from './trace-error.ts';
 
 function refuse(): never {
   throw new TraceError(

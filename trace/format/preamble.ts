@@ -5,8 +5,8 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { TraceError } from '../trace-error.ts';
 import { addonsVersion, formatVersion, oldestVersion } from './layout.ts';
+import { TraceError } from './trace-error.ts';
 
 const signature = Buffer.from('TROUPE TRACE\n', 'latin1');
 /** The size of the preamble in bytes: the signature, three zero bytes, the version, and a checksum of them. */

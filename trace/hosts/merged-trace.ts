@@ -3,8 +3,8 @@
 import { type TraceLevel, type TraceRecord, traceLevels } from '../../protocol/trace/records.ts';
 import { keepEarlierTrace } from '../earlier-trace.ts';
 import { BlockWriter, type HostClock } from '../format/block-writer.ts';
+import type { TraceHeader } from '../format/header.ts';
 import { writeRecord } from '../format/write-record.ts';
-import type { TraceHeader } from '../header.ts';
 import { TraceFile } from '../trace-file.ts';
 import { fileBlocks } from '../trace-recorder.ts';
 import { CausalMerge } from './causal-merge.ts';

@@ -1,6 +1,6 @@
 /** The header of a trace of several hosts, for tests. */
 
-import type { TraceHeader } from '../header.ts';
+import type { TraceHeader } from '../format/header.ts';
 
 /** All fields but the time of its beginning. */
 export const hostsHeader: Omit<TraceHeader, 'epochMs'> = {

@@ -4,7 +4,7 @@ import { formatElapsed } from '../../../protocol/text/text-output.ts';
 import { asJson } from '../../../protocol/trace/as-json.ts';
 import { compareTraces, type TraceDifference } from '../../../replay/diff/compare.ts';
 import { describeRerun } from '../../../replay/rerun/other-troupe.ts';
-import { TraceError } from '../../../trace/trace-error.ts';
+import { TraceError } from '../../../trace/format/trace-error.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { printJson, terminalOutput } from '../../shared/terminal.ts';
 import { missingLinesUntil } from '../damage.ts';

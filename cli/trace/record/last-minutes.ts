@@ -11,7 +11,7 @@ import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
 import { flushAfterMs } from '../../../trace/flight/flight-recorder.ts';
 import { askHosts, type FlightSource, folderSource, type HostAbsence } from '../../../trace/flight/flight-sources.ts';
 import { type TakeOptions, takeTrace } from '../../../trace/flight/take-trace.ts';
-import type { TraceHeader } from '../../../trace/header.ts';
+import type { TraceHeader } from '../../../trace/format/header.ts';
 import { TraceReader } from '../../../trace/trace-reader.ts';
 import { findRun, noRunMessage, type RunArgs } from '../../live/find-runs.ts';
 import { defaultFlightFolder, flightFolderName, isRecordingTo } from '../../live/flight-folders.ts';

@@ -17,7 +17,9 @@ export function loadImageProgram(name: string): BuiltInProgram | undefined {
 
 function load(): ReadonlyMap<string, BuiltInProgram> {
   const isBuilt = import.meta.url.endsWith('.js');
-  const file = fileURLToPath(new URL(`../../actors/addons/e2e-images/addon.${isBuilt ? 'js' : 'ts'}`, import.meta.url));
+  const file = fileURLToPath(
+    new URL(`../../../actors/addons/e2e-images/addon.${isBuilt ? 'js' : 'ts'}`, import.meta.url),
+  );
   // A container cannot wait for `import()`.
   const module = isBuilt && process.features.require_module ? createRequire(import.meta.url)(file) : exportsOf(file);
   const programs = Object.entries(module.programs as Record<string, Program>);

@@ -1,7 +1,7 @@
 /** Prints the assumptions of a run or a lab above its verdict. */
 
+import { textOnly } from '../../../engine/process/visible-text.ts';
 import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
-import { textOnly } from '../../../protocol/text/visible-text.ts';
 import type { AssumptionLine } from '../../assumptions/assumption.ts';
 import { assumptionsHeading, effectHeading } from '../../assumptions/wording.ts';
 

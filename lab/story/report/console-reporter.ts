@@ -1,7 +1,7 @@
 /** Prints a run for people: the timeline as it happens, tables as in kubectl, and the result. */
 
+import { textOnly } from '../../../engine/process/visible-text.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
-import { textOnly } from '../../../protocol/text/visible-text.ts';
 import { linesOf } from '../../assumptions/assumption.ts';
 import { verdictSuffix } from '../../assumptions/wording.ts';
 import type { Outage } from '../format/story.ts';

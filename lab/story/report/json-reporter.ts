@@ -1,6 +1,6 @@
 /** Prints a run for programs: one JSON object a line, the last with the outcome. */
 
-import { escapeJsonControls } from '../../../protocol/text/visible-text.ts';
+import { escapeJsonControls } from '../../../protocol/text/control-characters.ts';
 import type { RunReporter } from '../play/run-reporter.ts';
 import { optionOf } from '../variant-choice.ts';
 

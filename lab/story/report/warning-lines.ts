@@ -1,7 +1,7 @@
 /** Prints what stands beside a verdict: warnings, and the last lines of containers that have crashed. */
 
+import { textOnly } from '../../../engine/process/visible-text.ts';
 import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
-import { textOnly } from '../../../protocol/text/visible-text.ts';
 import type { CrashLog, RunWarning } from '../outcome.ts';
 
 /** Returns the warnings of several runs, each once. Counts differ from seed to seed, and do not make another warning. */

@@ -3,7 +3,7 @@
 import type { KindTable } from '../../../protocol/kubernetes/tables/column.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import { padColumns } from '../../../protocol/text/columns.ts';
-import { showControls } from '../../../protocol/text/visible-text.ts';
+import { showControls } from '../../../protocol/text/control-characters.ts';
 import { formatCell } from '../../../protocol/texts.ts';
 
 /** Options of a table. */

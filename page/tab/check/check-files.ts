@@ -2,11 +2,11 @@
 
 import { basename } from 'node:path';
 import { zipSync } from 'fflate';
-import { failingFindings } from '../../../check/base.ts';
 import { type CheckInput, checkApplication } from '../../../check/check-application.ts';
-import type { CheckReport } from '../../../check/check-report.ts';
 import { planFixes } from '../../../check/edit/fix-plan.ts';
 import { RenderedSources } from '../../../check/edit/rendered-sources.ts';
+import { failingFindings } from '../../../check/report/base.ts';
+import type { CheckReport } from '../../../check/report/check-report.ts';
 import { clusterLike } from '../../../check/setup/nodes.ts';
 import { type Files, filesInMemory } from '../../../cluster/files/files.ts';
 import { ManifestError } from '../../../cluster/manifests/problem.ts';

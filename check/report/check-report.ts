@@ -1,8 +1,8 @@
 /** The result of `troupe check` as plain data. All its outputs are made from this, and `--json` prints it. */
 
-import type { FilePosition } from '../cluster/manifests/problem.ts';
-import type { Application, Guesses, ManifestName } from '../lab/application/application.ts';
-import type { KubernetesObject } from '../protocol/objects.ts';
+import type { FilePosition } from '../../cluster/manifests/problem.ts';
+import type { Application, Guesses, ManifestName } from '../../lab/application/application.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
 
 /** What can happen to a workload, the most frequent first. `data` and `start` are seen without a fault. */
 export const scenarioNames = ['rollout', 'drain', 'pod', 'node', 'zone', 'slow', 'load', 'start', 'data'] as const;

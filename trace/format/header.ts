@@ -1,9 +1,9 @@
 /** The header of a trace: everything that a rerun needs, and where the records come from. */
 
-import type { ClusterPart } from '../cluster/cluster-part.ts';
-import type { ClusterSpec } from '../cluster/cluster-spec.ts';
-import type { FileName } from '../protocol/actor.ts';
-import type { TraceLevel } from '../protocol/trace/records.ts';
+import type { ClusterPart } from '../../cluster/cluster-part.ts';
+import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
+import type { FileName } from '../../protocol/actor.ts';
+import type { TraceLevel } from '../../protocol/trace/records.ts';
 
 /** The header of a trace. */
 export interface TraceHeader {

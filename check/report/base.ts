@@ -1,11 +1,11 @@
 /** Compares a check with that of an earlier commit, the base: what is new, what is clearly worse, and what is gone. */
 
-import type { Manifest } from '../cluster/manifests/object.ts';
-import { type Application, type Guesses, guessNames, type ServiceCall } from '../lab/application/application.ts';
-import { listOf } from '../protocol/kubernetes/tables/fields.ts';
+import type { Manifest } from '../../cluster/manifests/object.ts';
+import { type Application, type Guesses, guessNames, type ServiceCall } from '../../lab/application/application.ts';
+import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';
-import { fieldAt } from './edit/field-values.ts';
-import { findObject } from './edit/object-changes.ts';
+import { fieldAt } from './field-values.ts';
+import { findObject } from './object-changes.ts';
 
 /** A finding or a question, which may have been compared with a base. */
 export interface ComparedFinding extends CheckFinding {

@@ -1,11 +1,11 @@
 /** Tests the comparison of a check with that of its base. */
 
 import { expect, test } from 'vitest';
-import { readManifestText } from '../cluster/manifests/manifests.ts';
-import type { Application, ServiceCall } from '../lab/application/application.ts';
+import { readManifestText } from '../../cluster/manifests/manifests.ts';
+import type { Application, ServiceCall } from '../../lab/application/application.ts';
+import { findingOf, reportOf } from '../output/testing/made-up-reports.ts';
 import { compareWithBase, conclusionOf, withCallsOf } from './base.ts';
 import type { CheckFinding, CheckReport } from './check-report.ts';
-import { findingOf, reportOf } from './output/testing/made-up-reports.ts';
 
 const main = { ref: 'main', commit: 'abcdef0' };
 const pod = (kind: number, harsh: number, rest: Partial<CheckFinding> = {}) => findingOf('pod/ui', kind, harsh, rest);

@@ -5,17 +5,22 @@
  * kubelet let every client connect, and check its certificate at each request.
  */
 
-import type { Connection, ConnectionEnd, ConnectionGuard, MessageRefusal } from '../../engine/core/connections.ts';
-import type { CertificateLifetime } from '../../engine/core/machines.ts';
-import type { Engine } from '../../engine/engine.ts';
-import { failure } from '../../protocol/kubernetes/status.ts';
-import type { Message } from '../../protocol/message.ts';
-import type { Requester } from '../../protocol/messages/api.ts';
-import type { Status } from '../../protocol/objects.ts';
-import { toRfc3339 } from '../../protocol/time.ts';
-import { controlPlaneMachine, externalMachine } from '../cluster-part.ts';
-import { type CertificateEnds, type CertificateName, certificates, firstLifetime } from './certificates.ts';
-import { componentOf, type Trust, trustBetween, trustOfOutsider } from './connections.ts';
+import type { Connection, ConnectionEnd, ConnectionGuard, MessageRefusal } from '../engine/core/connections.ts';
+import type { CertificateLifetime } from '../engine/core/machines.ts';
+import type { Engine } from '../engine/engine.ts';
+import { failure } from '../protocol/kubernetes/status.ts';
+import type { Message } from '../protocol/message.ts';
+import type { Requester } from '../protocol/messages/api.ts';
+import type { Status } from '../protocol/objects.ts';
+import { toRfc3339 } from '../protocol/time.ts';
+import {
+  type CertificateEnds,
+  type CertificateName,
+  certificates,
+  firstLifetime,
+} from './certificates/certificates.ts';
+import { componentOf, type Trust, trustBetween, trustOfOutsider } from './certificates/connections.ts';
+import { controlPlaneMachine, externalMachine } from './cluster-part.ts';
 
 /** Messages that no certificate protects: the traffic of pods. */
 const trafficForm = /^(?:packet|name)\./;

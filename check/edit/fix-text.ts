@@ -2,10 +2,10 @@
 
 import { pathOf } from '../../cluster/manifests/field-path.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
-import type { Change, CheckFinding, FieldChange } from '../check-report.ts';
-import { withField } from '../edit/field-values.ts';
-import type { CaptionedYaml } from '../edit/patches.ts';
-import { formatBlock, formatFlow } from '../edit/yaml-style.ts';
+import type { Change, CheckFinding, FieldChange } from '../report/check-report.ts';
+import { withField } from '../report/field-values.ts';
+import type { CaptionedYaml } from './patches.ts';
+import { formatBlock, formatFlow } from './yaml-style.ts';
 
 /** Characters of a field that is written in one line. */
 const lineMax = 88;

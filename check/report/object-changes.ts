@@ -2,7 +2,7 @@
 
 import type { ManifestName } from '../../lab/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
-import type { Change, FieldChange, NewObject } from '../check-report.ts';
+import type { Change, FieldChange, NewObject } from './check-report.ts';
 import { fieldAt, withField } from './field-values.ts';
 
 /** Returns changes without repetitions: several findings may share one. */

@@ -2,7 +2,8 @@
 
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
-import { escapeJsonControls, showControls, textOnly, visibleText } from './visible-text.ts';
+import { escapeJsonControls, showControls } from '../../protocol/text/control-characters.ts';
+import { textOnly, visibleText } from './visible-text.ts';
 
 test('control characters are shown, but for tabs and line breaks', () => {
   expect(showControls('\x1b[2Jclears\x07 \x7f \x9b2J\r')).toBe('^[[2Jclears^G ^? \\x9b2J^M');

@@ -1,9 +1,9 @@
 /** The settings of kube-controller-manager. They have the names of its flags. */
 
-import { defineFlags, type FlagValues, list, number } from '../../../protocol/flags.ts';
-import { oldBehavioursOf } from '../../../protocol/old-behaviours.ts';
+import { defineFlags, type FlagValues, list } from '../../../protocol/flags.ts';
 import { connectionFlags } from '../../client-go/connection.ts';
 import { leaderElectionFlags } from '../../client-go/leader-election/flags.ts';
+import { behaviourFlags, rateFlags } from './controller/config.ts';
 import { reconcilerFlags } from './reconcilers.ts';
 
 /**
@@ -13,10 +13,9 @@ export const flags = defineFlags({
   controllers: list(['*'], 'Controllers to run: `*` enables all, `foo` enables foo, `-foo` disables foo.'),
   ...leaderElectionFlags('kube-controller-manager'),
   ...connectionFlags,
-  'kube-api-qps': number(20, 'Sustained rate limit of each controller for API requests, per second.'),
-  'kube-api-burst': number(30, 'Burst limit of each controller for API requests.'),
+  ...rateFlags,
   ...reconcilerFlags,
-  'old-behaviours': oldBehavioursOf('kube-controller-manager'),
+  ...behaviourFlags,
 });
 
 /** The parsed settings of kube-controller-manager. */

@@ -2,6 +2,7 @@
 
 import { attachDetachReconciler } from './attachdetach/controller.ts';
 import { clusterRoleAggregationReconciler } from './clusterrole-aggregation/controller.ts';
+import type { ControllerConfig } from './controller/config.ts';
 import type { Reconciler } from './controller/reconciler.ts';
 import { cronJobReconciler } from './cronjob/controller.ts';
 import { daemonSetReconciler } from './daemonset/controller.ts';
@@ -12,7 +13,6 @@ import { staleDisruptionReconciler } from './disruption/stale-condition.ts';
 import { endpointsReconciler } from './endpoint/controller.ts';
 import { endpointSliceReconciler } from './endpointslice/controller.ts';
 import { endpointSliceMirroringReconciler } from './endpointslicemirroring/controller.ts';
-import type { ControllerManagerConfig } from './flags.ts';
 import { garbageCollectorReconciler } from './garbage-collector/controller.ts';
 import { jobReconciler } from './job/controller.ts';
 import { namespaceReconciler } from './namespace/controller.ts';
@@ -92,7 +92,10 @@ function joinFlags<Each extends { readonly flags?: object }>(reconcilers: readon
 }
 
 /** Returns the reconcilers to run. `--controllers` selects them, and some have a flag that disables them. */
-export function enabledReconcilers(config: ControllerManagerConfig, known = reconcilers): typeof reconcilers {
+export function enabledReconcilers(
+  config: ControllerConfig & { readonly controllers: readonly string[] },
+  known = reconcilers,
+): typeof reconcilers {
   return known.filter(
     (reconciler) => isSelected(reconciler, config.controllers) && reconciler.isEnabled?.(config) !== false,
   );

@@ -20,6 +20,7 @@ import type { Node, Service } from '../../../../protocol/objects.ts';
 import { cloudSubject, clusterOf } from '../../../../protocol/subjects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
+import { configOf } from '../../../control-plane/controller-manager/controller/config.ts';
 import type { ControllersNeeded } from '../../../control-plane/controller-manager/controller/late-controllers.ts';
 import { patchCall } from '../../../control-plane/controller-manager/controller/patches.ts';
 import {
@@ -37,7 +38,7 @@ import {
 import { addressesOf, chooseAddress } from './addresses.ts';
 import { behaviourOf, type ServiceBehaviour } from './behaviour.ts';
 import { BalancerError } from './checks.ts';
-import { balancerConfigOf, flags } from './flags.ts';
+import { flags } from './flags.ts';
 import { hostAddressesOf, hostsOf, isIncluded } from './hosts.ts';
 
 /** A load balancer of the cloud. */
@@ -153,7 +154,7 @@ export const serviceBalancerReconciler: Reconciler<BalancerCache, typeof flags> 
   flags,
   lateFor: 'load balancers',
   watched: ['services', 'nodes'],
-  workers: (config) => balancerConfigOf(config)['concurrent-service-syncs'],
+  workers: (config) => config['concurrent-service-syncs'],
   retryMsMin,
   retryMsMax,
   initialCache: () => ({ services: makeStore(), nodes: makeStore(), balancers: new Map(), refusals: new Map() }),
@@ -227,7 +228,7 @@ function ensureBalancer(self: BalancerSelf, service: Service, key: string) {
   const [published] = addressesOf(service);
   const choice = chooseAddress(service.spec.loadBalancerIP, balancers.get(key)?.address ?? published, taken);
   if ('problem' in choice) return fail(self, service, `failed to ensure load balancer: ${choice.problem}`);
-  const behaviour = behaviourOf(service, balancerConfigOf(self.state.input.config)['load-balancers']);
+  const behaviour = behaviourOf(service, configOf(self.state.input, flags)['load-balancers']);
   if (behaviour instanceof BalancerError) return reject(self, service, behaviour);
   const { address } = choice;
   const hosts = hostsOf(nodes.objects.values(), leavesCordoned(self));

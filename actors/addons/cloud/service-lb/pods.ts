@@ -14,11 +14,12 @@ import type { Endpoint, EndpointSlice, Pod, Service } from '../../../../protocol
 import { cloudSubject, clusterOf } from '../../../../protocol/subjects.ts';
 import { applyChange, byIndex, byService, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
+import { configOf } from '../../../control-plane/controller-manager/controller/config.ts';
 import type { ControllerSelf, Reconciler } from '../../../control-plane/controller-manager/controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../../../control-plane/controller-manager/controller/stages.ts';
 import { finishSync } from '../../../control-plane/controller-manager/controller/sync.ts';
 import { kindOf, usesPods } from './behaviour.ts';
-import { balancerConfigOf } from './flags.ts';
+import { flags } from './flags.ts';
 
 interface BalancedPodsCache {
   readonly services: Store<Service>;
@@ -83,7 +84,7 @@ function handleChange(self: BalancedPodsSelf, resource: string, change: ObjectDe
 
 function hasPodTargets({ state }: BalancedPodsSelf, service: Service): boolean {
   if (!wantsBalancer(service) || isDeleting(service)) return false;
-  return usesPods(service, kindOf(service, balancerConfigOf(state.input.config)['load-balancers']));
+  return usesPods(service, kindOf(service, configOf(state.input, flags)['load-balancers']));
 }
 
 /** Returns the ready pods of a Service, and those that only wait for their load balancer. */

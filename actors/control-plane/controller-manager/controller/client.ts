@@ -16,7 +16,7 @@ import {
   takeReady,
 } from '../../../client-go/rate-limited-queue.ts';
 import { sendApiRequest } from '../../../client-go/rest.ts';
-import type { ControllerManagerConfig } from '../flags.ts';
+import type { ControllerConfig } from './config.ts';
 import type { ApiCall } from './sync.ts';
 
 /**
@@ -56,7 +56,7 @@ export function makeClient({ qps, burst }: RateLimit): RateLimitedClient {
 }
 
 /** Returns the rate limit of controllers that have none of their own. */
-export function defaultRate(config: ControllerManagerConfig): RateLimit {
+export function defaultRate(config: ControllerConfig): RateLimit {
   return { qps: config['kube-api-qps'], burst: config['kube-api-burst'] };
 }
 

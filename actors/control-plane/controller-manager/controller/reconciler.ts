@@ -1,22 +1,22 @@
 /** The reconciler, which makes each controller different, and the state that all controllers have. */
 
 import type { Self } from '../../../../protocol/actor.ts';
+import type { Flags } from '../../../../protocol/flags.ts';
 import type { ChangeFilter, ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { FastForwardSwitched, SendFailed } from '../../../../protocol/messages/system.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { type EventDetails, type EventRecorder, referenceTo } from '../../../client-go/event-recorder.ts';
 import type { WorkQueue } from '../../../client-go/work-queue.ts';
-import type { ControllerManagerConfig } from '../flags.ts';
 import { type CallNote, type RateLimit, type RateLimitedClient, writeEvent } from './client.ts';
+import type { ControllerConfig } from './config.ts';
 import type { LatePurpose } from './late-controllers.ts';
-import type { Stage } from './stages.ts';
-import type { ActiveSync } from './sync.ts';
+import type { ActiveSync, ApiCall, ApiResult, SyncEnd } from './sync.ts';
 
 /** The input of a controller. Its informers are its siblings. */
 export interface ControllerInput {
   /** The address of the API servers' queue group, or of one API server. */
   apiserver: string;
-  config: ControllerManagerConfig;
+  config: ControllerConfig;
 }
 
 /** The state of a controller. `Cache` is what its reconciler keeps: caches and expectations. */
@@ -40,7 +40,7 @@ export interface ControllerState<Cache> {
 export type ControllerSelf<Cache> = Self<ControllerState<Cache>, CallNote>;
 
 /** The part that differs between controllers: which keys a change concerns, and what to do for a key. */
-export interface Reconciler<Cache, OwnFlags extends object = object> {
+export interface Reconciler<Cache, OwnFlags extends Flags = Record<never, never>> {
   /** The name of the controller in `--controllers`, and the kind of its actor. */
   readonly kind: string;
   /** The controller of Kubernetes that it is a part of, if it is not a whole one. `--controllers` names that one. */
@@ -55,7 +55,7 @@ export interface Reconciler<Cache, OwnFlags extends object = object> {
    */
   readonly lateFor?: LatePurpose;
   /** Returns whether it runs, if a flag can turn it off. */
-  isEnabled?(config: ControllerManagerConfig): boolean;
+  isEnabled?(config: ControllerConfig<OwnFlags>): boolean;
   /** The `source.component` of its events. */
   readonly component: string;
   /** The resources that it always watches. */
@@ -67,9 +67,9 @@ export interface Reconciler<Cache, OwnFlags extends object = object> {
   /** Returns which changes of a resource the controller needs. By default it gets all of them. */
   changeFilter?(resource: string): ChangeFilter | undefined;
   /** Returns how many keys are processed at once. */
-  workers(config: ControllerManagerConfig): number;
+  workers(config: ControllerConfig<OwnFlags>): number;
   /** Returns the rate limit of its client, if it is not `--kube-api-qps` and `--kube-api-burst`. */
-  rate?(config: ControllerManagerConfig): RateLimit;
+  rate?(config: ControllerConfig<OwnFlags>): RateLimit;
   /**
    * The number of failures in a row after which a key is dropped until something changes. By default it is never
    * dropped.
@@ -79,7 +79,7 @@ export interface Reconciler<Cache, OwnFlags extends object = object> {
   readonly retryMsMin?: number;
   readonly retryMsMax?: number;
   /** Returns the initial cache. */
-  initialCache(config: ControllerManagerConfig): Cache;
+  initialCache(config: ControllerConfig<OwnFlags>): Cache;
   /** Updates the cache with a change, and queues the keys that it concerns. */
   onChange(self: ControllerSelf<Cache>, resource: string, change: ObjectDelta): void;
   /** Handles that the informer of an optional resource has sent all existing objects. */
@@ -97,6 +97,22 @@ export interface Reconciler<Cache, OwnFlags extends object = object> {
   readonly stages: Readonly<Record<string, Stage<Cache>>>;
   /** Returns the present name of a stage in a state that an older version has saved, where names have changed. */
   presentStage?(key: string, name: string): string;
+}
+
+/** The step to a stage of this name, with its data. A table makes it with `enter`, which checks the data. */
+export interface StepTo<Name extends string> {
+  readonly to: Name;
+  readonly data: unknown;
+}
+
+/** A stage of a sync. `Data` is what it needs to know. */
+export interface Stage<Cache, Data = unknown, Name extends string = string> {
+  /** The stages that can follow. Without any, the sync ends after this one. */
+  readonly next?: readonly Name[];
+  /** Returns the calls, which are sent at once. Without any call, the sync goes on at once. */
+  calls?(self: ControllerSelf<Cache>, data: Data, key: string): readonly ApiCall[];
+  /** Returns what follows, when all calls have an answer. */
+  after(self: ControllerSelf<Cache>, data: Data, answers: readonly ApiResult[], key: string): StepTo<Name> | SyncEnd;
 }
 
 /** Records an event about an object. */

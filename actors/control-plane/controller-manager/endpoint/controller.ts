@@ -6,6 +6,7 @@ import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Endpoints } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { createCall, replaceCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordObjectEvent } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';
@@ -114,7 +115,7 @@ function handleChange(self: EndpointsSelf, resource: string, change: ObjectDelta
 
 function queueAll(self: EndpointsSelf, keys: readonly string[]): void {
   const { queue, input } = self.state;
-  const waitMs = input.config['endpoint-updates-batch-period'];
+  const waitMs = configOf(input, flags)['endpoint-updates-batch-period'];
   for (const key of keys) addAfter(queue, key, waitMs, self.monotonic());
 }
 

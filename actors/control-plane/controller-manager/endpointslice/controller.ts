@@ -8,6 +8,7 @@ import type { Node, Pod, Service } from '../../../../protocol/objects.ts';
 import { referenceTo } from '../../../client-go/event-recorder.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import type { ControllersNeeded } from '../controller/late-controllers.ts';
 import {
   type ControllerSelf,
@@ -94,7 +95,7 @@ export const endpointSliceReconciler: Reconciler<SlicesCache, typeof flags> = {
 
 function handleChange(self: SlicesSelf, resource: string, change: ObjectDelta): void {
   const { known, queue, input } = self.state;
-  const batchMs = input.config['endpointslice-updates-batch-period'];
+  const batchMs = configOf(input, flags)['endpointslice-updates-batch-period'];
   if (resource === 'services') {
     add(queue, applyServiceChange(known, change));
     askForBalancers(self, change.object as Service);
@@ -152,7 +153,7 @@ function planSync(self: SlicesSelf, service: Service, pods: readonly Pod[]): Sli
   const hintRule = hintRuleOf(known.topology, service, known.nodes, (event) =>
     recordControllerEvent(self, { regarding, ...event }),
   );
-  const endpointsMax = input.config['max-endpoints-per-slice'];
+  const endpointsMax = configOf(input, flags)['max-endpoints-per-slice'];
   const state = { service, pods, nodes: known.nodes, slices: ownSlices(known, key), endpointsMax };
   const { creates, updates, deletes, skipped }: SlicePlan = planSlices(state, hintRule);
   // New slices of a Service that is being deleted would compete with the garbage collector.

@@ -6,6 +6,7 @@ import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Endpoints, Service } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add, addAfter } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { type ControllerSelf, type Reconciler, recordObjectEvent } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';
 import { failSync, failWith, finishSync } from '../controller/sync.ts';
@@ -76,7 +77,7 @@ function handleChange(self: MirrorSelf, resource: string, change: ObjectDelta): 
     applyChange(known.endpoints, change);
     if (isMirrored(object as Endpoints) || (old && isMirrored(old as Endpoints))) add(queue, objectKey(object));
   } else {
-    const waitMs = input.config['mirroring-endpointslice-updates-batch-period'];
+    const waitMs = configOf(input, flags)['mirroring-endpointslice-updates-batch-period'];
     for (const key of applySliceChange(known, change)) addAfter(queue, key, waitMs, self.monotonic());
   }
 }
@@ -102,7 +103,7 @@ function beginSync(self: MirrorSelf, key: string) {
     return enter('creates', { creates: [], updates: [], deletes: slices });
   }
   if (isCacheStale(known.tracker, key, slices)) return failSync('EndpointSlice informer cache is out of date');
-  const addressesMax = input.config['mirroring-max-endpoints-per-subset'];
+  const addressesMax = configOf(input, flags)['mirroring-max-endpoints-per-subset'];
   const skipped = countSkipped(endpoints, addressesMax);
   if (skipped > 0) {
     const message = `A max of ${addressesMax} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skipped} addresses were skipped`;

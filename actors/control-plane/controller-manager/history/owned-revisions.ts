@@ -21,8 +21,8 @@ import {
 } from '../controller/controller-ref.ts';
 import { candidatesOf } from '../controller/dependents.ts';
 import { createCall, liveReadCall } from '../controller/patches.ts';
-import type { ControllerSelf } from '../controller/reconciler.ts';
-import { type Stage, type StepTo, stagesOf } from '../controller/stages.ts';
+import type { ControllerSelf, Stage, StepTo } from '../controller/reconciler.ts';
+import { stagesOf } from '../controller/stages.ts';
 import { type ApiResult, failureOf, failWith, isRefusedAs, type SyncEnd } from '../controller/sync.ts';
 import type { OwnerCache } from '../pods/owner-cache.ts';
 import {

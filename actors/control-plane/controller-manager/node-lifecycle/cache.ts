@@ -6,7 +6,9 @@ import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Lease, Node, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, byIndex, type Indexers, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { type ControllerSelf, recordControllerEvent } from '../controller/reconciler.ts';
+import { flags } from './flags.ts';
 import type { NodeHealth } from './health.ts';
 import { type EvictionZone, makeZone, zoneOf } from './zones.ts';
 
@@ -98,7 +100,7 @@ export function podsOn({ pods }: NodeCache, node: string): Iterable<Pod> {
 export function zoneFor(self: NodeController, node: Node): EvictionZone {
   const { known, input } = self.state;
   const name = zoneOf(node);
-  return getOrCreate(known.zones, name, () => makeZone(input.config['node-eviction-rate']));
+  return getOrCreate(known.zones, name, () => makeZone(configOf(input, flags)['node-eviction-rate']));
 }
 
 /** Records an event about a node. */

@@ -3,7 +3,6 @@
  * pods.
  */
 
-import { duration, number, period } from '../../../../protocol/flags.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { add } from '../../../client-go/work-queue.ts';
 import { patchCall } from '../controller/patches.ts';
@@ -13,6 +12,7 @@ import { endSync, failSync, failureOf, finishSync } from '../controller/sync.ts'
 import { handleChange, healthKey, makeCache, type NodeCache, type NodeController, readKey } from './cache.ts';
 import { beginEvictions, type EvictionStages, evictionStages } from './evictions.ts';
 import { handleSwitch, isIdle } from './fast-forward.ts';
+import { flags } from './flags.ts';
 import { labelsToSet } from './labels.ts';
 import { handleMarkResult, markCall, podsToMark } from './mark-pods-not-ready.ts';
 import { beginHealthCheck, type HealthStages, healthStages } from './monitor-node-health.ts';
@@ -78,28 +78,6 @@ const stages: StageTable<NodeCache, Stages> = {
     calls: (self, pod) => [markCall(pod, self.now())],
     after: (self, pod, [answer]) => (handleMarkResult(self, pod, answer) ? finishSync : endSync([answer])),
   }),
-};
-
-const flags = {
-  'node-monitor-period': period('5s', 'How often node health is checked.'),
-  'node-monitor-grace-period': duration('50s', 'How long a node may be unresponsive before it is marked unhealthy.'),
-  'node-startup-grace-period': duration(
-    '1m0s',
-    'How long a starting node may be unresponsive before it is marked unhealthy.',
-  ),
-  'node-eviction-rate': number(0.1, 'Nodes per second whose pods are evicted in a healthy zone.'),
-  'secondary-node-eviction-rate': number(
-    0.01,
-    'Nodes per second whose pods are evicted in an unhealthy zone; 0 is used in a small one.',
-  ),
-  'unhealthy-zone-threshold': number(
-    0.55,
-    'Fraction of NotReady nodes (at least 3 nodes) at which a zone is unhealthy.',
-  ),
-  'large-cluster-size-threshold': number(
-    50,
-    'A zone with at most this many nodes is small: evictions stop while it is unhealthy.',
-  ),
 };
 
 /** The reconciler of `node-lifecycle-controller`. */

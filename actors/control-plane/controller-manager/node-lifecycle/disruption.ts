@@ -2,8 +2,9 @@
 
 import type { Node } from '../../../../protocol/objects.ts';
 import { add } from '../../../client-go/work-queue.ts';
-import type { ControllerManagerConfig } from '../flags.ts';
+import { type ControllerConfig, configOf } from '../controller/config.ts';
 import { evictionsKey, type NodeController } from './cache.ts';
+import { flags } from './flags.ts';
 import type { NodeObservation } from './health.ts';
 import {
   detectDisruption,
@@ -20,7 +21,7 @@ const excludedLabel = 'node.kubernetes.io/exclude-disruption';
 /** Counts the nodes of each zone and sets its eviction rate. Returns the nodes to mark as reachable again. */
 export function handleDisruption(self: NodeController, observations: readonly NodeObservation[]): Node[] {
   const { known, input } = self.state;
-  const { config } = input;
+  const config = configOf(input, flags);
   if (config['old-behaviours'].includes('kubernetes#24597')) return [];
   const counts = countZones(observations);
   const states = new Map<string, ZoneState>();
@@ -75,7 +76,11 @@ function restartGracePeriods(self: NodeController): void {
  * Returns the eviction rate of a zone. If all its nodes are not ready, it has the usual rate, as long as another zone
  * is healthy.
  */
-function rateOf(config: ControllerManagerConfig, state: EvictionZone['state'], count: ZoneCount | undefined): number {
+function rateOf(
+  config: ControllerConfig<typeof flags>,
+  state: EvictionZone['state'],
+  count: ZoneCount | undefined,
+): number {
   if (state !== 'partial') return config['node-eviction-rate'];
   const size = (count?.ready ?? 0) + (count?.notReady ?? 0);
   return size > config['large-cluster-size-threshold'] ? config['secondary-node-eviction-rate'] : 0;

@@ -6,7 +6,9 @@ import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import type { FastForwardSwitched } from '../../../../protocol/messages/system.ts';
 import { deadlineOf } from '../../../client-go/deadline-heap.ts';
 import { addAfter, removeKey } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { healthKey, type NodeController } from './cache.ts';
+import { flags } from './flags.ts';
 
 /** Returns whether all nodes are Ready, and have sent heartbeats well after the last disturbance. */
 export function isIdle(self: Self<NodeController['state']>, calmMs: number): boolean {
@@ -28,7 +30,7 @@ export function handleSwitch(self: NodeController, { isOn, heartbeats = {} }: Fa
     return;
   }
   const { nextCheckMs = nowMs } = known;
-  const periodMs = input.config['node-monitor-period'];
+  const periodMs = configOf(input, flags)['node-monitor-period'];
   const checkAfter = (ms: number) => nextCheckMs + Math.ceil((ms - nextCheckMs) / periodMs) * periodMs;
   for (const [name, { ready }] of known.health) {
     // A kubelet without heartbeats is renewing its Lease just now.

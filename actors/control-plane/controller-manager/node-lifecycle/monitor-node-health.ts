@@ -3,11 +3,13 @@
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import type { Node, NodeCondition, Pod } from '../../../../protocol/objects.ts';
 import { addAfter } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { liveReadCall, replaceCall } from '../controller/patches.ts';
 import { type PartialTable, stagesOf } from '../controller/stages.ts';
 import { requeueAfter } from '../controller/sync.ts';
 import { evictionsKey, type NodeCache, type NodeController, podsOn, recordNodeEvent, zoneFor } from './cache.ts';
 import { handleDisruption } from './disruption.ts';
+import { flags } from './flags.ts';
 import { type HealthDecision, healthWhenMarked, type NodeObservation, tryUpdateNodeHealth } from './health.ts';
 import { handleMarkResult, markCall, podsToMark } from './mark-pods-not-ready.ts';
 import {
@@ -123,7 +125,7 @@ export const healthStages: PartialTable<NodeCache, HealthStages> = {
       const left = handleTaintResults(taints, answers);
       return left.open.length > 0
         ? enter('refreshing', { taints: left })
-        : requeueAfter(state.input.config['node-monitor-period']);
+        : requeueAfter(configOf(state.input, flags)['node-monitor-period']);
     },
   }),
 
@@ -164,8 +166,8 @@ function handleNodeListChanges(self: NodeController, changes: Map<string, TaintC
 function checkNodes(self: NodeController, nodes: Iterable<Node>) {
   const { known, input } = self.state;
   const grace = {
-    monitorMs: input.config['node-monitor-grace-period'],
-    startupMs: input.config['node-startup-grace-period'],
+    monitorMs: configOf(input, flags)['node-monitor-grace-period'],
+    startupMs: configOf(input, flags)['node-startup-grace-period'],
   };
   const clocks = { nowMs: self.now(), monotonicMs: self.monotonic() };
   const [findings, open] = [[] as NodeObservation[], [] as SilentNode[]];

@@ -6,11 +6,11 @@ import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
+import type { ControllerConfig } from '../controller/config.ts';
 import { patchCall } from '../controller/patches.ts';
 import { type ControllerSelf, type Reconciler, recordControllerEvent } from '../controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../controller/stages.ts';
 import { failSync, failWith, finishSync } from '../controller/sync.ts';
-import type { ControllerManagerConfig } from '../flags.ts';
 import { allocate, beginAt, type CidrSet, makeCidrSet, occupy, release } from './cidr-set.ts';
 
 /** The cache of the controller. */
@@ -101,7 +101,7 @@ export const nodeIpamReconciler: Reconciler<IpamCache, typeof flags> = {
 /** The pod addresses by default: nodes can come at any time, so there is room for 32,768 of them. */
 const [defaultCidr, firstCidr] = ['10.128.0.0/9', '10.244.0.0/16'];
 
-function cidrsOf(config: ControllerManagerConfig): CidrSet {
+function cidrsOf(config: ControllerConfig<typeof flags>): CidrSet {
   const cidrs = makeCidrSet(config['cluster-cidr'] || defaultCidr, config['node-cidr-mask-size']);
   if (config['cluster-cidr'] === '') beginAt(cidrs, firstCidr);
   if (config['service-cluster-ip-range'] !== '') occupy(cidrs, config['service-cluster-ip-range']);

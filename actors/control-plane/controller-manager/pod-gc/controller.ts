@@ -8,6 +8,7 @@ import { targetOf } from '../../../client-go/api-calls.ts';
 import { type PodConditionContent, podCondition } from '../../../client-go/pod-condition.ts';
 import { applyChange, makeStore } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import type { ControllersNeeded } from '../controller/late-controllers.ts';
 import { patchCall } from '../controller/patches.ts';
 import type { ControllerSelf, Reconciler } from '../controller/reconciler.ts';
@@ -44,7 +45,9 @@ const stages: StageTable<PodGcCache, Stages> = {
     after(self, { asked }, answers) {
       const gone = asked.filter((_, index) => isRefusedAs(answers[index], 'NotFound'));
       const { known, input } = self.state;
-      return enter('failing', { leftovers: chooseLeftovers(known, gone, input.config['terminated-pod-gc-threshold']) });
+      return enter('failing', {
+        leftovers: chooseLeftovers(known, gone, configOf(input, flags)['terminated-pod-gc-threshold']),
+      });
     },
   }),
 

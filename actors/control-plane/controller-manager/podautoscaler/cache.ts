@@ -8,17 +8,18 @@ import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import { applyChange, byNamespace, makeStore, type Store } from '../../../client-go/store.ts';
 import { addAfter } from '../../../client-go/work-queue.ts';
+import type { ControllerConfig } from '../controller/config.ts';
 import { type CustomKinds, handleDefinitionChange } from '../controller/custom-kinds.ts';
 import type { ControllerSelf } from '../controller/reconciler.ts';
-import type { ControllerManagerConfig } from '../flags.ts';
 import type { AutoscalerHistory } from './decide-replicas.ts';
+import type { flags } from './flags.ts';
 
 /** The group-resource of autoscalers. */
 export const autoscalerResource = 'horizontalpodautoscalers.autoscaling';
 
 /** The caches of the autoscaler. */
 export interface AutoscalerCache {
-  readonly config: ControllerManagerConfig;
+  readonly config: ControllerConfig<typeof flags>;
   autoscalers: Store<HorizontalPodAutoscaler>;
   /** Indexed by namespace. */
   pods: Store<Pod>;
@@ -30,7 +31,7 @@ export interface AutoscalerCache {
 }
 
 /** Makes an empty cache. */
-export function makeCache(config: ControllerManagerConfig): AutoscalerCache {
+export function makeCache(config: ControllerConfig<typeof flags>): AutoscalerCache {
   return {
     config,
     autoscalers: makeStore(),

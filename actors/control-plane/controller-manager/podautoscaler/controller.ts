@@ -6,7 +6,6 @@
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
-import { duration, number } from '../../../../protocol/flags.ts';
 import { conditionOf } from '../../../../protocol/kubernetes/conditions.ts';
 import { crdResource } from '../../../../protocol/kubernetes/custom-resources/definition.ts';
 import type { HorizontalPodAutoscaler } from '../../../../protocol/kubernetes/kinds/autoscaling/autoscaling-v1.ts';
@@ -34,6 +33,7 @@ import {
   type ScalingLimits,
 } from './decide-replicas.ts';
 import { evaluateMetrics, metricCalls } from './evaluate-metrics.ts';
+import { flags } from './flags.ts';
 import type { MetricError, MetricResult } from './metrics.ts';
 
 type AutoscalerSelf = ControllerSelf<AutoscalerCache>;
@@ -146,27 +146,6 @@ const stages: StageTable<AutoscalerCache, Stages> = {
       return autoscalers.objects.has(key) ? requeueAfter(config['horizontal-pod-autoscaler-sync-period']) : finishSync;
     },
   }),
-};
-
-const flags = {
-  'concurrent-horizontal-pod-autoscaler-syncs': number(5, 'HorizontalPodAutoscalers synced at once.'),
-  'horizontal-pod-autoscaler-sync-period': duration('15s', 'How often each autoscaler checks its metrics.'),
-  'horizontal-pod-autoscaler-tolerance': number(
-    0.1,
-    'How far a metric may deviate from its target without causing scaling.',
-  ),
-  'horizontal-pod-autoscaler-downscale-stabilization': duration(
-    '5m0s',
-    'How far back an autoscaler looks for a higher recommendation before it scales down.',
-  ),
-  'horizontal-pod-autoscaler-cpu-initialization-period': duration(
-    '5m0s',
-    'Period after a pod starts in which CPU samples from before it was ready are ignored.',
-  ),
-  'horizontal-pod-autoscaler-initial-readiness-delay': duration(
-    '30s',
-    'Period after a pod starts in which readiness changes count as initial readiness.',
-  ),
 };
 
 /** The reconciler of `horizontal-pod-autoscaler-controller`. */

@@ -1,7 +1,7 @@
 /** The replication controllers: they keep the number of pods that a ReplicationController or ReplicaSet specifies. */
 
 import { copyWith } from '../../../../protocol/copy-object.ts';
-import { number } from '../../../../protocol/flags.ts';
+import { type Flags, number } from '../../../../protocol/flags.ts';
 import { controllerOf, isDeleting, objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import {
   matchesLabels,
@@ -129,7 +129,7 @@ const stages: StageTable<OwnerCache<ReplicaOwner>, Stages> = {
   }),
 };
 
-type ReplicaReconciler<OwnFlags extends object> = Reconciler<OwnerCache<ReplicaOwner>, OwnFlags>;
+type ReplicaReconciler<OwnFlags extends Flags> = Reconciler<OwnerCache<ReplicaOwner>, OwnFlags>;
 
 const controllerFlags = { 'concurrent-rc-syncs': number(5, 'ReplicationControllers synced at once.') };
 const setFlags = { 'concurrent-replicaset-syncs': number(5, 'ReplicaSets synced at once.') };
@@ -152,7 +152,7 @@ export const replicaSetReconciler: ReplicaReconciler<typeof setFlags> = reconcil
   workers: (config) => config['concurrent-replicaset-syncs'],
 });
 
-function reconcilerFor<OwnFlags extends object>(
+function reconcilerFor<OwnFlags extends Flags>(
   owners: OwnerKind,
   own: Pick<ReplicaReconciler<OwnFlags>, 'kind' | 'olderName' | 'component' | 'flags' | 'workers'>,
 ): ReplicaReconciler<OwnFlags> {

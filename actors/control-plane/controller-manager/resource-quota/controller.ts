@@ -11,7 +11,6 @@ import {
   type Quantity,
 } from '../../../../protocol/kubernetes/quantity.ts';
 import { isInScopes, namesUsedBy, type ResourceQuota } from '../../../../protocol/kubernetes/quota/scopes.ts';
-
 import { addUsage, deviceClaims, resourceUsing, usageOf } from '../../../../protocol/kubernetes/quota/usage.ts';
 import { findResource } from '../../../../protocol/kubernetes/resources.ts';
 import type {
@@ -23,6 +22,7 @@ import type {
 import type { KubernetesObject, Pod } from '../../../../protocol/objects.ts';
 import { applyChange, makeStore, type Store } from '../../../client-go/store.ts';
 import { add } from '../../../client-go/work-queue.ts';
+import { configOf } from '../controller/config.ts';
 import { informerAddress } from '../controller/informer-address.ts';
 import type { ControllersNeeded } from '../controller/late-controllers.ts';
 import { listCall, replaceCall } from '../controller/patches.ts';
@@ -180,7 +180,7 @@ function subscribe(self: ControllerSelf<QuotaCache>, resource: string): void {
 }
 
 function untilResync({ state }: ControllerSelf<QuotaCache>) {
-  return requeueAfter(state.input.config['resource-quota-sync-period']);
+  return requeueAfter(configOf(state.input, flags)['resource-quota-sync-period']);
 }
 
 type Amounts = Readonly<Record<string, string>>;

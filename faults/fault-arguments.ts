@@ -4,11 +4,10 @@ import { parseDuration } from '../protocol/flags.ts';
 import { closestWord } from '../protocol/spelling.ts';
 import { type FaultKind, faultCatalog, faultKinds, formOf } from './fault-catalog.ts';
 import type { FaultSpec } from './fault-command.ts';
-import { type AimForm, optionName, parameterFormats, registryFailures } from './fault-definition.ts';
+import { type AimForm, fieldsOfText, optionName, parameterFormats, registryFailures } from './fault-definition.ts';
 import { FaultError } from './fault-error.ts';
 import { type FieldFormat, fieldFormats } from './field-formats.ts';
 import { parseFault } from './parse-command.ts';
-import { fieldsOfText } from './parse-target.ts';
 import { suggestFault } from './suggest-fault.ts';
 
 /** The options and arguments of a command line, by their names. */

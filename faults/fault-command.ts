@@ -2,28 +2,14 @@
 
 import type { CloudPart, ZonePart } from '../protocol/messages/cloud.ts';
 import type { FaultKind, FormOfKind, ParametersOf } from './fault-catalog.ts';
-import type { AimedAt, AimForm } from './fault-definition.ts';
+import type { AimedAt, AimForm, MessageChoice } from './fault-definition.ts';
 
-/** Selects the messages that a fault affects. A field that is not set selects all. */
-export interface MessageSelector {
-  /** Address or pattern of the sender, with or without the cluster's token in front; or any other target. */
-  readonly from?: string;
-  /** Address or pattern of the receiver, or of the group that the message was sent to. */
-  readonly to?: string;
-  /** Type of the messages; `*` stands for any text. */
-  readonly message?: string;
-  /** Selects requests to an API server about this resource, by any of its names. */
-  readonly resource?: string;
+/** Selects the messages that a fault affects, with the ends of a link by their names. */
+export interface MessageSelector extends Omit<MessageChoice, 'link'> {
   /** The two ends of a link. */
   readonly between?: readonly [a: LinkPlaces, b: LinkPlaces];
   /** Only messages from the first end of `between` to the second. */
   readonly oneWay?: boolean;
-  /** The part of the messages that is chosen at random: `5%`. */
-  readonly share?: string;
-  /** Lets this many messages pass first. With several hosts, the command needs a `counter`. */
-  readonly skip?: number;
-  /** Affects no more than this many messages in the whole cluster. */
-  readonly count?: number;
   readonly pods?: FoundPods;
 }
 

@@ -9,7 +9,6 @@ import { certificates } from '../cluster/certificates/certificates.ts';
 import type { CloudPart, ZonePart } from '../protocol/messages/cloud.ts';
 import { apiErrors } from './api-errors.ts';
 import { clientWriteFormat } from './client-write.ts';
-import type { MessageSelector } from './fault-command.ts';
 import type { ActiveFault, FaultContext, FaultTiming } from './fault-context.ts';
 import type { FaultLink, FaultTarget } from './fault-target.ts';
 import { type Assignments, type FieldFormat, fieldFormats } from './field-formats.ts';
@@ -94,6 +93,14 @@ export type AimIn<Form extends AimForm> = {
   [Aim in FaultAim]: FormOf<Aim> extends Form ? Aim : never;
 }[FaultAim];
 
+/** Returns the fields of a fault that is written as its target alone: `crash: node-1`, `stockout: zone/a`. */
+export function fieldsOfText(form: AimForm, text: string): Readonly<Record<string, string>> {
+  if (form === 'registry') return { is: text };
+  if (form === 'client') return { client: text };
+  if (form === 'cloud' && text === 'everywhere') return {};
+  return form === 'cloud' || form === 'zone' ? { zone: text.replace(/^zone\//, '') } : { whom: text };
+}
+
 /** How the image registry can fail. */
 export const registryFailures = ['unavailable', 'silent'] as const;
 
@@ -111,7 +118,21 @@ export interface AimedAt {
 }
 
 /** Some messages: those of a link, from an address, to one, of a type and so on. A field that is not set selects all. */
-export interface MessageChoice extends Omit<MessageSelector, 'between' | 'oneWay' | 'pods'> {
+export interface MessageChoice {
+  /** Address or pattern of the sender, with or without the cluster's token in front; or any other target. */
+  readonly from?: string;
+  /** Address or pattern of the receiver, or of the group that the message was sent to. */
+  readonly to?: string;
+  /** Type of the messages; `*` stands for any text. */
+  readonly message?: string;
+  /** Selects requests to an API server about this resource, by any of its names. */
+  readonly resource?: string;
+  /** The part of the messages that is chosen at random: `5%`. */
+  readonly share?: string;
+  /** Lets this many messages pass first. With several hosts, the command needs a `counter`. */
+  readonly skip?: number;
+  /** Affects no more than this many messages in the whole cluster. */
+  readonly count?: number;
   readonly link?: FaultLink | undefined;
 }
 

@@ -9,7 +9,6 @@ import { parseSelector, type Selector, SelectorError } from '../protocol/kuberne
 import { closestWord } from '../protocol/spelling.ts';
 import { escapeToken } from '../protocol/subjects.ts';
 import type { ComponentTable } from './component-table.ts';
-import type { AimForm } from './fault-definition.ts';
 import { FaultError } from './fault-error.ts';
 import type { FaultTarget, PlaceTarget } from './fault-target.ts';
 
@@ -124,12 +123,4 @@ export function completeAddress(clusterName: string, written: string, field: str
       ? `addresses begin with ${cluster}. or with ${roles.join(', ')}`
       : `did you mean "${written.replace(token, close)}"?`;
   throw new FaultError(field, `"${written}" is not an address in this cluster`, fix);
-}
-
-/** Returns the fields of a fault that is written as its target alone: `crash: node-1`, `stockout: zone/a`. */
-export function fieldsOfText(form: AimForm, text: string): Readonly<Record<string, string>> {
-  if (form === 'registry') return { is: text };
-  if (form === 'client') return { client: text };
-  if (form === 'cloud' && text === 'everywhere') return {};
-  return form === 'cloud' || form === 'zone' ? { zone: text.replace(/^zone\//, '') } : { whom: text };
 }

@@ -8,13 +8,8 @@ import { type Source, targetOf } from './sources.ts';
 /** The files whose types may be imported in a circle, by the reason why moving a type does not help. */
 const recursiveTypes: Readonly<Record<string, readonly string[]>> = {
   'The type is derived from a list of definitions, whose functions take it.': [
-    'actors/control-plane/controller-manager/flags.ts',
-    'faults/fault-definition.ts',
     'lab/story/actions/actions.ts',
     'lab/story/conditions/conditions.ts',
-  ],
-  'The state of a controller has its stage, and the functions of a stage take that state.': [
-    'actors/control-plane/controller-manager/controller/stages.ts',
   ],
   'An object passes itself to its parts.': [
     'cluster/cluster.ts',

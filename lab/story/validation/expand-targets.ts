@@ -2,9 +2,10 @@
 
 import type { ComponentTable } from '../../../faults/component-table.ts';
 import { type FaultKind, formOf } from '../../../faults/fault-catalog.ts';
+import { fieldsOfText } from '../../../faults/fault-definition.ts';
 import { FaultError } from '../../../faults/fault-error.ts';
 import { isPod } from '../../../faults/fault-target.ts';
-import { fieldsOfText, parsePods, parseTarget } from '../../../faults/parse-target.ts';
+import { parsePods, parseTarget } from '../../../faults/parse-target.ts';
 import type { YamlPath } from '../field-path.ts';
 import {
   type LinkEnd,

@@ -1,11 +1,11 @@
 /** `troupe fault`: injects faults into a live cluster, lists them and heals them. */
 
 import type { ArgsDef } from 'citty';
-import { type ParsedOptions, readFaultDuration } from '../faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, faultKinds } from '../faults/fault-catalog.ts';
-import { type FaultClient, prepareCommand } from '../faults/fault-client.ts';
+import { type ParsedOptions, readFaultDuration } from '../faults/commands/fault-arguments.ts';
+import { type FaultClient, prepareCommand } from '../faults/commands/fault-client.ts';
 import { optionName } from '../faults/fault-definition.ts';
 import { FaultError } from '../faults/fault-error.ts';
+import { type FaultKind, faultCatalog, faultKinds } from '../faults/kinds/fault-catalog.ts';
 import { InputError } from '../protocol/text/input-error.ts';
 import { connectHosts } from './fault/fault-client.ts';
 import { durationArgs, faultArguments, parseFaultArguments, readUsage } from './fault/fault-options.ts';

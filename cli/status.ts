@@ -2,7 +2,7 @@
 
 import { get } from 'node:https';
 import { type LiveStatus, requestControl, requestStatus } from '../deploy/live/control.ts';
-import type { FaultAnswer } from '../faults/fault-requests.ts';
+import type { FaultAnswer } from '../faults/commands/fault-requests.ts';
 import { type ClusterRun, findRuns, noRunMessage, runArgs } from './live/find-runs.ts';
 import { contextFor, type KubeconfigContext } from './live/kubeconfig-contexts.ts';
 import { defineCommand, jsonLines } from './shared/cli-command.ts';

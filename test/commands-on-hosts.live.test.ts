@@ -2,7 +2,7 @@
  * Goal: every command of `troupe cluster` and `troupe fault` has its effect on a cluster of several hosts.
  *
  * Method: two hosts with an API server and one with a node, each with a NATS user of its own. Each command has a trial
- * here, and the first test fails if one is missing. `faults/across-hosts.test.ts` tries every kind of fault.
+ * here, and the first test fails if one is missing. `faults/commands/across-hosts.test.ts` tries every kind of fault.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -19,8 +19,8 @@ import { allCommands } from '../cli/dispatch/command-tree.ts';
 import { currentContextOf } from '../cli/live/kubeconfig-contexts.ts';
 import { parseUsers, writeUsers } from '../deploy/nats/users.ts';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
-import { faultKinds } from '../faults/fault-catalog.ts';
 import { optionName } from '../faults/fault-definition.ts';
+import { faultKinds } from '../faults/kinds/fault-catalog.ts';
 import { RestClient, type RestError } from '../lab/harness/cluster/rest-client.ts';
 import { isReady } from '../protocol/kubernetes/conditions.ts';
 import type { Node, Pod } from '../protocol/objects.ts';

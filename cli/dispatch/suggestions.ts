@@ -1,6 +1,6 @@
 /** Says what was probably meant by an unknown command or option. */
 
-import { closestFault } from '../../faults/suggest-fault.ts';
+import { closestFault } from '../../faults/commands/suggest-fault.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { type UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { Arguments } from '../shared/cli-command.ts';

@@ -1,11 +1,11 @@
 /** The path of the API server by which a test breaks its cluster, waits for it, and keeps its trace. */
 
 import { resolve } from 'node:path';
-import { beginFault } from '../../faults/begin-fault.ts';
 import { isClient, type OutsideClient } from '../../faults/client-faults.ts';
+import { beginFault } from '../../faults/commands/begin-fault.ts';
+import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/commands/fault-requests.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { FaultError } from '../../faults/fault-error.ts';
-import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/fault-requests.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { EphemeralCluster } from '../../lab/harness/cluster/ephemeral-cluster.ts';
 import { QuietWatch } from '../../lab/harness/cluster/quiet-cluster.ts';

@@ -1,9 +1,9 @@
 /** The components of add-ons as targets: in stories, in `troupe fault`, in `up().fault` and in `whatif`. */
 
 import { describe, expect, test } from 'vitest';
-import { beginFault } from '../../faults/begin-fault.ts';
-import { readFaultWords } from '../../faults/fault-arguments.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
+import { beginFault } from '../../faults/commands/begin-fault.ts';
+import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { type LiveFault, TestFaults } from '../../lab/harness/world/test-faults.ts';
 import { endFaults } from '../../lab/story/play/actions/fault-effect.ts';

@@ -3,9 +3,9 @@
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { hostsIn } from '../../deploy/hosts/document-inventory.ts';
 import { requestControl } from '../../deploy/live/control.ts';
-import type { ParsedOptions } from '../../faults/fault-arguments.ts';
-import type { FaultClient } from '../../faults/fault-client.ts';
-import type { FaultAnswer } from '../../faults/fault-requests.ts';
+import type { ParsedOptions } from '../../faults/commands/fault-arguments.ts';
+import type { FaultClient } from '../../faults/commands/fault-client.ts';
+import type { FaultAnswer } from '../../faults/commands/fault-requests.ts';
 import { localHost } from '../../faults/make-inventory.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { findRun, noRunMessage, type RunArgs } from '../live/find-runs.ts';

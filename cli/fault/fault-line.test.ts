@@ -2,8 +2,8 @@
 
 import { parseArgs } from 'citty';
 import { expect, test } from 'vitest';
-import type { ParsedOptions } from '../../faults/fault-arguments.ts';
-import { faultCatalog, faultKinds } from '../../faults/fault-catalog.ts';
+import type { ParsedOptions } from '../../faults/commands/fault-arguments.ts';
+import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import { checkArguments } from '../shared/arguments.ts';
 import { parseFaultLine } from './fault-line.ts';
 import { durationArgs, faultArguments, parseFaultArguments } from './fault-options.ts';

@@ -1,7 +1,7 @@
 /** Reads a fault as it is typed after `troupe fault`, for programs that send the line as a text. */
 
-import { readFaultWords } from '../../faults/fault-arguments.ts';
-import type { FaultCommand } from '../../faults/fault-command.ts';
+import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
+import type { FaultCommand } from '../../faults/commands/fault-command.ts';
 import { readUsage } from './fault-options.ts';
 import { makeFaultCommand } from './send-fault.ts';
 

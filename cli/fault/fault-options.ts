@@ -1,9 +1,8 @@
 /** The arguments and options of `troupe fault`, made from the same definitions as the faults of stories. */
 
 import type { ArgsDef } from 'citty';
-import { type ParsedOptions, readFaultArguments } from '../../faults/fault-arguments.ts';
-import { type FaultKind, faultCatalog, formOf } from '../../faults/fault-catalog.ts';
-import type { FaultSpec } from '../../faults/fault-command.ts';
+import { type ParsedOptions, readFaultArguments } from '../../faults/commands/fault-arguments.ts';
+import type { FaultSpec } from '../../faults/commands/fault-command.ts';
 import {
   type AimForm,
   type FaultParameter,
@@ -12,6 +11,7 @@ import {
   registryFailures,
 } from '../../faults/fault-definition.ts';
 import { FaultError } from '../../faults/fault-error.ts';
+import { type FaultKind, faultCatalog, formOf } from '../../faults/kinds/fault-catalog.ts';
 import { UsageError } from '../shared/arguments.ts';
 
 const positional = (description: string) => ({ type: 'positional', description, required: false }) as const;

@@ -1,9 +1,9 @@
 /** What `troupe fault` does when the hosts of a cluster answer differently. */
 
 import { expect, test } from 'vitest';
-import type { FaultClient } from '../../faults/fault-client.ts';
-import type { FaultSpec } from '../../faults/fault-command.ts';
-import type { FaultAnswer } from '../../faults/fault-requests.ts';
+import type { FaultClient } from '../../faults/commands/fault-client.ts';
+import type { FaultSpec } from '../../faults/commands/fault-command.ts';
+import type { FaultAnswer } from '../../faults/commands/fault-requests.ts';
 import { captureOutput } from '../testing/captured-output.ts';
 import { makeFaultCommand, sendFault } from './send-fault.ts';
 

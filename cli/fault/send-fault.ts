@@ -2,15 +2,20 @@
 
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AppliedFault, missingTarget } from '../../faults/begin-fault.ts';
-import { describeFault } from '../../faults/describe-fault.ts';
-import type { FaultDuration } from '../../faults/fault-arguments.ts';
-import { formOf } from '../../faults/fault-catalog.ts';
-import { askAllHosts, type FaultClient, type HostAnswers, mainRefusal } from '../../faults/fault-client.ts';
-import { commandRenewMs, type FaultCommand, type FaultSpec, type TargetName } from '../../faults/fault-command.ts';
+import { type AppliedFault, missingTarget } from '../../faults/commands/begin-fault.ts';
+import { describeFault } from '../../faults/commands/describe-fault.ts';
+import type { FaultDuration } from '../../faults/commands/fault-arguments.ts';
+import { askAllHosts, type FaultClient, type HostAnswers, mainRefusal } from '../../faults/commands/fault-client.ts';
+import {
+  commandRenewMs,
+  type FaultCommand,
+  type FaultSpec,
+  type TargetName,
+} from '../../faults/commands/fault-command.ts';
+import type { FaultAnswer } from '../../faults/commands/fault-requests.ts';
+import { makeFaultId } from '../../faults/commands/host-faults.ts';
 import { optionName } from '../../faults/fault-definition.ts';
-import type { FaultAnswer } from '../../faults/fault-requests.ts';
-import { makeFaultId } from '../../faults/host-faults.ts';
+import { formOf } from '../../faults/kinds/fault-catalog.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { printLine, printWarning } from '../shared/terminal.ts';

@@ -1,7 +1,7 @@
 /** `troupe fault list` and `troupe fault heal`: lists the active faults of all hosts, and heals them. */
 
-import { askAllHosts, type ClusterFault, type FaultClient, mergeFaults } from '../../faults/fault-client.ts';
-import type { FaultAnswer } from '../../faults/fault-requests.ts';
+import { askAllHosts, type ClusterFault, type FaultClient, mergeFaults } from '../../faults/commands/fault-client.ts';
+import type { FaultAnswer } from '../../faults/commands/fault-requests.ts';
 import { formatDuration } from '../../protocol/flags.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { InputError } from '../../protocol/text/input-error.ts';

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import type { PathEnd, PathSelector } from '../../engine/core/message-path.ts';
-import { beginFault } from '../../faults/begin-fault.ts';
-import { readFaultWords } from '../../faults/fault-arguments.ts';
+import { beginFault } from '../../faults/commands/begin-fault.ts';
+import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import type { FaultError } from '../../faults/fault-error.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import { type Action, cluster } from '../../lab/harness/world/cluster.ts';
 import { type LiveFault, TestFaults } from '../../lab/harness/world/test-faults.ts';

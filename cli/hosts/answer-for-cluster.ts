@@ -13,7 +13,7 @@ import type { Membership } from '../../deploy/hosts/membership.ts';
 import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { isTrafficCommand } from '../../deploy/live/live-traffic.ts';
 import { isTimeRequest } from '../../deploy/live/time-control.ts';
-import type { FaultRequest } from '../../faults/fault-requests.ts';
+import type { FaultRequest } from '../../faults/commands/fault-requests.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { answerApply, isApplyRequest } from '../../gateway/live/answer-apply.ts';
 

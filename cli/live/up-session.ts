@@ -16,7 +16,7 @@ import { systemClock } from '../../engine/event-loop/clock.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
 import { ClientFaults } from '../../faults/client-faults.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { ClusterClient } from '../../gateway/cluster/cluster-client.ts';
 import { BalancerPorts } from '../../gateway/connect/balancer-ports.ts';

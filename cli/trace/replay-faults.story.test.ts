@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Recorder } from '../../engine/core/recorder.ts';
-import { type StoryFaultKind, storyFaultKinds } from '../../faults/fault-catalog.ts';
+import { type StoryFaultKind, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../replay/whatif/what-if.ts';
 import { withoutFault } from '../../replay/whatif/without-fault.ts';

@@ -10,10 +10,10 @@ import type { AddonModule } from '../../cluster/extensions/typescript/addon-modu
 import type { LossReport } from '../../engine/nats/loss-counter.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { NatsTransport } from '../../engine/nats/nats-transport.ts';
-import { acrossHosts } from '../../faults/across-hosts.ts';
 import { ClientFaults } from '../../faults/client-faults.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
-import { SharedCounters } from '../../faults/shared-counters.ts';
+import { acrossHosts } from '../../faults/commands/across-hosts.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
+import { SharedCounters } from '../../faults/commands/shared-counters.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import type { FlightOptions } from '../../trace/flight/flight-folder.ts';
 import { FlightRecorder } from '../../trace/flight/flight-recorder.ts';

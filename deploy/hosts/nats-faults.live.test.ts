@@ -6,10 +6,10 @@ import { TestHost } from '../../engine/nats/testing/hosts.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import { doer } from '../../engine/testing/actors.ts';
 import type { ClusterInventory } from '../../faults/cluster-inventory.ts';
+import { askAllHosts, type FaultClient, mergeFaults } from '../../faults/commands/fault-client.ts';
+import type { FaultCommand } from '../../faults/commands/fault-command.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { componentTableOf } from '../../faults/component-table.ts';
-import { askAllHosts, type FaultClient, mergeFaults } from '../../faults/fault-client.ts';
-import type { FaultCommand } from '../../faults/fault-command.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
 import { faultsSubject, natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
 
 const all = ['a', 'b', 'late'];

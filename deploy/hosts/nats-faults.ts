@@ -13,9 +13,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
-import { askAllHosts, type FaultClient } from '../../faults/fault-client.ts';
-import type { FaultAnswer, FaultRequest } from '../../faults/fault-requests.ts';
-import type { HostFaults } from '../../faults/host-faults.ts';
+import { askAllHosts, type FaultClient } from '../../faults/commands/fault-client.ts';
+import type { FaultAnswer, FaultRequest } from '../../faults/commands/fault-requests.ts';
+import type { HostFaults } from '../../faults/commands/host-faults.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { serveJson } from '../nats/json-service.ts';
 

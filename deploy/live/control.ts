@@ -2,7 +2,7 @@
  * The control socket of a running cluster. Each request and each answer is one line of JSON.
  *
  *   {"do":"status"}   the status of the cluster (`LiveStatus`)
- *   any other `do`    the requests of the serving session, such as faults: see faults/fault-requests.ts
+ *   any other `do`    the requests of the serving session, such as faults: see faults/commands/fault-requests.ts
  */
 
 import { rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /** Generates random actions: all faults of the story format, and what users do with kubectl. */
 
-import { faultCatalog, storyFaultKinds } from '../../faults/fault-catalog.ts';
+import { faultCatalog, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { ActionName, Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import type { Target } from '../story/format/target.ts';

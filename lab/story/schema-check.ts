@@ -1,7 +1,7 @@
 /** Checks a story against its schema, and describes the errors in plain words. */
 
 import { stringify } from 'yaml';
-import { suggestFault } from '../../faults/suggest-fault.ts';
+import { suggestFault } from '../../faults/commands/suggest-fault.ts';
 import { findViolations } from '../../protocol/json-schema.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';

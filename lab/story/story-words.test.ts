@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { storyFaultKinds } from '../../faults/fault-catalog.ts';
+import { storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
 import { actionDefinitions } from './actions/actions.ts';
 import { conditionDefinitions } from './conditions/conditions.ts';
 

@@ -1,6 +1,6 @@
 /** A source that talks to its run by messages: over a WebSocket, or with a worker of this tab. */
 
-import type { OfferedButton } from '../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type {
   ActorReport,

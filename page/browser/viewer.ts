@@ -2,7 +2,7 @@
 
 import { batch, effect, signal } from '@preact/signals';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
-import type { OfferedButton } from '../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ActorEvent, ClockReading, RunDescription } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';

@@ -10,9 +10,15 @@ import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { type PlacedActor, queryActivities, queryActors } from '../../deploy/hosts/query-hosts.ts';
 import { isTimeRequest, type TimeAnswer } from '../../deploy/live/time-control.ts';
-import { askAllHosts, type FaultClient, mainRefusal, mergeFaults, prepareCommand } from '../../faults/fault-client.ts';
-import type { FaultRequest } from '../../faults/fault-requests.ts';
-import { makeFaultId } from '../../faults/host-faults.ts';
+import {
+  askAllHosts,
+  type FaultClient,
+  mainRefusal,
+  mergeFaults,
+  prepareCommand,
+} from '../../faults/commands/fault-client.ts';
+import type { FaultRequest } from '../../faults/commands/fault-requests.ts';
+import { makeFaultId } from '../../faults/commands/host-faults.ts';
 import type { KeyValue } from '../../protocol/messages/etcd.ts';
 import { groupOf } from '../snapshot/selected-address.ts';
 import { PageThread } from '../thread/page-thread.ts';

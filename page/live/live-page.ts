@@ -1,7 +1,7 @@
 /** The page of a live cluster. The cluster is watched only while a page is open, so that a closed one costs nothing. */
 
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { FaultAnswer, FaultReport } from '../../faults/fault-requests.ts';
+import type { FaultAnswer, FaultReport } from '../../faults/commands/fault-requests.ts';
 import { appliedTo, ClusterWatch } from '../session/cluster-watch.ts';
 import { isAppliedRequest } from '../snapshot/page-messages.ts';
 import { PageThread } from '../thread/page-thread.ts';

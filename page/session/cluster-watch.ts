@@ -2,8 +2,8 @@
 
 import type { Cluster } from '../../cluster/cluster.ts';
 import { FollowedActivities } from '../../engine/activity-log.ts';
+import type { FaultReport } from '../../faults/commands/fault-requests.ts';
 import { componentTableOf, replicaCountOf } from '../../faults/component-table.ts';
-import type { FaultReport } from '../../faults/fault-requests.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { controlPlaneAddress } from '../../protocol/subjects.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';

@@ -1,6 +1,6 @@
 /** What the pages of one run are told, and what they ask: the history, the clock, and answers. It knows no sockets. */
 
-import type { OfferedButton } from '../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type {
   ChunkPlace,

@@ -2,7 +2,7 @@
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
-import type { OfferedButton } from '../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { AssumptionSummary } from '../../lab/assumptions/assumption.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';

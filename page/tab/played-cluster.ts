@@ -2,8 +2,8 @@
 
 import { isTrafficCommand, LiveTraffic } from '../../deploy/live/live-traffic.ts';
 import type { RecordedInput } from '../../engine/core/engine-input.ts';
-import type { FaultSpec } from '../../faults/fault-command.ts';
-import { HostFaults, makeFaultId } from '../../faults/host-faults.ts';
+import type { FaultSpec } from '../../faults/commands/fault-command.ts';
+import { HostFaults, makeFaultId } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { RunOutcome } from '../../lab/story/outcome.ts';
 import { StoryRun } from '../../lab/story/play/play-story.ts';

@@ -1,7 +1,7 @@
 /** A run in the tab: a story's cluster, its time, what the page is told of it, and what the viewer does to it. */
 
 import { isTimeRequest } from '../../deploy/live/time-control.ts';
-import { faultButtons } from '../../faults/fault-buttons.ts';
+import { faultButtons } from '../../faults/commands/fault-buttons.ts';
 import { isApplyRequest } from '../../gateway/live/answer-apply.ts';
 import { type PreparedStory, replayCommand } from '../../lab/story/prepared-story.ts';
 import { actionNamesIn, allActions } from '../../lab/story/story-actions.ts';

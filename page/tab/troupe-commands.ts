@@ -5,10 +5,10 @@
 
 import type { TrafficResults } from '../../deploy/live/live-traffic.ts';
 import type { StepGoal } from '../../deploy/live/time-control.ts';
-import { beginFault } from '../../faults/begin-fault.ts';
-import { readFaultWords } from '../../faults/fault-arguments.ts';
+import { beginFault } from '../../faults/commands/begin-fault.ts';
+import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
+import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/commands/fault-requests.ts';
 import { FaultError } from '../../faults/fault-error.ts';
-import type { FaultAnswer, FaultReport, FaultRequest } from '../../faults/fault-requests.ts';
 import { formatDuration, parseDuration } from '../../protocol/flags.ts';
 import { parseCommandLine } from '../kubectl/shell/command-line.ts';
 import type { FromTabWorker } from './tab-messages.ts';

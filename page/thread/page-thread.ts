@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
-import { faultButtons } from '../../faults/fault-buttons.ts';
+import { faultButtons } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ClockReading, PageMessage, ServerMessage } from '../snapshot/page-messages.ts';
 import { showAddons } from '../statecharts/shown-addons.ts';

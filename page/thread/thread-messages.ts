@@ -1,6 +1,6 @@
 /** The messages between a run and the thread that serves its page. */
 
-import type { OfferedButton } from '../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
 import type { ClockReading, PageMessage, RunDescription, ServerMessage } from '../snapshot/page-messages.ts';
 import type { PageRecording } from '../snapshot/recording-requests.ts';

@@ -1,9 +1,9 @@
 /** Reads the faults of a trace as data. Hosts of 0.2 and older, and stories on live clusters, recorded only words. */
 
-import { describeFault } from '../../faults/describe-fault.ts';
-import type { FaultSpec } from '../../faults/fault-command.ts';
+import { describeFault } from '../../faults/commands/describe-fault.ts';
+import type { FaultSpec } from '../../faults/commands/fault-command.ts';
+import { parseFault } from '../../faults/commands/parse-command.ts';
 import { FaultError } from '../../faults/fault-error.ts';
-import { parseFault } from '../../faults/parse-command.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
 import type { FaultOrigin } from '../../trace/fault-spans.ts';
 

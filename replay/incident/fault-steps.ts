@@ -1,11 +1,11 @@
 /** Turns the faults of a trace, and the outages of its hosts, into steps. A story has no hosts: it names what ran on them. */
 
-import { selectFields } from '../../faults/apply-fault.ts';
+import { selectFields } from '../../faults/commands/apply-fault.ts';
+import type { FaultSpec, LinkPlaces, MessageSelector } from '../../faults/commands/fault-command.ts';
 import { componentTableOf } from '../../faults/component-table.ts';
-import { faultCatalog, formOf } from '../../faults/fault-catalog.ts';
-import type { FaultSpec, LinkPlaces, MessageSelector } from '../../faults/fault-command.ts';
 import { FaultError } from '../../faults/fault-error.ts';
 import { isPlace } from '../../faults/fault-target.ts';
+import { faultCatalog, formOf } from '../../faults/kinds/fault-catalog.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { LinkSide, NodeChoice, Target } from '../../lab/story/format/target.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';

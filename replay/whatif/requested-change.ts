@@ -2,8 +2,8 @@
 
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { disk } from '../../cluster/files/disk.ts';
+import { suggestFault } from '../../faults/commands/suggest-fault.ts';
 import { controlPlaneComponents } from '../../faults/fault-target.ts';
-import { suggestFault } from '../../faults/suggest-fault.ts';
 import type { YamlPath } from '../../lab/story/field-path.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story } from '../../lab/story/format/story.ts';

@@ -1,6 +1,6 @@
 /** The stories that are played both ways. Each is quiet for long enough that its first fault ends fast-forwarding. */
 
-import { faultKindsOn } from '../../faults/fault-catalog.ts';
+import { faultKindsOn } from '../../faults/kinds/fault-catalog.ts';
 import { defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/explore/base-story.ts';
 import { Explorer } from '../../lab/explore/explorer.ts';
 import type { Step } from '../../lab/story/format/step.ts';

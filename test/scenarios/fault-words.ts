@@ -1,8 +1,8 @@
 /** Faults of a test cluster, in the words of `troupe fault`. */
 
 import { expect } from 'vitest';
-import { readFaultWords } from '../../faults/fault-arguments.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
+import { readFaultWords } from '../../faults/commands/fault-arguments.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { localHost, localInventory } from '../../faults/make-inventory.ts';
 import type { TestCluster } from '../test-cluster.ts';
 

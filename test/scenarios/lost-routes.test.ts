@@ -8,7 +8,7 @@
 import { describe, expect, test } from 'vitest';
 import { controlPlaneMachine } from '../../cluster/cluster-part.ts';
 import { startWithVersion } from '../../cluster/upgrades.ts';
-import { HostFaults } from '../../faults/host-faults.ts';
+import { HostFaults } from '../../faults/commands/host-faults.ts';
 import { localInventory } from '../../faults/make-inventory.ts';
 import { TestTime } from '../../faults/testing/test-time.ts';
 import type { Pod, Service } from '../../protocol/objects.ts';

@@ -1,15 +1,15 @@
 /** The faults of `up().fault`. Targets that are written as objects are checked and chosen as in a story. */
 
-import { selectFields } from '../../../faults/apply-fault.ts';
-import { beginFault } from '../../../faults/begin-fault.ts';
-import { type FaultKind, faultCatalog, faultKindsOn, formOf } from '../../../faults/fault-catalog.ts';
-import type { FaultSpec, FaultSpecOf } from '../../../faults/fault-command.ts';
+import { selectFields } from '../../../faults/commands/apply-fault.ts';
+import { beginFault } from '../../../faults/commands/begin-fault.ts';
+import type { FaultSpec, FaultSpecOf } from '../../../faults/commands/fault-command.ts';
+import { HostFaults, type HostFaultsOptions } from '../../../faults/commands/host-faults.ts';
+import { parseFault, parseFaultKind } from '../../../faults/commands/parse-command.ts';
 import { fieldsOfText, messageFields } from '../../../faults/fault-definition.ts';
 import { FaultError } from '../../../faults/fault-error.ts';
 import { addressesOf, type NamedTarget } from '../../../faults/fault-target.ts';
-import { HostFaults, type HostFaultsOptions } from '../../../faults/host-faults.ts';
+import { type FaultKind, faultCatalog, faultKindsOn, formOf } from '../../../faults/kinds/fault-catalog.ts';
 import { localHost, localInventory } from '../../../faults/make-inventory.ts';
-import { parseFault, parseFaultKind } from '../../../faults/parse-command.ts';
 import { crdResource } from '../../../protocol/kubernetes/custom-resources/definition.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
 import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';

@@ -2,8 +2,8 @@
 
 import { Cluster } from '../../../cluster/cluster.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
-import { needsCounter } from '../../../faults/across-hosts.ts';
-import type { AimedFault } from '../../../faults/apply-fault.ts';
+import { needsCounter } from '../../../faults/commands/across-hosts.ts';
+import type { AimedFault } from '../../../faults/commands/apply-fault.ts';
 import type { NodeConfig } from '../../../protocol/node-config.ts';
 import { escapeToken, hostAddress } from '../../../protocol/subjects.ts';
 import type { TriggerPoint } from '../../story/format/step.ts';

@@ -4,7 +4,7 @@ import type { ClusterPart } from '../../../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import { hasFailed, superviseProcesses } from '../../../cluster/supervisor.ts';
 import { type JoinedHost, JoinedHosts } from '../../../cluster/testing/joined-hosts.ts';
-import { HostFaults } from '../../../faults/host-faults.ts';
+import { HostFaults } from '../../../faults/commands/host-faults.ts';
 import { makeInventory } from '../../../faults/make-inventory.ts';
 import type { RunOutcome } from '../../story/outcome.ts';
 import type { PreparedStory } from '../../story/prepared-story.ts';

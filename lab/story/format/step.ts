@@ -1,7 +1,12 @@
 /** Types of the steps and actions of a story as its file writes them. */
 
-import { type FaultKindOn, type FormOfKind, faultKindsOn, type ParametersOf } from '../../../faults/fault-catalog.ts';
 import type { AimedAt } from '../../../faults/fault-definition.ts';
+import {
+  type FaultKindOn,
+  type FormOfKind,
+  faultKindsOn,
+  type ParametersOf,
+} from '../../../faults/kinds/fault-catalog.ts';
 import type { CloudPart, ZonePart } from '../../../protocol/messages/cloud.ts';
 import type { ActionFields } from '../actions/actions.ts';
 import type { DurationText } from './basic-values.ts';

@@ -5,7 +5,7 @@ import type { NodeGroup } from '../../../cluster/cluster-spec.ts';
 import type { Kubectl } from '../../../cluster/kubectl/kubectl.ts';
 import type { PassTime, Waits } from '../../../cluster/kubectl/pass-time.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import type { AimedFault } from '../../../faults/apply-fault.ts';
+import type { AimedFault } from '../../../faults/commands/apply-fault.ts';
 import type { EngineFaults } from '../../../faults/fault-context.ts';
 import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import type { Message } from '../../../protocol/message.ts';

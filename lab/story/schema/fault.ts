@@ -1,8 +1,14 @@
 /** The JSON schemas of faults, made from the same definitions as the options of `troupe fault`. */
 
 import { apiErrors } from '../../../faults/api-errors.ts';
-import { type FaultKind, type FaultKindOn, faultCatalog, faultKindsOn, formOf } from '../../../faults/fault-catalog.ts';
 import { type FaultParameter, registryFailures } from '../../../faults/fault-definition.ts';
+import {
+  type FaultKind,
+  type FaultKindOn,
+  faultCatalog,
+  faultKindsOn,
+  formOf,
+} from '../../../faults/kinds/fault-catalog.ts';
 import { drift, duration, enumSchema, objectSchema, type Schema, textSchema, trueSchema } from './schema-builders.ts';
 import { links, messages, orText, target, targetRole, whomField } from './target.ts';
 

@@ -1,10 +1,10 @@
 /** Rewrites the short spellings of targets as objects, so that checks, runs and shrinking only know one form. */
 
 import type { ComponentTable } from '../../../faults/component-table.ts';
-import { type FaultKind, formOf } from '../../../faults/fault-catalog.ts';
 import { fieldsOfText } from '../../../faults/fault-definition.ts';
 import { FaultError } from '../../../faults/fault-error.ts';
 import { isPod } from '../../../faults/fault-target.ts';
+import { type FaultKind, formOf } from '../../../faults/kinds/fault-catalog.ts';
 import { parsePods, parseTarget } from '../../../faults/parse-target.ts';
 import type { YamlPath } from '../field-path.ts';
 import {

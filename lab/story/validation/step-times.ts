@@ -1,6 +1,6 @@
 /** Checks when and how often steps run, and how long their faults last. */
 
-import { faultCatalog, storyFaultKinds } from '../../../faults/fault-catalog.ts';
+import { faultCatalog, storyFaultKinds } from '../../../faults/kinds/fault-catalog.ts';
 import { checkCondition } from '../conditions/conditions.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Step, StoryAction } from '../format/step.ts';

@@ -2,9 +2,9 @@
 
 import { type NodeGroup, nodesOf } from '../../../cluster/cluster-spec.ts';
 import { type AddonFaultChoice, readAddonFault } from '../../../faults/addon-faults.ts';
-import { type FaultKind, faultCatalog, faultKindsOn } from '../../../faults/fault-catalog.ts';
+import { checkParameters } from '../../../faults/commands/parse-command.ts';
 import { FaultError } from '../../../faults/fault-error.ts';
-import { checkParameters } from '../../../faults/parse-command.ts';
+import { type FaultKind, faultCatalog, faultKindsOn } from '../../../faults/kinds/fault-catalog.ts';
 import { definedActions } from '../actions/actions.ts';
 import type { YamlPath } from '../field-path.ts';
 import { type ActionName, type LinkActionName, linkActions, type Step, type StoryAction } from '../format/step.ts';

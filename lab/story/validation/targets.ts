@@ -1,8 +1,8 @@
 /** Checks the targets of actions: nodes, pods, components, and whether the action can affect them. */
 
 import { replicaCountOf } from '../../../faults/component-table.ts';
-import { faultCatalog, faultKindsOn } from '../../../faults/fault-catalog.ts';
 import type { AimIn, FaultAim } from '../../../faults/fault-definition.ts';
+import { faultCatalog, faultKindsOn } from '../../../faults/kinds/fault-catalog.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { LinkActionName } from '../format/step.ts';
 import { isNodeSelector, type NodeChoice, type PodChoice, type Target } from '../format/target.ts';

@@ -1,6 +1,6 @@
 /** The changes that the page offers for a recorded run, each as `troupe trace whatif` takes it. */
 
-import type { OfferedButton } from '../../../faults/fault-buttons.ts';
+import type { OfferedButton } from '../../../faults/commands/fault-buttons.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';
 import type { ChangeRequest } from '../../snapshot/recording-requests.ts';
 import type { RunTrack } from '../../snapshot/run-track.ts';

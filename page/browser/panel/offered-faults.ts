@@ -1,7 +1,7 @@
 /** The faults that the page offers for what is selected: as `troupe fault` sends them, and as a story writes them. */
 
-import type { OfferedButton } from '../../../faults/fault-buttons.ts';
-import type { FaultSpec } from '../../../faults/fault-command.ts';
+import type { OfferedButton } from '../../../faults/commands/fault-buttons.ts';
+import type { FaultSpec } from '../../../faults/commands/fault-command.ts';
 import type { BreakablePart } from '../../../faults/fault-definition.ts';
 import { escapeToken } from '../../../protocol/subjects.ts';
 import type { ClusterSnapshot } from '../../snapshot/cluster-snapshot.ts';

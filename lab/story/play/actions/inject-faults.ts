@@ -1,14 +1,14 @@
 /** Injects the faults of a step into the run, with the same code as `troupe fault`. */
 
-import { type AimedFault, applyFault, selectFields } from '../../../../faults/apply-fault.ts';
 import { readCloudPart } from '../../../../faults/cluster-inventory.ts';
-import { describeCloudPart, describeFaultOf } from '../../../../faults/describe-fault.ts';
-import { faultCatalog, formOf, type StoryFaultKind } from '../../../../faults/fault-catalog.ts';
+import { type AimedFault, applyFault, selectFields } from '../../../../faults/commands/apply-fault.ts';
+import { describeCloudPart, describeFaultOf } from '../../../../faults/commands/describe-fault.ts';
 import type { ActiveFault, FaultContext } from '../../../../faults/fault-context.ts';
 import { type AimForm, messageFields } from '../../../../faults/fault-definition.ts';
 import { FaultError } from '../../../../faults/fault-error.ts';
 import { type FaultTarget, isPod } from '../../../../faults/fault-target.ts';
 import type { ImpactCounter } from '../../../../faults/impact-counter.ts';
+import { faultCatalog, formOf, type StoryFaultKind } from '../../../../faults/kinds/fault-catalog.ts';
 import { localHost, localInventory } from '../../../../faults/make-inventory.ts';
 import { findByAnyName, groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { CloudPart, ZonePart } from '../../../../protocol/messages/cloud.ts';

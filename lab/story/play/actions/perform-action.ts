@@ -1,6 +1,6 @@
 /** Performs the action of a step and adds it to the timeline. */
 
-import { faultCatalog, storyFaultKinds } from '../../../../faults/fault-catalog.ts';
+import { faultCatalog, storyFaultKinds } from '../../../../faults/kinds/fault-catalog.ts';
 import { definedActions } from '../../actions/actions.ts';
 import { type ActionFiles, reportAction } from '../../actions/definition.ts';
 import type { StoryAction } from '../../format/step.ts';

@@ -1,7 +1,7 @@
 /** The faults of steps: their targets, and how long they last. */
 
 import { expect, test } from 'vitest';
-import type { StoryFaultKind } from '../../../../faults/fault-catalog.ts';
+import type { StoryFaultKind } from '../../../../faults/kinds/fault-catalog.ts';
 import type { StoryActions } from '../../format/step.ts';
 import { parseStory } from '../../prepared-story.ts';
 import { playStory } from '../play-story.ts';

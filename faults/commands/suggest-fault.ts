@@ -1,6 +1,6 @@
 /** Suggests a fault for a word that other tools use, or for a typo. */
 
-import { closestWord } from '../protocol/spelling.ts';
+import { closestWord } from '../../protocol/spelling.ts';
 
 /** For each fault, the words that people try instead. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {

@@ -1,13 +1,13 @@
 /** A client that sends fault requests to all hosts of a cluster, and merges their answers. */
 
-import { ownField } from '../protocol/copy-object.ts';
-import { formOf } from './fault-catalog.ts';
+import { ownField } from '../../protocol/copy-object.ts';
+import { FaultError } from '../fault-error.ts';
+import { controlPlaneComponents } from '../fault-target.ts';
+import { formOf } from '../kinds/fault-catalog.ts';
+import { localHost } from '../make-inventory.ts';
+import { parsePods, placeKinds } from '../parse-target.ts';
 import type { FaultCommand, FaultSpec, FoundPods, LinkSpec, MessageSelector } from './fault-command.ts';
-import { FaultError } from './fault-error.ts';
 import type { FaultAnswer, FaultReport, FaultRequest } from './fault-requests.ts';
-import { controlPlaneComponents } from './fault-target.ts';
-import { localHost } from './make-inventory.ts';
-import { parsePods, placeKinds } from './parse-target.ts';
 
 /** A client for the hosts of one cluster. */
 export interface FaultClient {

@@ -5,11 +5,11 @@
  * the names of the targets last: `slow by 200ms all messages of node n7`. Both take the words from the fault's definition.
  */
 
-import type { CloudPart } from '../protocol/messages/cloud.ts';
+import type { CloudPart } from '../../protocol/messages/cloud.ts';
+import { type AimForm, faultAims, type MessageChoice } from '../fault-definition.ts';
+import { type FaultKind, faultCatalog, formOf } from '../kinds/fault-catalog.ts';
 import type { AimedFault } from './apply-fault.ts';
-import { type FaultKind, faultCatalog, formOf } from './fault-catalog.ts';
 import type { FaultSpec, LinkPlaces, LinkSpec, MessageSelector, TargetFields, TargetName } from './fault-command.ts';
-import { type AimForm, faultAims, type MessageChoice } from './fault-definition.ts';
 
 const targetDescriptions: { readonly [Form in AimForm]: (fields: TargetFields[Form], noun: string) => string } = {
   links: describeLink,

@@ -2,20 +2,20 @@
 
 import { beforeEach, describe, expect, test } from 'vitest';
 import { setup } from 'xstate';
-import type { RecordedInput } from '../engine/core/engine-input.ts';
-import type { FaultBoundary } from '../engine/core/faults.ts';
-import { noLatency } from '../engine/core/latency.ts';
-import { Engine } from '../engine/engine.ts';
-import type { ExternalActor } from '../engine/external-actor.ts';
-import { doer } from '../engine/testing/actors.ts';
-import { defineActor } from '../protocol/actor.ts';
-import { actions } from '../protocol/declare-names.ts';
-import type { ClusterInventory } from './cluster-inventory.ts';
-import { componentTableOf } from './component-table.ts';
+import type { RecordedInput } from '../../engine/core/engine-input.ts';
+import type { FaultBoundary } from '../../engine/core/faults.ts';
+import { noLatency } from '../../engine/core/latency.ts';
+import { Engine } from '../../engine/engine.ts';
+import type { ExternalActor } from '../../engine/external-actor.ts';
+import { doer } from '../../engine/testing/actors.ts';
+import { defineActor } from '../../protocol/actor.ts';
+import { actions } from '../../protocol/declare-names.ts';
+import type { ClusterInventory } from '../cluster-inventory.ts';
+import { componentTableOf } from '../component-table.ts';
+import { TestTime } from '../testing/test-time.ts';
 import type { FaultSpec } from './fault-command.ts';
 import type { FaultAnswer, FaultReport } from './fault-requests.ts';
 import { HostFaults } from './host-faults.ts';
-import { TestTime } from './testing/test-time.ts';
 
 const inventory: ClusterInventory = {
   cluster: 'c',

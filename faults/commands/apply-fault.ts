@@ -1,14 +1,14 @@
 /** Applies faults to the actors of one engine: in live clusters, in stories, and in reruns with a change. */
 
-import { ownField } from '../protocol/copy-object.ts';
-import { type ClusterInventory, completePattern, parseFaultTarget, readCloudPart } from './cluster-inventory.ts';
-import { type FaultKind, faultCatalog, formOf } from './fault-catalog.ts';
+import { ownField } from '../../protocol/copy-object.ts';
+import { type ClusterInventory, completePattern, parseFaultTarget, readCloudPart } from '../cluster-inventory.ts';
+import type { ActiveFault, FaultContext, FaultTiming } from '../fault-context.ts';
+import { type AimedAt, type AimForm, messageFields } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
+import { type FaultLink, type FaultTarget, isPlace, isPod, type NamedTarget } from '../fault-target.ts';
+import { type FaultKind, faultCatalog, formOf } from '../kinds/fault-catalog.ts';
+import { isAddressPattern } from '../parse-target.ts';
 import type { FaultSpec, FaultSpecOf, LinkSpec, TargetFields } from './fault-command.ts';
-import type { ActiveFault, FaultContext, FaultTiming } from './fault-context.ts';
-import { type AimedAt, type AimForm, messageFields } from './fault-definition.ts';
-import { FaultError } from './fault-error.ts';
-import { type FaultLink, type FaultTarget, isPlace, isPod, type NamedTarget } from './fault-target.ts';
-import { isAddressPattern } from './parse-target.ts';
 
 /** A fault with its target as data. */
 export interface AimedFault {

@@ -3,15 +3,15 @@
  * certificates, so a fault that needs one of them for the whole cluster is refused, or comes with a caveat.
  */
 
-import { nodeOf, unescapeToken } from '../protocol/subjects.ts';
+import { nodeOf, unescapeToken } from '../../protocol/subjects.ts';
+import { type ClusterInventory, machinesOf } from '../cluster-inventory.ts';
+import type { MessageChoice } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
+import { addressesOf, type FaultLink, type FaultTarget, isPlace } from '../fault-target.ts';
+import { checkFields, fieldFormats, makeRequired } from '../field-formats.ts';
+import { formOf } from '../kinds/fault-catalog.ts';
 import { type AimedFault, readFault } from './apply-fault.ts';
-import { type ClusterInventory, machinesOf } from './cluster-inventory.ts';
-import { formOf } from './fault-catalog.ts';
 import type { FaultCommand } from './fault-command.ts';
-import type { MessageChoice } from './fault-definition.ts';
-import { FaultError } from './fault-error.ts';
-import { addressesOf, type FaultLink, type FaultTarget, isPlace } from './fault-target.ts';
-import { checkFields, fieldFormats, makeRequired } from './field-formats.ts';
 import type { AcrossHosts } from './host-faults.ts';
 import { parseFault } from './parse-command.ts';
 import type { SharedCounters } from './shared-counters.ts';

@@ -1,12 +1,12 @@
 /** Reads a fault as it is written after `troupe fault`: from words, or from options that were parsed already. */
 
-import { parseDuration } from '../protocol/flags.ts';
-import { closestWord } from '../protocol/spelling.ts';
-import { type FaultKind, faultCatalog, faultKinds, formOf } from './fault-catalog.ts';
+import { parseDuration } from '../../protocol/flags.ts';
+import { closestWord } from '../../protocol/spelling.ts';
+import { type AimForm, fieldsOfText, optionName, parameterFormats, registryFailures } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
+import { type FieldFormat, fieldFormats } from '../field-formats.ts';
+import { type FaultKind, faultCatalog, faultKinds, formOf } from '../kinds/fault-catalog.ts';
 import type { FaultSpec } from './fault-command.ts';
-import { type AimForm, fieldsOfText, optionName, parameterFormats, registryFailures } from './fault-definition.ts';
-import { FaultError } from './fault-error.ts';
-import { type FieldFormat, fieldFormats } from './field-formats.ts';
 import { parseFault } from './parse-command.ts';
 import { suggestFault } from './suggest-fault.ts';
 

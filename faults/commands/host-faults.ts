@@ -7,22 +7,22 @@
  * commander nor NATS for that.
  */
 
-import type { Engine } from '../engine/engine.ts';
-import { deepEqual } from '../protocol/deep-equal.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
+import type { ClientFaults } from '../client-faults.ts';
+import { type ClusterInventory, parseFaultTarget } from '../cluster-inventory.ts';
+import { type ActiveFault, EngineFaults, type FaultContext, type SharedCounter } from '../fault-context.ts';
+import { FaultError } from '../fault-error.ts';
+import type { FaultTarget } from '../fault-target.ts';
+import { checkFields, fieldFormats, makeRequired } from '../field-formats.ts';
+import { faultCatalog } from '../kinds/fault-catalog.ts';
+import { checkPower, matchProcesses, suggestName } from '../match-targets.ts';
+import { type RealTime, scheduleAt, systemTime } from '../schedule-at.ts';
 import { type AimedFault, applyFault, isInstant, readFault } from './apply-fault.ts';
-import type { ClientFaults } from './client-faults.ts';
-import { type ClusterInventory, parseFaultTarget } from './cluster-inventory.ts';
 import { describeFault } from './describe-fault.ts';
-import { faultCatalog } from './fault-catalog.ts';
 import { commandLeaseMs, type FaultCommand, type FaultSpec, type FoundPods } from './fault-command.ts';
-import { type ActiveFault, EngineFaults, type FaultContext, type SharedCounter } from './fault-context.ts';
-import { FaultError } from './fault-error.ts';
 import type { FaultAnswer, FaultCommandOutcome, FaultReport } from './fault-requests.ts';
-import type { FaultTarget } from './fault-target.ts';
-import { checkFields, fieldFormats, makeRequired } from './field-formats.ts';
-import { checkPower, matchProcesses, suggestName } from './match-targets.ts';
 import { parseFaultCommand } from './parse-command.ts';
-import { type RealTime, scheduleAt, systemTime } from './schedule-at.ts';
 
 /** The options of a host's faults. */
 export interface HostFaultsOptions {

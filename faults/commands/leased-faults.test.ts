@@ -1,13 +1,13 @@
 /** Leased faults end when their commander is killed, also those with a duration, and crashed machines come back. */
 
 import { beforeEach, expect, test } from 'vitest';
-import { nodesOf } from '../cluster/cluster-spec.ts';
-import { Engine } from '../engine/engine.ts';
-import { ProcessClock, VirtualTime } from '../engine/testing/virtual-time.ts';
+import { nodesOf } from '../../cluster/cluster-spec.ts';
+import { Engine } from '../../engine/engine.ts';
+import { ProcessClock, VirtualTime } from '../../engine/testing/virtual-time.ts';
+import { makeInventory } from '../make-inventory.ts';
 import { commandLeaseMs } from './fault-command.ts';
 import { HostFaults } from './host-faults.ts';
 import { LeasedFaults } from './leased-faults.ts';
-import { makeInventory } from './make-inventory.ts';
 
 let time: VirtualTime;
 let commander: ProcessClock;

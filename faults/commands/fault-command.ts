@@ -1,8 +1,8 @@
 /** Faults as data: the same from a command line, over NATS, on a cluster's own socket and from the steps of a story. */
 
-import type { CloudPart, ZonePart } from '../protocol/messages/cloud.ts';
-import type { FaultKind, FormOfKind, ParametersOf } from './fault-catalog.ts';
-import type { AimedAt, AimForm, MessageChoice } from './fault-definition.ts';
+import type { CloudPart, ZonePart } from '../../protocol/messages/cloud.ts';
+import type { AimedAt, AimForm, MessageChoice } from '../fault-definition.ts';
+import type { FaultKind, FormOfKind, ParametersOf } from '../kinds/fault-catalog.ts';
 
 /** Selects the messages that a fault affects, with the ends of a link by their names. */
 export interface MessageSelector extends Omit<MessageChoice, 'link'> {

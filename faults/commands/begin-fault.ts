@@ -1,10 +1,10 @@
 /** Begins a fault in a cluster of one host, and refuses a fault whose target does not exist. */
 
-import { closestWord } from '../protocol/spelling.ts';
-import { faultCatalog, formOf } from './fault-catalog.ts';
+import { closestWord } from '../../protocol/spelling.ts';
+import { faultAims } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
+import { faultCatalog, formOf } from '../kinds/fault-catalog.ts';
 import type { FaultCommand, FaultSpec } from './fault-command.ts';
-import { faultAims } from './fault-definition.ts';
-import { FaultError } from './fault-error.ts';
 import type { FaultAnswer, FaultRequest } from './fault-requests.ts';
 
 /** The answer of a host that has accepted a fault. */

@@ -6,17 +6,17 @@ import {
   type FormOf,
   faultAims,
   type ParameterValues,
-} from './fault-definition.ts';
-import { addonFaults } from './kinds/addons.ts';
-import { certificateFaults } from './kinds/certificates.ts';
-import { clientFaults } from './kinds/clients.ts';
-import { cloudFaults } from './kinds/clouds.ts';
-import { crashFaults } from './kinds/crashes.ts';
-import { deviceFaults } from './kinds/devices.ts';
-import { machineFaults } from './kinds/machines.ts';
-import { messageFaults } from './kinds/messages.ts';
-import { programFaults } from './kinds/programs.ts';
-import { routeFaults } from './kinds/routes.ts';
+} from '../fault-definition.ts';
+import { addonFaults } from './addons.ts';
+import { certificateFaults } from './certificates.ts';
+import { clientFaults } from './clients.ts';
+import { cloudFaults } from './clouds.ts';
+import { crashFaults } from './crashes.ts';
+import { deviceFaults } from './devices.ts';
+import { machineFaults } from './machines.ts';
+import { messageFaults } from './messages.ts';
+import { programFaults } from './programs.ts';
+import { routeFaults } from './routes.ts';
 
 const definitions = {
   ...crashFaults,

@@ -1,6 +1,6 @@
 /** Keeps faults in force for as long as this process lives. If it is killed, the hosts end them. */
 
-import { type Clock, every, systemClock } from '../engine/event-loop/clock.ts';
+import { type Clock, every, systemClock } from '../../engine/event-loop/clock.ts';
 import { askAllHosts, type FaultClient, type HostAnswers, prepareCommand } from './fault-client.ts';
 import { commandRenewMs, type FaultCommand } from './fault-command.ts';
 

@@ -1,11 +1,11 @@
 /** Parses fault commands from outside: checks every field, and names the first that is wrong. */
 
-import { findByAnyName } from '../protocol/kubernetes/resources.ts';
-import { type FaultKind, faultCatalog, faultKinds, formOf } from './fault-catalog.ts';
+import { findByAnyName } from '../../protocol/kubernetes/resources.ts';
+import { type AimForm, type FaultDefinition, parameterFormats, registryFailures } from '../fault-definition.ts';
+import { FaultError } from '../fault-error.ts';
+import { checkFields, type FieldFormat, fieldFormats, makeRequired } from '../field-formats.ts';
+import { type FaultKind, faultCatalog, faultKinds, formOf } from '../kinds/fault-catalog.ts';
 import type { FaultCommand, FaultSpec } from './fault-command.ts';
-import { type AimForm, type FaultDefinition, parameterFormats, registryFailures } from './fault-definition.ts';
-import { FaultError } from './fault-error.ts';
-import { checkFields, type FieldFormat, fieldFormats, makeRequired } from './field-formats.ts';
 import { suggestFault } from './suggest-fault.ts';
 
 type Fields = Readonly<Record<string, FieldFormat>>;

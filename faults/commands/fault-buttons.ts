@@ -1,7 +1,7 @@
 /** The faults that the live page offers, as data for the browser. */
 
-import { type FaultKind, faultCatalog, faultKinds, formOf } from './fault-catalog.ts';
-import { type AimForm, type BreakablePart, optionName } from './fault-definition.ts';
+import { type AimForm, type BreakablePart, optionName } from '../fault-definition.ts';
+import { type FaultKind, faultCatalog, faultKinds, formOf } from '../kinds/fault-catalog.ts';
 
 /** A button, and what the browser needs to write its fault in every form. */
 export interface OfferedButton {

@@ -3,9 +3,9 @@
  * counter, and the others ask it for turns. If that host is lost, the fault affects nothing more.
  */
 
-import type { Engine } from '../engine/engine.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { SharedCounter } from '../fault-context.ts';
 import type { FaultClient } from './fault-client.ts';
-import type { SharedCounter } from './fault-context.ts';
 
 /** The options of a host's counters. */
 export interface SharedCountersOptions {

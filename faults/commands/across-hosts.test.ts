@@ -3,24 +3,24 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type ClusterPart, externalMachine } from '../cluster/cluster-part.ts';
-import { type ClusterSpec, nodesOf } from '../cluster/cluster-spec.ts';
-import { readAddonModule } from '../cluster/extensions/typescript/load-addons.ts';
-import { JoinedHosts } from '../cluster/testing/joined-hosts.ts';
-import type { ExternalActor } from '../engine/external-actor.ts';
-import type { ObjectCreate, ObjectList } from '../protocol/messages/api.ts';
+import { type ClusterPart, externalMachine } from '../../cluster/cluster-part.ts';
+import { type ClusterSpec, nodesOf } from '../../cluster/cluster-spec.ts';
+import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
+import { JoinedHosts } from '../../cluster/testing/joined-hosts.ts';
+import type { ExternalActor } from '../../engine/external-actor.ts';
+import type { ObjectCreate, ObjectList } from '../../protocol/messages/api.ts';
+import { ClientFaults } from '../client-faults.ts';
+import type { ClusterInventory } from '../cluster-inventory.ts';
+import { messageFields, optionName } from '../fault-definition.ts';
+import { type FaultKind, faultCatalog, faultKinds } from '../kinds/fault-catalog.ts';
+import { makeInventory } from '../make-inventory.ts';
+import { TestTime } from '../testing/test-time.ts';
 import { acrossHosts } from './across-hosts.ts';
-import { ClientFaults } from './client-faults.ts';
-import type { ClusterInventory } from './cluster-inventory.ts';
 import { readFaultWords } from './fault-arguments.ts';
-import { type FaultKind, faultCatalog, faultKinds } from './fault-catalog.ts';
 import { askAllHosts, type FaultClient, prepareCommand } from './fault-client.ts';
-import { messageFields, optionName } from './fault-definition.ts';
 import type { FaultAnswer } from './fault-requests.ts';
 import { HostFaults } from './host-faults.ts';
-import { makeInventory } from './make-inventory.ts';
 import { SharedCounters } from './shared-counters.ts';
-import { TestTime } from './testing/test-time.ts';
 
 const spec: ClusterSpec = {
   name: 'c',
@@ -28,7 +28,7 @@ const spec: ClusterSpec = {
   controlPlane: { etcd: 1, apiserver: 1, scheduler: 1, 'controller-manager': 1, dns: 1 },
   settings: {},
   images: [],
-  addons: [readAddonModule(join(import.meta.dirname, '../cluster/testing/jamming-addon.ts'))],
+  addons: [readAddonModule(join(import.meta.dirname, '../../cluster/testing/jamming-addon.ts'))],
 };
 const masters = { etcd: [0], apiserver: [0], scheduler: [0], 'controller-manager': [0], dns: [0] };
 const nodes = nodesOf([{ count: 2, zones: ['east', 'west'], gpus: '2xh100' }]);
@@ -195,7 +195,7 @@ describe('on several hosts', () => {
   });
 
   test('what is refused or different is in the table of the guide', () => {
-    const guide = readFileSync(join(import.meta.dirname, '../docs/guides/several-machines.md'), 'utf8');
+    const guide = readFileSync(join(import.meta.dirname, '../../docs/guides/several-machines.md'), 'utf8');
     const listed = [...guide.matchAll(/^\| `troupe fault [^|]*/gm)].flatMap(
       ([cell]) => cell.match(/(?<=`troupe fault )[a-z-]+/g) ?? [],
     );

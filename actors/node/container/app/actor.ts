@@ -1,45 +1,27 @@
 /** The app container's actor definition: it passes each event to the function that handles it. */
 
 import { defineActor } from '../../../../protocol/actor.ts';
-import type { Message, WithNote } from '../../../../protocol/message.ts';
 import type {
   ContainerInput,
-  MemoryLeak,
-  ProbeFail,
   ProcessExit,
   ProcessInspect,
   ProcessInspected,
   ProcessStart,
   SignalDelivered,
   SignalSend,
-  UsageDescribe,
-  VolumeWrite,
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
 import type { ContainerExec, CriRefused } from '../../../../protocol/messages/cri.ts';
 import type { ContentRead } from '../../../../protocol/messages/egress.ts';
-import type { InformerChanged, InformerSynced } from '../../../../protocol/messages/informer.ts';
-import type {
-  ConnectionRelease,
-  ConnectionsEnded,
-  NameRefused,
-  NameResolved,
-  PacketForward,
-  PortRefused,
-} from '../../../../protocol/messages/network.ts';
+import type { PacketForward, PortRefused } from '../../../../protocol/messages/network.ts';
 import type { AttachRun, ExecRun } from '../../../../protocol/messages/streaming.ts';
-import type { ProcessorMeasured, SendFailed, StreamClosed } from '../../../../protocol/messages/system.ts';
-import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
+import type { StreamClosed } from '../../../../protocol/messages/system.ts';
 import type { BuiltInProgram } from '../../../programs/built-in-program.ts';
 import { programsWith } from '../../../programs/built-in-programs.ts';
-import { forgetAccepted } from './accepted-connections.ts';
-import { handleDiskSize } from './claimed-disks.ts';
 import * as cpu from './cpu.ts';
 import * as work from './due-work.ts';
 import { withEntrypoint } from './executables.ts';
-import { explainWait, explainWork } from './explain-wait.ts';
 import { confirmWrite } from './file-writes.ts';
-import { changeGrowthRate } from './growth.ts';
 import {
   type Kernel,
   makeProgramTable,
@@ -49,22 +31,20 @@ import {
   tellAll,
   tellRunning,
 } from './kernel.ts';
-import { storeCgroups, storeCounters } from './kernel-counters.ts';
+import { handleInKernel, handleToken } from './kernel-events.ts';
 import * as log from './log.ts';
 import { machine } from './machine.ts';
-import { reportMemoryGrowth, setMemoryGrowth } from './memory.ts';
+import { reportMemoryGrowth } from './memory.ts';
 import * as calling from './outgoing-calls.ts';
 import * as life from './process.ts';
-import { continueAfterCall, continueAfterCalls, handleApiReply } from './program-calls.ts';
-import { updateResources } from './resources.ts';
+import { continueAfterCalls } from './program-calls.ts';
 import * as serving from './serve-requests.ts';
-import { handleTakenPort } from './sockets/listeners.ts';
-import { endSockets, handleSocketPacket, loseSocketPacket, releaseSocket } from './sockets/socket-packets.ts';
+import { handleSocketPacket } from './sockets/socket-packets.ts';
 import { type AppContainerSelf, initialState } from './state.ts';
 import { findSteadyAnswer } from './steady-probes.ts';
 import { ContainerProcess } from './system-calls.ts';
-import { awaitsToken, hasTokens, storeToken, tokenPaths } from './tokens.ts';
-import { handleFullDisk, reportFiles } from './written-files.ts';
+import { awaitsToken, hasTokens, tokenPaths } from './tokens.ts';
+import { reportFiles } from './written-files.ts';
 
 /** The exit of a program that was stopped before it had finished its work. */
 const unfinishedExit = { exitCode: 143, reason: 'Error', message: '' };
@@ -99,23 +79,12 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         requestTokens: (self) => {
           for (const path of tokenPaths(self)) awaitsToken(self, path);
         },
-        storeToken: inKernel((kernel, event: Message) =>
-          Object.hasOwn(event.note as object, 'token') ? storeToken(kernel.self, event) : passMessage(kernel, event),
-        ),
+        storeToken: inKernel(handleToken),
+        handleInKernel: inKernel(handleInKernel),
         startProcess: inKernel(life.startProcess),
         replyStarted: (self, event: ProcessStart) => life.replyStarted(self, event),
         replyInspected: inKernel(replyInspected),
-        storeCgroups: inKernel(storeCgroups),
-        storeCounters: inKernel(storeCounters),
-        measureUsage: cpu.measureUsage,
-        replyUsage: inKernel((kernel, event: WithNote<ProcessorMeasured, UsageDescribe | RequestAbandon>) => {
-          const question = event.note;
-          if (question.type === 'request.abandon') explainWork(kernel.self, question, event);
-          else life.replyUsage(kernel, event);
-        }),
-        explainWait,
         beginStartup: cpu.beginStartup,
-        handleWorkDone: inKernel(work.handleWorkDone),
         acknowledge: (self, event: SignalSend) => {
           const { containerId } = self.state.input;
           if (event.body.signal === 'SIGTERM') life.reportAssumedTerm(self);
@@ -123,7 +92,6 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         },
         deliverSignal: inKernel((kernel) => tellRunning(kernel, 'onSignal', 'SIGTERM')),
         readLog: log.readLog,
-        attach: inKernel(attach),
         refuseStream: (self, event: ExecRun | AttachRun | ContentRead) => self.endStream(event, 'not-running'),
         passMessage: inKernel(passMessage),
         removeReader: inKernel((kernel, event: StreamClosed) => {
@@ -136,9 +104,6 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         },
         openPorts: life.openPorts,
         startPrograms: inKernel(life.startPrograms),
-        handleApiReply: inKernel(handleApiReply),
-        updateObjects: inKernel((kernel, { body }: InformerChanged) => tellRunning(kernel, 'onObjects', body)),
-        handleSynced: inKernel((kernel, { body }: InformerSynced) => tellRunning(kernel, 'onListed', body.resource)),
         closePorts: inKernel(life.closePorts),
         handlePacket: besideSockets((kernel, event: PacketForward) => {
           const { kind } = event.body.payload;
@@ -158,57 +123,15 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
           else handleReply(kernel, event);
         }),
         handleLatePacket: besideSockets(handleLatePacket),
-        handleEndedConnections: inKernel((kernel, event: ConnectionsEnded) => {
-          endSockets(kernel.self, event.body);
-          continueAfterCalls(kernel, calling.handleEndedConnections(kernel.self, event));
-        }),
-        handleRelease: inKernel((kernel, { body }: ConnectionRelease) => {
-          releaseSocket(kernel.self, body.flow);
-          serving.startAll(kernel, forgetAccepted(kernel.self, body.flow));
-        }),
-        handleTakenPort: inKernel((kernel, { body }: PortRefused) => handleTakenPort(kernel, body.port, body.message)),
-        schedulePool: work.schedulePool,
-        handleLostPacket: inKernel((kernel, event: SendFailed) => {
-          if (!loseSocketPacket(kernel.self, event))
-            continueAfterCalls(kernel, calling.handleLostPacket(kernel.self, event));
-        }),
-        handleDnsReply: inKernel((kernel, event: NameResolved | NameRefused) => {
-          // A lookup without a call is a program's own.
-          if (Object.hasOwn(event.note as object, 'call'))
-            continueAfterCall(kernel, calling.handleDnsReply(kernel.self, event));
-          else passMessage(kernel, event);
-        }),
-        handleTimeout: inKernel(work.handleTimeout),
         runDue: inKernel(work.runDue),
         suspendWork: inKernel((kernel) => {
           serving.suspendWork(kernel);
           tellRunning(kernel, 'onHang');
         }),
         resumeWork: inKernel(serving.resumeWork),
-        exec: inKernel((kernel, question: ContainerExec) => tellAll(kernel, 'onExec', question, false)),
         execHung: inKernel((kernel, question: ContainerExec) => tellAll(kernel, 'onExec', question, true)),
-        handleVolumes: inKernel(work.handleVolumes),
         confirmWrite,
-        changeMountedFile: inKernel(changeMountedFile),
         refuseExec,
-        updateResources: inKernel(updateResources),
-        leak: inKernel((kernel, { body }: MemoryLeak) => {
-          const { self } = kernel;
-          setMemoryGrowth(kernel, changeGrowthRate(self.state.growth, self.monotonic(), body.bytesPerSecond));
-          self.raise({ type: 'memory.reckoned' });
-        }),
-        handleFullDisk,
-        handleDiskSize,
-        failProbes: (self, { body }: ProbeFail) => {
-          self.state.failing ??= [];
-          self.state.failing.push({
-            match: body.match,
-            untilMs: self.monotonic() + (body.forMs ?? Number.POSITIVE_INFINITY),
-          });
-        },
-        recoverProbes: ({ state }) => {
-          state.failing = undefined;
-        },
         exitWhenDue: inKernel(life.exitWhenDue),
         recordExit: (self, { body }: ProcessExit) => {
           const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error' } = body;
@@ -240,7 +163,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         isIdle: ({ state }) => state.active === 0,
         isPlannedPort: ({ state }, { body }: PortRefused) => !state.listeners?.has(body.port),
         isNothingDue: ({ state }) => state.due.length === 0,
-        isNumbered: inKernel((kernel) => life.exitAt(kernel) < Number.POSITIVE_INFINITY),
+        willExit: inKernel((kernel) => life.exitAt(kernel) < Number.POSITIVE_INFINITY),
       },
       delays: {
         shutdown: inKernel(life.shutdownMs),
@@ -277,13 +200,6 @@ function replyInspected(kernel: Kernel, event: ProcessInspect): void {
   self.reply<ProcessInspected>(event, 'process.inspected', life.statusOf(self));
 }
 
-/** Attaches somebody to the terminal of a program, or else to the output of the process. */
-function attach(kernel: Kernel, event: AttachRun): void {
-  const { self } = kernel;
-  if (event.body.containerId !== self.state.input.containerId) self.endStream(event, 'gone');
-  else if (!tellRunning(kernel, 'onAttach', event).includes(true)) log.followOutput(self, event);
-}
-
 /** Handles a packet from a server that a program has called. */
 function handleReply(kernel: Kernel, { body }: PacketForward): void {
   continueAfterCalls(kernel, calling.handleReply(kernel.self, body));
@@ -297,15 +213,6 @@ function handleLatePacket(kernel: Kernel, event: PacketForward): void {
   else if (connection !== undefined && kernel.self.state.plan?.workload.keepsConnections)
     serving.handlePacket(kernel, event);
   else serving.refusePacket(kernel.self, event);
-}
-
-function changeMountedFile(kernel: Kernel, event: VolumeWrite): void {
-  const { self } = kernel;
-  const { volume, path, content } = event.body;
-  const others = self.state.fileChanges?.filter((change) => change.path !== path) ?? [];
-  self.state.fileChanges = [...others, content === undefined ? { path } : { path, content }];
-  tellRunning(kernel, 'onFileChanged', path);
-  self.reply<VolumeWritten>(event, 'volume.written', { volume, path });
 }
 
 /** Refuses a command because the container no longer runs. */

@@ -1,70 +1,35 @@
 /**
  * An app container or init container: a process that starts, works and ends. Its exit status is kept until it is reaped
- * by the runtime. It plays the kernel: what runs in it are the programs of `actors/programs`.
+ * by the runtime. It plays the kernel for the programs of `actors/programs`.
+ *
  *   ──► created ── process.start ──► (projecting) ──► (mounting) ──► alive ── exits, is killed, runs out of memory ──► exited
  *
  *   While it is alive, in parallel:
  *     program:  (scripted) ──► starting ──► running (serving ◄──► hung) ── SIGTERM ──► stopping ──► exited
  *     work:     idle ◄──► waiting (until the next task is due)
  *     fate:     open ◄──► numbered (it will end by itself, or run out of memory)
+ *
+ * The events that change no state while it is alive are in `kernel-events.ts`.
  */
 
 import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
-import type { RequestRefused, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type * as container from '../../../../protocol/messages/container.ts';
-import type { ContainerExec, ContainerUpdate } from '../../../../protocol/messages/cri.ts';
-import type {
-  ContentRead,
-  ContentReceived,
-  ServerFailed,
-  ServerResponded,
-} from '../../../../protocol/messages/egress.ts';
-import type { InformerChanged, InformerSynced } from '../../../../protocol/messages/informer.ts';
-import type {
-  ConnectionRelease,
-  ConnectionsEnded,
-  NameRefused,
-  NameResolved,
-  PacketForward,
-  PortRefused,
-  PortsListed,
-} from '../../../../protocol/messages/network.ts';
-import type { AttachRun, ExecRun, InputOpen, InputTyped, LogRead } from '../../../../protocol/messages/streaming.ts';
-import type {
-  ProcessorMeasured,
-  RequestExpired,
-  SendFailed,
-  StreamBroken,
-  StreamClosed,
-  WorkDone,
-} from '../../../../protocol/messages/system.ts';
-import type { TokenProjected } from '../../../../protocol/messages/tokens.ts';
-import type { RequestAbandon } from '../../../../protocol/messages/traffic.ts';
+import type { PacketForward } from '../../../../protocol/messages/network.ts';
+import type { LogRead } from '../../../../protocol/messages/streaming.ts';
+import type { StreamClosed } from '../../../../protocol/messages/system.ts';
 import { setup } from '../../../../protocol/setup.ts';
-import type { PoolHastened } from '../../../network/http/pool-state.ts';
-import type { ApiClientMessage, MessageNote } from '../../../programs/built-in-program.ts';
-import type { ApiNote, CountersNote, LookupNote, TokenNote, VolumesNote, WorkPurpose } from './state.ts';
+import { type KernelEvent, kernelTransitions } from './kernel-events.ts';
 
-/** Events that a container raises to itself. */
+/** Events that a container raises to itself. Traces have these names, and those of states and delays. */
 type InternalEvent =
+  // A task is due before all others.
   | { type: 'work.hastened' }
   | { type: 'work.finished' }
+  // Its memory, or the rate at which that grows, has changed.
   | { type: 'memory.reckoned' }
   | { type: 'plan.made' }
   | { type: 'shutdown.begun' };
-
-/** The messages that go to the programs of the process as they are. */
-const passed = [
-  ...(['server.responded', 'server.failed', 'ports.listed', 'content.read', 'content.received'] as const),
-  ...(['exec.run', 'input.typed', 'stream.broken', 'request.routed', 'watch.opened', 'object.changed'] as const),
-  ...(['object.connected', 'container.found', 'container.unfound', 'log.written', 'output.written'] as const),
-  ...(['command.ended', 'input.open'] as const),
-];
-const onPassed = Object.fromEntries(passed.map((type) => [type, { actions: 'passMessage' }])) as Record<
-  (typeof passed)[number],
-  { actions: 'passMessage' }
->;
 
 export const machine = setup({
   types: {
@@ -72,50 +37,14 @@ export const machine = setup({
       | container.ProcessStart
       | container.ProcessInspect
       | container.SignalSend
-      | container.UsageDescribe
-      | WithNote<container.VolumesListed, VolumesNote | undefined>
-      | WithNote<container.NodeMeasured | container.CgroupsListed, CountersNote>
-      | container.VolumeWrite
-      | WithNote<container.VolumeWritten, number | undefined>
+      | container.ProcessExit
       | container.ContainerHang
       | container.ContainerResume
-      | container.ProcessExit
-      | container.MemoryLeak
-      | container.DiskFilled
-      | container.VolumeMeasured
-      | container.ProbeFail
-      | container.ProbeRecover
-      | ContainerExec
-      | ContainerUpdate
+      | WithNote<container.VolumeWritten, number | undefined>
       | PacketForward
-      | ConnectionsEnded
-      | ConnectionRelease
-      | PoolHastened
-      | SendFailed
-      | PortRefused
-      | WithNote<NameResolved | NameRefused, LookupNote>
-      | WithNote<
-          RequestExpired,
-          LookupNote | VolumesNote | CountersNote | TokenNote | ApiNote | MessageNote | undefined
-        >
-      | WithNote<ProcessorMeasured, container.UsageDescribe | RequestAbandon>
-      | RequestAbandon
-      | WithNote<WorkDone, WorkPurpose | undefined>
-      | WithNote<RequestSucceeded | RequestRefused, ApiNote | MessageNote>
-      | WithNote<
-          ServerResponded | ServerFailed | InputTyped | ContentReceived | StreamBroken | PortsListed,
-          MessageNote
-        >
-      | WithNote<TokenProjected, TokenNote | MessageNote>
-      | WithNote<ApiClientMessage, MessageNote>
-      | InputOpen
       | LogRead
-      | ExecRun
-      | AttachRun
-      | ContentRead
-      | InformerChanged
-      | InformerSynced
       | StreamClosed
+      | KernelEvent
       | InternalEvent,
   },
   actions: actions(
@@ -124,59 +53,34 @@ export const machine = setup({
     'requestTokens',
     'storeToken',
     'startProcess',
+    'handleInKernel',
     'replyStarted',
     'replyInspected',
-    'measureUsage',
-    'storeCounters',
-    'storeCgroups',
-    'replyUsage',
-    'explainWait',
     'beginStartup',
-    'handleWorkDone',
     'acknowledge',
     'openPorts',
     'startPrograms',
     'deliverSignal',
-    'handleApiReply',
-    'updateObjects',
-    'handleSynced',
     'closePorts',
     'handlePacket',
     'handleReply',
     'refusePacket',
     'handleLatePacket',
-    'handleEndedConnections',
-    'handleRelease',
-    'schedulePool',
-    'handleLostPacket',
-    'handleDnsReply',
-    'handleTimeout',
     'passMessage',
     'runDue',
     'queuePacket',
     'suspendWork',
     'resumeWork',
-    'exec',
     'execHung',
-    'handleVolumes',
     'confirmWrite',
-    'changeMountedFile',
     'refuseExec',
-    'updateResources',
-    'leak',
-    'handleFullDisk',
-    'handleDiskSize',
-    'failProbes',
-    'recoverProbes',
     'exitWhenDue',
     'recordExit',
     'recordKilled',
     'recordStopped',
     'recordPortRefused',
-    'handleTakenPort',
     'reportExit',
     'readLog',
-    'attach',
     'refuseStream',
     'removeReader',
     'logTermination',
@@ -197,7 +101,7 @@ export const machine = setup({
     'isNothingDue',
     'isIdle',
     'isPlannedPort',
-    'isNumbered',
+    'willExit',
   ),
   delays: delays('shutdown', 'untilNextDue', 'untilFate'),
 }).createMachine({
@@ -256,37 +160,8 @@ export const machine = setup({
           { guard: 'isMine', actions: 'acknowledge' },
         ],
         'process.exit': { target: 'exited', actions: 'recordExit' },
-        'container.exec': { actions: 'exec' },
-        'container.update': { actions: 'updateResources' },
-        'token.projected': { actions: 'storeToken' },
-        'volumes.listed': { actions: 'handleVolumes' },
         'volume.written': { guard: 'isAwaitedWrite', actions: 'confirmWrite' },
-        'volume.write': { actions: 'changeMountedFile' },
-        'cgroups.listed': { actions: 'storeCgroups' },
-        'node.measured': { actions: 'storeCounters' },
-        'usage.describe': { actions: 'measureUsage' },
-        'processor.measured': { actions: 'replyUsage' },
-        'request.abandon': { actions: 'explainWait' },
-        'work.done': { actions: 'handleWorkDone' },
-        'memory.leak': { actions: 'leak' },
-        'disk.filled': { actions: 'handleFullDisk' },
-        'volume.measured': { actions: 'handleDiskSize' },
-        'probe.fail': { actions: 'failProbes' },
-        'probe.recover': { actions: 'recoverProbes' },
-        'connections.ended': { actions: 'handleEndedConnections' },
-        'connection.release': { actions: 'handleRelease' },
-        'port.refused': { actions: 'handleTakenPort' },
-        'pool.hastened': { actions: 'schedulePool' },
-        'send.failed': { actions: 'handleLostPacket' },
-        'name.resolved': { actions: 'handleDnsReply' },
-        'name.refused': { actions: 'handleDnsReply' },
-        'request.expired': { actions: 'handleTimeout' },
-        'request.succeeded': { actions: 'handleApiReply' },
-        'request.refused': { actions: 'handleApiReply' },
-        'informer.changed': { actions: 'updateObjects' },
-        'informer.synced': { actions: 'handleSynced' },
-        'attach.run': { actions: 'attach' },
-        ...onPassed,
+        ...kernelTransitions,
       },
       states: {
         program: {
@@ -304,7 +179,7 @@ export const machine = setup({
             starting: {
               entry: 'beginStartup',
               on: {
-                'work.done': { guard: 'isStartup', target: 'running', actions: 'handleWorkDone' },
+                'work.done': { guard: 'isStartup', target: 'running', actions: 'handleInKernel' },
                 'packet.forward': { actions: 'handleReply' },
                 'signal.send': { guard: 'isHandledTerm', target: 'stopping', actions: 'acknowledge' },
               },
@@ -366,11 +241,12 @@ export const machine = setup({
             },
           },
         },
+        // Whether the time of its exit is known (`numbered`) or not (`open`).
         fate: {
           initial: 'open',
           states: {
             open: {
-              always: { guard: 'isNumbered', target: 'numbered' },
+              always: { guard: 'willExit', target: 'numbered' },
               on: { 'memory.reckoned': 'open', 'plan.made': { target: 'open', reenter: true } },
             },
             numbered: {

@@ -6,9 +6,9 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 /** One operation. When it has ended, its effect is durable. */
 export type FileOperation =
   /** Creates a file. Its name is durable only after a sync of its folder. */
-  | { readonly do: 'create'; readonly path: string; readonly bytes: Buffer }
+  | { readonly do: 'create'; readonly path: string; readonly bytes: Uint8Array }
   /** Writes into an existing file. */
-  | { readonly do: 'write'; readonly path: string; readonly bytes: Buffer; readonly at: number }
+  | { readonly do: 'write'; readonly path: string; readonly bytes: Uint8Array; readonly at: number }
   | { readonly do: 'sync-folder'; readonly path: string };
 
 /** Runs all operations synchronously. @throws the system's error */
@@ -28,7 +28,7 @@ export function runOperationsNow(steps: readonly FileOperation[]): void {
   }
 }
 
-function writeFullyNow(file: number, bytes: Buffer, at: number): void {
+function writeFullyNow(file: number, bytes: Uint8Array, at: number): void {
   for (let written = 0; written < bytes.length; )
     written += writeSync(file, bytes, written, bytes.length - written, at + written);
 }
@@ -47,9 +47,7 @@ export function syncFolder(path: string): void {
 export async function runOperations(steps: readonly FileOperation[], openFiles: OpenFiles): Promise<void> {
   for (const step of steps) {
     if (step.do === 'write') {
-      const file = await openFiles.get(step.path);
-      await writeFully(file, step.bytes, step.at);
-      await file.datasync();
+      await openFiles.write(step.path, step.bytes, step.at);
       continue;
     }
     const file = await open(step.path, step.do === 'create' ? 'w' : 'r', 0o600);
@@ -62,7 +60,7 @@ export async function runOperations(steps: readonly FileOperation[], openFiles: 
   }
 }
 
-async function writeFully(file: FileHandle, bytes: Buffer, at: number): Promise<void> {
+async function writeFully(file: FileHandle, bytes: Uint8Array, at: number): Promise<void> {
   for (let written = 0; written < bytes.length; ) {
     const { bytesWritten } = await file.write(bytes, written, bytes.length - written, at + written);
     written += bytesWritten;
@@ -74,8 +72,15 @@ export class OpenFiles {
   #path = '';
   #file: FileHandle | undefined;
 
+  /** Writes into a file durably, and leaves it open. */
+  async write(path: string, bytes: Uint8Array, at: number): Promise<void> {
+    const file = await this.#open(path);
+    await writeFully(file, bytes, at);
+    await file.datasync();
+  }
+
   /** Returns the open file for a path, and closes any other one. */
-  async get(path: string): Promise<FileHandle> {
+  async #open(path: string): Promise<FileHandle> {
     if (this.#file !== undefined && this.#path === path) return this.#file;
     await this.close();
     this.#file = await open(path, 'r+');

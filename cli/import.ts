@@ -11,7 +11,7 @@ import { importExperiments } from './import/experiments.ts';
 import { importReport } from './import/report.ts';
 import { writeImport } from './import/write-import.ts';
 import { badValue, UsageError } from './shared/arguments.ts';
-import { defineCommand, option, positional } from './shared/cli-command.ts';
+import { defineCommand, input, option, positional } from './shared/cli-command.ts';
 import { repeatedValues } from './shared/repeated-options.ts';
 import { printLine } from './shared/terminal.ts';
 import { addonArgs } from './trace/addons.ts';
@@ -39,9 +39,10 @@ FORMATS
   experiments           Chaos Mesh objects, or Litmus ChaosEngines
 `,
   args: {
-    file: positional(
-      "A recording, or files and folders with a cluster's objects; may be gzipped; - is standard input",
-      { isList: true },
+    file: input(
+      positional("A recording, or files and folders with a cluster's objects; may be gzipped; - is standard input", {
+        isList: true,
+      }),
     ),
     output: option(
       'PATH',
@@ -55,7 +56,7 @@ FORMATS
     nodes: option('N', 'The number of nodes (default: as many as the pods need)'),
     cpu: option('QUANTITY', 'CPUs per node'),
     memory: option('QUANTITY', 'Memory per node'),
-    manifests: option('PATH', 'For experiments: the manifests of the application under test; may be repeated'),
+    manifests: input(option('PATH', 'For experiments: the manifests of the application under test; may be repeated')),
     ...addonArgs,
   },
   async run({ args, rawArgs }) {

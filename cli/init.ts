@@ -13,13 +13,13 @@ import { storyForManifests } from './init/story-for-manifests.ts';
 import { storyForOutage } from './init/story-for-outage.ts';
 import { visitedServices } from './init/visited-services.ts';
 import { refuseExtra, UsageError } from './shared/arguments.ts';
-import { defineCommand, option } from './shared/cli-command.ts';
+import { defineCommand, input, option } from './shared/cli-command.ts';
 import { printLine } from './shared/terminal.ts';
 
 /** The answers to the questions about an outage. */
 const outageArgs = {
   trigger: option('NAME', `What triggered the outage: ${triggerNames.join(', ')}`),
-  change: option('PATH', 'With --trigger change: the manifest that was applied'),
+  change: input(option('PATH', 'With --trigger change: the manifest that was applied')),
   nodes: option('N', 'The number of nodes during the outage (default: 3)'),
   began: option('TIME', 'When the outage began, such as "2026-03-14 14:05"'),
   resolved: option('TIME', 'When its cause was resolved, such as 14:40', { formerly: 'mended' }),
@@ -39,7 +39,9 @@ export const command = defineCommand({
 `,
   args: {
     folder: { type: 'positional', description: 'The folder to write to (default: the current one)', required: false },
-    manifests: option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
+    manifests: input(
+      option('PATH', 'Writes a story for these manifests: a file, a folder, a chart or a kustomization'),
+    ),
     ...outageArgs,
   },
   async run({ args }) {

@@ -27,7 +27,7 @@ import { type PageAccess, pageArgs, parsePageAccess } from './live/page-access.t
 import { natsArgs, secretsOf } from './nats/options.ts';
 import type { ClusterArgs } from './nats/reach-cluster.ts';
 import { isTurnedOff, UsageError } from './shared/arguments.ts';
-import { defineCommand, flag, option, positional, under } from './shared/cli-command.ts';
+import { defineCommand, flag, input, option, positional, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { describeError } from './shared/describe-error.ts';
 import { prepareHeapFor } from './shared/larger-heap.ts';
@@ -54,9 +54,11 @@ export const command = defineCommand({
   troupe run manifests/ extra.yaml --quiet        do these become ready and keep running?
 `,
   args: {
-    story: positional('A story file, the name of a shipped experiment, or files and folders with manifests', {
-      isList: true,
-    }),
+    story: input(
+      positional('A story file, the name of a shipped experiment, or files and folders with manifests', {
+        isList: true,
+      }),
+    ),
     ...under('story', {
       seed: option('N', 'The random seed; the same seed gives the same run'),
       ...storyArgs,

@@ -22,7 +22,7 @@ import { untilSignal } from './live/until-signal.ts';
 import { type UpOptions, UpSession } from './live/up-session.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
 import { badValue, isTurnedOff, UsageError } from './shared/arguments.ts';
-import { defineCommand, flag, option, under } from './shared/cli-command.ts';
+import { defineCommand, flag, input, option, under } from './shared/cli-command.ts';
 import { logArgs, runWithLog } from './shared/command-log.ts';
 import { parsePort } from './shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from './shared/recording.ts';
@@ -50,7 +50,7 @@ export const command = defineCommand({
 `,
   args: {
     ...under('cluster', {
-      config: option('FILE', 'A file with a "cluster:" section, as in a story'),
+      config: input(option('FILE', 'A file with a "cluster:" section, as in a story')),
       cluster: option('NAME', 'The name of the cluster'),
       nodes: option('N', 'The number of nodes (default: 3)'),
       zones: option('N|NAMES', 'The number of zones to spread the nodes over, or their names'),
@@ -70,12 +70,11 @@ export const command = defineCommand({
         'PATH=VALUE',
         'Sets a component flag, such as kubelet.register-node=false, or a field of --story; may be repeated',
       ),
-      images: option(
-        'PATH',
-        'A file or folder that describes how images behave; may be repeated (docs/reference/images.md)',
+      images: input(
+        option('PATH', 'A file or folder that describes how images behave; may be repeated (docs/reference/images.md)'),
       ),
       'missing-image': option('IMAGE', 'An image that cannot be pulled, such as nginx:nope; may be repeated'),
-      apply: option('PATH', 'Manifests to apply at startup; may be repeated'),
+      apply: input(option('PATH', 'Manifests to apply at startup; may be repeated')),
       speed: option('N', 'The speed: 1 (real time) to 1000, or max'),
       seed: option('N', 'The random seed (default: a random one, or that of --story)'),
       'no-wait': noWaitArg,

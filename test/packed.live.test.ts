@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { builtProgram } from './built.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -79,6 +79,18 @@ test('what troupe proposes works as typed, and the page that its help names is t
   expect(existsSync(join(folder, page)), page).toBe(true);
   // A pipe gets no colours.
   expect(printed).not.toContain('\x1b');
+});
+
+test('examples are found from a folder that has none, and --fix does not change them', () => {
+  expect(existsSync(join(folder, 'examples'))).toBe(false);
+  expect(run(process.execPath, troupe, 'run', 'examples/counter/story.yaml', '--check')).toEqual({
+    status: 0,
+    printed: 'node_modules/troupe/examples/counter/story.yaml is valid\n',
+  });
+  expect(run(process.execPath, troupe, 'check', 'examples/shop/', '--fix')).toEqual({
+    status: 2,
+    printed: expect.stringContaining('cp -r node_modules/troupe/examples/shop . && troupe check shop/ --fix'),
+  });
 });
 
 test('the package has the files to deploy with, one build, and the licences of what is bundled', () => {
@@ -178,6 +190,26 @@ test('the tests on the page compile and pass, and one that fails prints what the
   const again = run(process.execPath, troupe, 'run', file, '--quiet', '--no-invariants');
   expect(again.status).toBe(1);
   expect(again.printed).toContain('waited 4m for this and timed out: everything applied is ready');
+});
+
+test('the declarations compile under --strict with nothing but the dependencies of the package', () => {
+  // A project of its own: the other one has all packages of the checkout, also the types of Node.
+  const project = mkdtempSync(join(tmpdir(), 'troupe-bare-'));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  cpSync(join(modules, 'troupe'), join(project, 'node_modules', 'troupe'), { recursive: true });
+  const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  for (const name of Object.keys(dependencies)) {
+    const link = join(project, 'node_modules', name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(root, 'node_modules', name), link);
+  }
+  const source = join(project, 'both.mts');
+  writeFileSync(source, "export * as actors from 'troupe/actors';\nexport * as testing from 'troupe/testing';\n");
+  const options = ['--noEmit', '--strict', '--module', 'nodenext', '--preserveSymlinks', source];
+  expect(spawnSync(program('tsc'), options, { cwd: project, encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stdout: '',
+  });
 });
 
 test('the test for another test runner passes there', () => {

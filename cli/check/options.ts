@@ -6,14 +6,17 @@ import { applicationFileName } from '../../lab/application/file/file-format.ts';
 import { jobsArg, parseJobs } from '../lab/seeds.ts';
 import { pageArgs, parsePageAccess } from '../live/page-access.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { type CommandLine, flag, option, positional, under } from '../shared/cli-command.ts';
+import { type CommandLine, flag, input, option, positional, under } from '../shared/cli-command.ts';
+import { refuseToChangeExamples } from '../shared/examples.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 
 /** The arguments of the command. */
 export const checkArgs = {
-  path: positional('Manifests, a Kustomize overlay, a Helm chart or a cluster dump; also Compose files and telemetry', {
-    isList: true,
-  }),
+  path: input(
+    positional('Manifests, a Kustomize overlay, a Helm chart or a cluster dump; also Compose files and telemetry', {
+      isList: true,
+    }),
+  ),
   ...under('application', {
     entry: option('SERVICE[:PORT]', 'Where visitors enter; can be repeated (default: found in the manifests)'),
     app: option('FILE', `What is known about the application, with your corrections (default: ${applicationFileName})`),
@@ -73,6 +76,7 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     if (args[name] === '' || args[name]?.startsWith('--'))
       throw badValue(name, 'a file', args[name], `write --${name} FILE`);
   }
+  if (args.fix) refuseToChangeExamples(args._);
   return {
     paths: args._,
     entry: repeatedValues(rawArgs, 'entry'),

@@ -17,7 +17,7 @@ import { metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { parsePort } from '../shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from '../shared/recording.ts';
@@ -53,7 +53,7 @@ export const command = defineCommand({
       'release-on-exit': flag('Releases the nodes and roles of this host when it stops', { formerly: 'release' }),
     }),
     ...under('node', {
-      config: option('FILE', 'Takes the nodes from the "cluster:" section of a story, in place of --nodes'),
+      config: input(option('FILE', 'Takes the nodes from the "cluster:" section of a story, in place of --nodes')),
       part: partArg,
       nodes: option('N', 'The number of nodes on this host'),
       prefix: option('NAME', 'The prefix of node names (default: node-)'),

@@ -1,7 +1,8 @@
 /** Parses a command line before anything runs. */
 
 import { parseArgs } from 'citty';
-import { checkArguments, UnknownOptionError, UsageError } from '../shared/arguments.ts';
+import { findExample } from '../../lab/story/shipped-experiments.ts';
+import { checkArguments, mapInputs, UnknownOptionError, UsageError } from '../shared/arguments.ts';
 import type { CliCommand, CommandLine } from '../shared/cli-command.ts';
 import type { FoundCommand } from './command-tree.ts';
 import { usageOf } from './help.ts';
@@ -14,8 +15,9 @@ export async function parseCommandLine(
   command: CliCommand,
   words: string[],
 ): Promise<CommandLine> {
+  const rawArgs = mapInputs(command.args, words, findExample);
   try {
-    return { rawArgs: words, args: parseArgs(checkArguments(path, command.args, words), command.args) };
+    return { rawArgs, args: parseArgs(checkArguments(path, command.args, rawArgs), command.args) };
   } catch (error) {
     if (error instanceof UnknownOptionError) throw await explainOption(root, path, command.args, error);
     const [, missing] = /^Missing required positional argument: (.*)/.exec((error as Error).message) ?? [];

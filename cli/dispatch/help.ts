@@ -32,7 +32,7 @@ function overview(byJob: Readonly<Record<string, CommandTable>>): string {
   return [
     'Troupe runs Kubernetes clusters as statechart actors: live for kubectl, or in virtual time.',
     ...formatSections(sections),
-    'Usage: troupe COMMAND [options], troupe help COMMAND, troupe --version\nTry:   troupe check manifests/, troupe run guestbook',
+    'Usage: troupe COMMAND [options], troupe help COMMAND, troupe --version\nTry:   troupe check examples/shop/, troupe run guestbook',
   ].join('\n\n');
 }
 

@@ -2,13 +2,12 @@
 
 import { basename, extname } from 'node:path';
 import { UsageError } from '../shared/arguments.ts';
-import { flag, option, under } from '../shared/cli-command.ts';
+import { flag, input, option, under } from '../shared/cli-command.ts';
 
 /** The options. */
 export const drillArgs = under('drill', {
-  story: option(
-    'STORY',
-    "Starts this story's cluster, plays the story, and ends with its verdict (docs/guides/drills.md)",
+  story: input(
+    option('STORY', "Starts this story's cluster, plays the story, and ends with its verdict (docs/guides/drills.md)"),
   ),
   variant: option('NAME', 'Plays a variant of the story, such as fixed'),
   hide: flag("Hides the story's explanations and its timeline until the end, and shows only alerts"),

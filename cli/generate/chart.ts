@@ -6,7 +6,7 @@ import { stageDiagramOf, stateDiagramOf } from '../../engine/statechart/export/s
 import { xstateModuleOf } from '../../engine/statechart/export/xstate-module.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { badValue, refuseExtra, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { printFileText, printLine } from '../shared/terminal.ts';
 
@@ -29,7 +29,7 @@ export const command = defineCommand({
   args: {
     kind: { type: 'positional', description: 'The kind of actor; without it, the kinds are listed', required: false },
     format: option('FORMAT', 'xstate (default) or mermaid'),
-    addon: option('FILE', 'A module with add-ons, to include their actors; may be repeated'),
+    addon: input(option('FILE', 'A module with add-ons, to include their actors; may be repeated')),
     stages: flag('Prints the stages of a controller or of an API verb instead, as Mermaid'),
   },
   run({ args, rawArgs }) {

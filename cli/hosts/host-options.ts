@@ -1,6 +1,6 @@
 /** The options that `troupe up` and `troupe cluster join` share. */
 
-import { flag, option } from '../shared/cli-command.ts';
+import { flag, input, option } from '../shared/cli-command.ts';
 
 /** The size of each node. */
 export const nodeArgs = {
@@ -24,7 +24,7 @@ export const accessArgs = {
 };
 
 /** The option `--addon`. */
-export const addonArg = option('FILE', 'A module with your own actors and other add-ons; may be repeated');
+export const addonArg = input(option('FILE', 'A module with your own actors and other add-ons; may be repeated'));
 
 /** The option `--no-wait`. */
 export const noWaitArg = flag('Does not wait for the nodes to become Ready');

@@ -15,7 +15,7 @@ import { shrink } from '../../lab/shrink/shrink.ts';
 import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { storyArgs } from '../shared/story-changes.ts';
@@ -54,13 +54,13 @@ export const command = defineCommand({
   troupe run explored/findings/NAME.yaml     repeats a failure
 `,
   args: {
-    world: {
+    world: input({
       type: 'positional',
       description:
         'A story with the cluster, objects, traffic and expectations to use, or manifests; its own steps are ignored',
       required: false,
       isList: true,
-    },
+    }),
     ...under('search', {
       for: option('TIME', 'How long to explore (default: 10m)'),
       runs: option('N', 'The number of runs, instead of a duration'),

@@ -3,7 +3,7 @@
 import { findOutage, shippedOutages } from '../../lab/outages/shipped-outages.ts';
 import { pageArgs } from '../live/page-access.ts';
 import { isTurnedOff, refuseExtra, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
 import { checkOutages } from './outages/outage-check.ts';
 import { listOutages } from './outages/outage-list.ts';
@@ -23,12 +23,12 @@ export const command = defineCommand({
   troupe run priorities --variant fixed  prints the timeline of one run
 `,
   args: {
-    outage: {
+    outage: input({
       type: 'positional',
       description: 'The name of an outage, or a story file',
       valueHint: 'NAME',
       required: false,
-    },
+    }),
     'no-page': flag('Serves no page'),
     'page-port': pageArgs['page-port'],
     seeds: option('FIRST..LAST', 'Checks the outage, or all of them, with these seeds'),

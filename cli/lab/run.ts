@@ -26,7 +26,7 @@ import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
-import { defineCommand, flag, option, positional, under } from '../shared/cli-command.ts';
+import { defineCommand, flag, input, option, positional, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
@@ -78,7 +78,7 @@ export const command = defineCommand({
   troupe lab run shop.yaml --vary cluster.nodes=5,50       which is better, and by how much?
 `,
   args: {
-    story: positional('A story file, an experiment or manifests, as for troupe run', { isList: true }),
+    story: input(positional('A story file, an experiment or manifests, as for troupe run', { isList: true })),
     ...under('seed', {
       seeds: option('FIRST..LAST', 'The seeds to run (default: 1..100)'),
       jobs: jobsArg,
@@ -93,9 +93,8 @@ export const command = defineCommand({
     ...under('worker', {
       ...natsArgs,
       nats: option('URL', 'Runs the seeds on the workers at these NATS servers (docs/guides/lab-workers.md)'),
-      include: option(
-        'PATH',
-        "A file or folder that the story's modules read, to send to the workers; may be repeated",
+      include: input(
+        option('PATH', "A file or folder that the story's modules read, to send to the workers; may be repeated"),
       ),
     }),
     ...under('output', {

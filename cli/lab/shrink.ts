@@ -11,7 +11,7 @@ import { InputError } from '../../protocol/text/input-error.ts';
 import { wrap } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
 import { isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
-import { defineCommand, option, positional } from '../shared/cli-command.ts';
+import { defineCommand, input, option, positional } from '../shared/cli-command.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { changesOf, storyArgs } from '../shared/story-changes.ts';
 import { printFileText, terminalOutput } from '../shared/terminal.ts';
@@ -29,7 +29,7 @@ export const command = defineCommand({
   troupe run small.yaml
 `,
   args: {
-    story: positional('A story file or manifests, as for troupe run', { isList: true }),
+    story: input(positional('A story file or manifests, as for troupe run', { isList: true })),
     seed: option('N', "The seed that fails (default: the story's seed)"),
     set: storyArgs.set,
     variant: storyArgs.variant,

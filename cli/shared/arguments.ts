@@ -43,6 +43,26 @@ export function checkArguments(command: string, definitions: Arguments, words: r
   return present;
 }
 
+/** Returns the words with each path that the command reads replaced by what `find` returns for it. */
+export function mapInputs(definitions: Arguments, words: readonly string[], find: (path: string) => string): string[] {
+  const positionals = Object.values(definitions).filter(({ type }) => type === 'positional');
+  const found = (argument: Argument | undefined, value: string) => (argument?.isInput ? find(value) : value);
+  let awaitingValue: Argument | undefined;
+  return words.map((word) => {
+    const option = awaitingValue;
+    awaitingValue = undefined;
+    if (option !== undefined) return found(option, word);
+    if (!word.startsWith('-') || word === '-')
+      return found(positionals[0]?.isList ? positionals[0] : positionals.shift(), word);
+    const [typed = '', value] = word.split(/=(.*)/s);
+    const [, named] =
+      Object.entries(definitions).find((one) => one[1].type === 'string' && spellingsOf(...one).includes(typed)) ?? [];
+    if (value !== undefined) return `${typed}=${found(named, value)}`;
+    awaitingValue = named;
+    return word;
+  });
+}
+
 function spellingsOf(name: string, option: Argument): string[] {
   return [`--${name}`, `--${option.formerly ?? name}`, ...('alias' in option ? [`-${option.alias}`] : [])];
 }

@@ -10,6 +10,8 @@ export type Argument = ArgDef & {
   readonly formerly?: string;
   /** Whether a positional argument can be given several times. */
   readonly isList?: boolean;
+  /** Whether it is a path that is only read. `examples/…` then means the package's, unless the current folder has it. */
+  readonly isInput?: boolean;
 };
 
 /** The options and positional arguments of a command, by name. */
@@ -50,6 +52,11 @@ type OtherNames = { readonly alias?: string; readonly formerly?: string };
 /** Defines an option with a value. */
 export function option(valueHint: string, description: string, names: OtherNames = {}) {
   return { type: 'string', valueHint, description, ...names } as const;
+}
+
+/** Returns an argument as a path that the command only reads. */
+export function input<const Defined extends Argument>(argument: Defined): Defined {
+  return { ...argument, isInput: true };
 }
 
 /** Defines an option without a value. */

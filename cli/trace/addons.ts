@@ -4,13 +4,13 @@ import { type AddonModule, describeModule } from '../../cluster/extensions/types
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
-import { option } from '../shared/cli-command.ts';
+import { input, option } from '../shared/cli-command.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
 import { printNote } from '../shared/terminal.ts';
 
 /** The option. */
 export const addonArgs = {
-  addon: option('FILE', 'An add-on of the trace that Troupe does not find by itself; may be repeated'),
+  addon: input(option('FILE', 'An add-on of the trace that Troupe does not find by itself; may be repeated')),
 };
 
 /**

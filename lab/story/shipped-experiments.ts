@@ -1,8 +1,8 @@
-/** The experiments that are part of the package, found by their names. */
+/** The experiments and examples that are part of the package, found by their names. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, normalize, relative, sep } from 'node:path';
 import { closestWord } from '../../protocol/spelling.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 
@@ -50,6 +50,13 @@ export function findStory(name: string): string {
   const others = storiesIn(experimentsFolder).join(', ');
   const fix = `${suggestion}pass a file, a folder, an outage (see troupe lab outages), or an experiment: ${others}`;
   throw new InputError([{ file: name, what: 'there is no such file, folder or experiment', fix }]);
+}
+
+/** Returns the package's path for `examples/…` if only the package has it. Any other path stays as it is. */
+export function findExample(path: string): string {
+  if (!normalize(path).startsWith(`examples${sep}`) || existsSync(path)) return path;
+  const shipped = join(packageFolder, path);
+  return existsSync(shipped) ? pathFromHere(shipped) : path;
 }
 
 /** Returns the name of the experiment that the path of a missing file may mean. */

@@ -25,7 +25,7 @@ import { builtProgram } from '../built.ts';
 import { eventually } from '../hosts/eventually.ts';
 import { hasGo } from './has-go.ts';
 
-const guide = join(import.meta.dirname, '..', 'docs', 'files', 'go');
+const guide = join(import.meta.dirname, '..', '..', 'examples', 'mirror');
 const folder = mkdtempSync(join(tmpdir(), 'troupe-go-commands-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 let main = '';

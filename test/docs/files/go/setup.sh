@@ -1,0 +1,1 @@
+cp -r "$CHECKOUT/examples/mirror/." .

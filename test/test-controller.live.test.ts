@@ -17,8 +17,8 @@ import { makePlans, planName } from '../lab/controller/plan.ts';
 import { type PlanResult, playPlans } from '../lab/controller/play.ts';
 import type { RecordedRun } from '../lab/controller/recorded-run.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
+import { patienceOf } from '../lab/harness/controller/live-driver.ts';
 import { playRun } from '../lab/harness/controller/trial.ts';
-import { patienceOf } from '../lab/harness/controller/trial-waits.ts';
 import { builtProgram } from './built.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments', 'controller');

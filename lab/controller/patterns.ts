@@ -1,7 +1,6 @@
-/** The table of bug patterns, and what a fault is to a run. Live runs and runs in virtual time each have a driver for it. */
+/** The table of bug patterns. */
 
 import type { ApiError } from '../../faults/api-errors.ts';
-import type { FaultReach } from './fault-reach.ts';
 
 interface PatternDefinition {
   /** What one plan and several plans are called. */
@@ -49,27 +48,3 @@ export const patterns: Readonly<Record<BugPattern, PatternDefinition>> = table;
 
 /** The patterns of bugs that plans look for, the most fruitful first. */
 export const bugPatterns = Object.keys(table) as readonly BugPattern[];
-
-/** The fault of a plan in one run. Its functions are called as the run gets there. */
-export class PlannedFault {
-  /** Whether the fault was injected. */
-  isPlayed = false;
-  /** Whether it has begun and is not over. */
-  isInForce = false;
-  /** What the controller learns of the object that the fault is about. */
-  protected reach: FaultReach | undefined;
-  /** Why the fault has not reached the controller, where `reach` does not tell. */
-  protected whyMissed: string | undefined;
-
-  /** Why it was injected and has not reached the controller; undefined where it has. */
-  get missed(): string | undefined {
-    return this.whyMissed ?? this.reach?.missed;
-  }
-
-  beforeStep?(step: number): void;
-  afterStep?(step: number): Promise<void> | void;
-  /** In virtual time: called after the last step. Returns whether the cluster settled again. */
-  afterWorkload?(): boolean;
-  /** In a live run: ends what is left of the fault. */
-  end?(): void;
-}

@@ -23,7 +23,6 @@ const recursiveTypes: Readonly<Record<string, readonly string[]>> = {
     'engine/core/engine-core.ts',
     'engine/core/machine-processor.ts',
     'engine/disk/folder.ts',
-    'lab/controller/virtual/virtual-trial.ts',
     'lab/story/play/run-context.ts',
   ],
 };

@@ -1,6 +1,5 @@
-/** Plays a workload with a controller in virtual time, undisturbed and then with the faults of plans. */
+/** Plays trials in virtual time: the undisturbed one first, and each plan from a saved moment of it. */
 
-import type { Cluster } from '../../../cluster/cluster.ts';
 import { externalMachine } from '../../../cluster/cluster-part.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
 import { componentsOf } from '../../../cluster/components.ts';
@@ -8,32 +7,28 @@ import { SavedState } from '../../../cluster/saved-state.ts';
 import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
-import type { ExternalActor } from '../../../engine/external-actor.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
-import type { Message } from '../../../protocol/message.ts';
-import type { RequestRefused } from '../../../protocol/messages/api.ts';
 import type { Node } from '../../../protocol/objects.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
-import { describeCondition } from '../../story/conditions/conditions.ts';
 import { failureCauses } from '../failure-causes.ts';
 import type { Reference } from '../learn.ts';
-import type { PlannedFault } from '../patterns.ts';
 import { planName, type TestPlan } from '../plan.ts';
-import type { RecordedRun, StuckStep } from '../recorded-run.ts';
+import type { RecordedRun } from '../recorded-run.ts';
 import { stableObjects } from '../stable-objects.ts';
-import { stuckError, TrialError } from '../trial-error.ts';
-import { describeRejection, isGone, stuckDeletion, userMessage, writtenKinds } from '../user-message.ts';
-import type { UserWrite, Workload, WorkloadStep } from '../workload.ts';
-import { findDifference } from '../write-difference.ts';
+import { playVirtual } from '../trial/driver.ts';
+import { ControllerTrial } from '../trial/trial.ts';
+import { endByError, type TrialEnd, TrialError } from '../trial-error.ts';
+import { writtenKinds } from '../user-message.ts';
+import type { Workload } from '../workload.ts';
+import { findDifference, formatNumbered, type NumberedWrite, numberWrites } from '../write-difference.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import type { ControllerFunction } from './controller-function.ts';
 import { FunctionLauncher } from './launcher.ts';
 import { type ControllerProgram, ProgramLauncher } from './program-launcher.ts';
 import { VirtualController } from './virtual-controller.ts';
-import { beginsAfter, prepareVirtualFault, type RunMoment } from './virtual-fault.ts';
-import { VirtualWaits } from './virtual-waits.ts';
+import { VirtualDriver, type VirtualParts } from './virtual-driver.ts';
 
 /** What all runs of a test have in common. */
 export interface VirtualTest {
@@ -64,40 +59,33 @@ const readyTimeoutMs = 60_000;
 export type RecorderMaker = (engine: Engine, cluster: ClusterSpec) => Recorder;
 
 /** A moment of the undisturbed run, to which the runs of plans go back. */
-interface SavedMoment extends RunMoment {
+interface SavedMoment {
   /** The stage that comes next. */
   readonly stage: number;
+  /** How many requests the controller has sent to write something. */
+  readonly requests: number;
   readonly state: SavedState;
+}
+
+/** One run. */
+interface DrivenTrial {
+  readonly driver: VirtualDriver;
+  readonly trial: ControllerTrial;
+  readonly reference?: Reference;
 }
 
 /**
  * All runs with one seed. They share a cluster: the undisturbed run comes first, and each plan goes on from a moment of it
  * before its fault.
- *
- * What belongs to the state of a run is not `#private`, so that it can be saved.
  */
 export class VirtualTrial {
-  readonly engine: Engine;
-  readonly cluster: Cluster;
-  readonly controller: VirtualController;
-  readonly watch: ClusterWatch;
-  readonly waits: VirtualWaits;
   readonly test: VirtualTest;
-  private readonly user: ExternalActor;
-  /** How many steps of the workload have written. */
-  private steps = 0;
-  /** When the fault began, and how many writes were noted before it. */
-  private faultStart: { readonly atMs: number; readonly notes: number } | undefined;
-  /** The stages of a run: each writes something, and waits until the next one may write. */
-  readonly #stages: readonly (() => void)[];
+  /** All state of a run can be reached from here. */
+  readonly #parts: VirtualParts & { readonly engine: Engine };
   readonly #moments: SavedMoment[] = [];
   readonly #constants: readonly object[];
   readonly #seed: number;
   #undisturbed: VirtualRun | undefined;
-  /** What belongs to the plan that is played. */
-  #reference: Reference | undefined;
-  #fault: PlannedFault | undefined;
-  #isSettled = false;
 
   /** `makeRecorder` returns what records the run from its beginning. */
   constructor(test: VirtualTest, seed: number, makeRecorder?: RecorderMaker) {
@@ -107,39 +95,25 @@ export class VirtualTrial {
     const etcd = new EtcdView();
     const launcher =
       'program' in controller ? new ProgramLauncher(controller, etcd.objects) : new FunctionLauncher(controller);
-    const cluster = clusterOf(test);
-    const definitions = [...componentsOf(cluster.addons).definitions, ...launcher.definitions];
+    const spec = clusterOf(test);
+    const definitions = [...componentsOf(spec.addons).definitions, ...launcher.definitions];
     this.#constants = [...definitions, test];
-    this.engine = new Engine({ seed, definitions });
-    if (makeRecorder !== undefined) this.engine.record(makeRecorder(this.engine, cluster));
-    this.watch = new ClusterWatch(this.engine, etcd, workload, ignored);
-    this.cluster = setUpCluster(this.engine, { cluster, isSupervised: false });
-    const address = clientAddress(cluster.name, 'workload');
-    this.user = this.engine.addExternalActor(address, undefined, { machine: externalMachine });
-    this.controller = new VirtualController(this.cluster, launcher, this.watch);
-    this.waits = new VirtualWaits(this.engine, this.watch, this.controller, test);
-    const [first, ...others] = workload.steps;
-    this.#stages = [
-      () => {
-        this.controller.start();
-        this.waits.awaitStart();
-        this.#waitFor(first, 0);
-      },
-      ...workload.steps.map((step, i) => () => {
-        this.#writeAll(step, i);
-        this.#waitFor(others[i], i + 1);
-      }),
-    ];
+    const engine = new Engine({ seed, definitions });
+    if (makeRecorder !== undefined) engine.record(makeRecorder(engine, spec));
+    const watch = new ClusterWatch(engine, etcd, workload, ignored);
+    const cluster = setUpCluster(engine, { cluster: spec, isSupervised: false });
+    const user = engine.addExternalActor(clientAddress(spec.name, 'workload'), undefined, { machine: externalMachine });
+    this.#parts = { engine, cluster, watch, user, controller: new VirtualController(cluster, launcher, watch) };
   }
 
   /** The run without a fault. */
   get undisturbed(): VirtualRun {
-    this.#undisturbed ??= this.#record(() => {
-      this.#bringUp();
+    this.#undisturbed ??= this.#record(this.#withoutFault(), (run) => {
+      this.#bringUp(run.driver);
       this.#save(0);
-      for (const [i, play] of this.#stages.entries()) {
-        play();
-        this.#save(i + 1);
+      for (let stage = 0; stage <= this.test.workload.steps.length; stage++) {
+        playStage(run, stage);
+        this.#save(stage + 1);
       }
     });
     return this.#undisturbed;
@@ -155,27 +129,18 @@ export class VirtualTrial {
   /** Plays the same run as `play`, but from its very beginning and on a new cluster, so that it can be recorded. */
   playAnew(plan: TestPlan, reference: Reference, makeRecorder: RecorderMaker): VirtualRun {
     const { stage } = this.#momentBefore(plan);
-    const trial = new VirtualTrial(this.test, this.#seed, makeRecorder);
-    trial.#bringUp();
-    for (const play of trial.#stages.slice(0, stage)) play();
-    return trial.#playFrom(stage, plan, reference, this.undisturbed);
+    const anew = new VirtualTrial(this.test, this.#seed, makeRecorder);
+    const run = anew.#withoutFault();
+    anew.#bringUp(run.driver);
+    for (let i = 0; i < stage; i++) playStage(run, i);
+    return anew.#playFrom(stage, plan, reference, this.undisturbed);
   }
 
-  /** Notes that the fault begins. What the controller writes from now on may differ because of it. */
-  noteFault(): void {
-    this.faultStart = { atMs: this.engine.now(), notes: this.watch.notes.notes.length };
-  }
-
-  /** Sends a request as the user, and lets time pass until its answer. */
-  ask(type: string, body: object): Message {
-    const number = this.user.request<Message>(this.cluster.apiserver, type, body);
-    let reply: Message | undefined;
-    this.engine.runUntil(() => {
-      reply = this.user.takeReceived().find(({ request }) => request === number);
-      return reply !== undefined;
-    });
-    if (reply === undefined) throw new TrialError('the API server did not respond');
-    return reply;
+  #withoutFault(): DrivenTrial {
+    const { controller, workload, settleMs } = this.test;
+    // A program may have timers that nobody knows of.
+    const driver = new VirtualDriver(this.#parts, { settleMs, isPatient: 'program' in controller });
+    return { driver, trial: new ControllerTrial(driver, workload) };
   }
 
   #momentBefore(plan: TestPlan): SavedMoment {
@@ -183,48 +148,46 @@ export class VirtualTrial {
     return this.#moments.findLast((one) => beginsAfter(plan, one, undisturbed)) as SavedMoment;
   }
 
-  #playFrom(stage: number, plan: TestPlan, reference: Reference, undisturbed: VirtualRun): VirtualRun {
-    this.#reference = reference;
-    this.#isSettled = true;
-    const run = this.#record(() => {
-      this.#fault = undefined;
-      this.waits.expect(reference, () => this.#fault?.isInForce === true);
-      this.#fault = prepareVirtualFault(plan, this, undisturbed);
-      for (const play of this.#stages.slice(stage)) play();
-      this.#isSettled = this.#fault.afterWorkload?.() ?? this.#isSettled;
+  #playFrom(first: number, plan: TestPlan, reference: Reference, undisturbed: VirtualRun): VirtualRun {
+    const { workload, settleMs } = this.test;
+    const request = 'write' in plan ? requestOf(plan, undisturbed) : undefined;
+    const driver = new VirtualDriver(this.#parts, { settleMs, request });
+    const trial = new ControllerTrial(driver, workload, [plan], reference);
+    return this.#record({ driver, trial, reference }, (run) => {
+      playVirtual(trial.begin());
+      for (let stage = first; stage <= workload.steps.length; stage++) playStage(run, stage);
+      for (const fault of trial.faults) playVirtual(trial.playAfterWorkload(fault));
     });
-    const missed = this.#fault?.missed;
-    return missed === undefined ? run : { ...run, missed: { [planName(plan)]: missed } };
   }
 
   /** Saves the state before a stage, where that is possible. */
   #save(stage: number): void {
+    const { controller } = this.#parts;
     // The plans of a program need no confirming runs with other seeds.
-    if (!this.controller.canBeSaved || ('program' in this.test.controller && this.#seed > 1)) return;
-    const state = new SavedState([this], this.#constants);
-    this.#moments.push({ stage, steps: this.steps, requests: this.controller.requestCount, state });
+    if (!controller.canBeSaved || ('program' in this.test.controller && this.#seed > 1)) return;
+    const state = new SavedState([this.#parts], this.#constants);
+    this.#moments.push({ stage, requests: controller.requestCount, state });
   }
 
-  #record(play: () => void): VirtualRun {
-    let problem: string | undefined;
-    let stuck: StuckStep | undefined;
+  #record(run: DrivenTrial, play: (run: DrivenTrial) => void): VirtualRun {
+    const { driver, trial, reference } = run;
+    const [fault] = trial.faults;
+    let end: TrialEnd;
     try {
-      play();
+      play(run);
+      end = { isSettled: trial.isSettled };
     } catch (error) {
-      if (!(error instanceof TrialError)) throw error;
-      this.#isSettled = false;
-      // What happens after the fault is the controller's doing, and is judged.
-      if (this.#fault?.isPlayed === true) stuck = error.stuck;
-      else problem = error.message;
+      end = endByError(error, fault?.isPlayed === true);
     }
-    const { watch, controller, faultStart } = this;
+    const { engine, cluster, watch, controller } = this.#parts;
     const { etcd, history, changes } = watch;
-    const [reference, isSettled] = [this.#reference, this.#isSettled];
+    const { faultStart } = driver;
     watch.read();
     const { notes } = watch.notes;
     const difference = reference && faultStart && findDifference(reference, notes, faultStart.notes);
     return {
-      ...controller.launcher.read(this.cluster, watch.lastWriteMs, faultStart?.atMs),
+      ...controller.launcher.read(cluster, watch.lastWriteMs, faultStart?.atMs),
+      ...end,
       writes: [...controller.writes],
       requests: [...controller.requests],
       objects: stableObjects(etcd.objects),
@@ -235,94 +198,70 @@ export class VirtualTrial {
       electsLeader: controller.locks().length > 0,
       longestPauseMs: watch.longestPauseMs,
       brokenClaims: watch.conditions.brokenClaims(),
-      isSettled,
-      isPlayed: reference === undefined || this.#fault?.isPlayed === true,
+      isPlayed: fault?.isPlayed ?? true,
       isBroken: controller.isBroken,
       passed: [],
-      fingerprint: this.engine.fingerprint(),
+      fingerprint: engine.fingerprint(),
       leftOut: controller.leftOut,
       lostStatuses: controller.lostStatuses,
       ...(reference === undefined && { noted: [...notes] }),
       ...(difference !== undefined && { difference }),
-      ...(stuck !== undefined && { stuck }),
-      ...(problem !== undefined && { problem }),
-      ...(!isSettled && { lastChange: changes.last() }),
-      ...(!isSettled && reference === undefined && { causes: failureCauses(etcd.objects, this.test.workload) }),
+      ...(fault?.missed !== undefined && { missed: { [planName(fault.plan)]: fault.missed } }),
+      ...(!end.isSettled && { lastChange: changes.last() }),
+      ...(!end.isSettled && reference === undefined && { causes: failureCauses(etcd.objects, this.test.workload) }),
     };
   }
 
   /** Waits for the cluster, and writes what is there before the controller. */
-  #bringUp(): void {
+  #bringUp(driver: VirtualDriver): void {
     const { workload } = this.test;
-    const nodes = workload.cluster.nodes.length;
+    const { cluster, controller } = this.#parts;
+    const { objects } = driver;
     const areReady = () => {
-      const all = [...this.watch.etcd.objects.of<Node>('nodes').values()];
-      return all.length === nodes && all.every(isReady);
+      const all = [...objects.of<Node>('nodes').values()];
+      return all.length === workload.cluster.nodes.length && all.every(isReady);
     };
-    if (!this.waits.until(areReady, readyTimeoutMs)) throw new TrialError('the nodes did not become Ready');
-    if (!this.waits.until(() => this.#isUp(), readyTimeoutMs)) throw new TrialError('the cluster did not come up');
-    this.controller.launcher.prepare?.(this.cluster, (type, body) => this.ask(type, body));
-    for (const write of workload.first) this.#write(write, '--crds');
-    if (!this.waits.until(() => this.#isServed(), readyTimeoutMs)) throw new TrialError('the kinds are not served');
+    // Every namespace has these.
+    const isUp = () =>
+      objects.of('configmaps').has('default/kube-root-ca.crt') && objects.of('serviceaccounts').has('default/default');
+    const isServed = () =>
+      [...new Set(writtenKinds(workload).map(groupResource))].every(
+        (resource) => driver.ask('object.list', { resource, limit: 1 }).type === 'request.succeeded',
+      );
+    if (!driver.until(areReady, readyTimeoutMs)) throw new TrialError('the nodes did not become Ready');
+    if (!driver.until(isUp, readyTimeoutMs)) throw new TrialError('the cluster did not come up');
+    controller.launcher.prepare?.(cluster, (type, body) => driver.ask(type, body));
+    for (const write of workload.first) driver.write(write, '--crds');
+    if (!driver.until(isServed, readyTimeoutMs)) throw new TrialError('the kinds are not served');
   }
+}
 
-  /** Waits until a step may write. After the last one, waits until the cluster is at rest. */
-  #waitFor(step: WorkloadStep | undefined, i: number): void {
-    if (step === undefined) {
-      this.#isSettled = this.waits.comeToRest();
-      return;
-    }
-    const { when, afterMs, withinMs } = step;
-    this.engine.runFor(afterMs);
-    if (when === undefined) return;
-    const condition = describeCondition(when);
-    let [revision, result] = [0, { holds: false, seen: '' }];
-    const holds = () => {
-      if (revision !== this.watch.etcd.log.revision) result = this.watch.conditions.evaluate(when);
-      revision = this.watch.etcd.log.revision;
-      return result.holds || this.waits.hasGivenUp();
-    };
-    if (!this.waits.until(holds, withinMs))
-      throw stuckError({ step: `step ${i + 1}`, seen: `${condition}: ${result.seen}` });
-  }
+/** The controller starts with the first stage. */
+function playStage({ driver, trial }: DrivenTrial, stage: number): void {
+  if (stage === 0) driver.addReplica();
+  playVirtual(trial.playStage(stage));
+}
 
-  #writeAll({ withinMs, writes }: WorkloadStep, i: number): void {
-    this.#fault?.beforeStep?.(i);
-    for (const write of writes) this.#write(write, `step ${i + 1}`);
-    this.steps++;
-    this.#fault?.afterStep?.(i);
-    this.watch.noteActivity();
-    for (const write of writes) if (write.verb === 'delete') this.#waitForDeletion(write, withinMs, i);
+/** Returns whether the fault of a plan begins after a moment, so that the run is undisturbed until then. */
+function beginsAfter(plan: TestPlan, { stage, requests }: SavedMoment, undisturbed: VirtualRun): boolean {
+  const steps = Math.max(0, stage - 1);
+  switch (plan.pattern) {
+    case 'replicas':
+      return steps === 0 && requests === 0;
+    case 'stale':
+      return true;
+    case 'hidden':
+      return steps <= plan.from;
+    default:
+      if (!('write' in plan)) return steps <= plan.step;
+      return requests < (requestOf(plan, undisturbed) ?? Number.POSITIVE_INFINITY);
   }
+}
 
-  #waitForDeletion(write: UserWrite, withinMs: number, step: number): void {
-    const isDeleted = () => isGone(this.watch.etcd.objects, write);
-    this.waits.until(() => isDeleted() || this.waits.hasGivenUp(), withinMs);
-    if (!isDeleted()) throw stuckError(stuckDeletion(write, step));
-  }
-
-  #write(write: UserWrite, step: string): void {
-    const { type, body } = userMessage(write);
-    const reply = this.ask(type, body);
-    const isDone = reply.type === 'request.succeeded';
-    const rejection = isDone ? undefined : describeRejection(write, (reply as RequestRefused).body.status);
-    if (rejection !== undefined) throw new TrialError(rejection, { step, seen: `rejected: ${rejection}` });
-    this.watch.conditions.noteWrite(write);
-  }
-
-  /** Returns whether the cluster has made all that every namespace has. */
-  #isUp(): boolean {
-    const { objects } = this.watch.etcd;
-    return (
-      objects.of('configmaps').has('default/kube-root-ca.crt') && objects.of('serviceaccounts').has('default/default')
-    );
-  }
-
-  /** Returns whether the API server serves all kinds of the workload. */
-  #isServed(): boolean {
-    const kinds = new Set(writtenKinds(this.test.workload).map(groupResource));
-    return [...kinds].every((resource) => this.ask('object.list', { resource, limit: 1 }).type === 'request.succeeded');
-  }
+/** Returns the number of the request of a plan's write; undefined where the undisturbed run has no such write. */
+function requestOf(plan: NumberedWrite, { writes, requests }: VirtualRun): number | undefined {
+  const place = numberWrites(writes).findIndex((write) => formatNumbered(write) === formatNumbered(plan));
+  return requests[place];
 }
 
 /** Returns the cluster with the controller's module. Its etcd is never compacted, so that the past can be listed. */

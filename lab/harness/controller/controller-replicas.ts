@@ -1,7 +1,6 @@
 /** The replicas of a controller under test, and the lock with which they elect a leader. */
 
 import type { Message } from '../../../protocol/message.ts';
-import { leadersOf } from '../../controller/leader-locks.ts';
 import type { EphemeralCluster } from '../cluster/ephemeral-cluster.ts';
 import type { Controller } from './controller-process.ts';
 import type { ControllerRecorder } from './run-recorder.ts';
@@ -16,8 +15,6 @@ export class ControllerReplicas {
   readonly #make: (onEnd: () => void) => Controller;
   readonly #replicas: Controller[] = [];
   #hasEnded = false;
-  /** Who had the lock when the first replica was paused. */
-  #oldLeaders: readonly string[] = [];
 
   constructor(cluster: EphemeralCluster, recorder: ControllerRecorder, make: (onEnd: () => void) => Controller) {
     this.#cluster = cluster;
@@ -61,23 +58,13 @@ export class ControllerReplicas {
   }
 
   /** Pauses the first one and starts another, which gets the lock. Returns a function that lets the first go on. */
-  async replace(): Promise<() => void> {
+  replace(): () => void {
     const [replica] = this.#replicas;
     replica?.pause();
-    this.#oldLeaders = this.#leaders();
-    await this.freeLock();
-    if (!this.#hasEnded) this.start();
+    void this.freeLock().then(() => {
+      if (!this.#hasEnded) this.start();
+    });
     return () => replica?.resume();
-  }
-
-  /** Whether another replica has got the lock since `replace`. */
-  hasNewLeader(): boolean {
-    return this.#leaders().some((leader) => !this.#oldLeaders.includes(leader));
-  }
-
-  /** Returns who has the lock now. */
-  #leaders(): string[] {
-    return leadersOf(this.#recorder.locks());
   }
 
   /** Kills all. No other is started. */

@@ -61,7 +61,6 @@ export class ControllerRecorder {
   readonly #writes: string[] = [];
   /** The revisions of updates and patches. The object may have changed again when their answer comes. */
   readonly #revisions = new WeakMap<ClientWrite, number>();
-  #writesSinceRest = 0;
   readonly #clock: PacedClock;
   #lastRequestAt = 0;
   #lastError = { text: '', at: 0 };
@@ -112,7 +111,6 @@ export class ControllerRecorder {
       if (text === undefined) return;
       this.#writes.push(text);
       this.#notes.noteDone(write, text);
-      this.#writesSinceRest++;
     };
   }
 
@@ -121,14 +119,9 @@ export class ControllerRecorder {
     this.#notesBeforeFault = this.#notes.notes.length;
   }
 
-  /** How often the controller has written since `noteRest`. */
-  get writesSinceRest(): number {
-    return this.#writesSinceRest;
-  }
-
-  /** Begins to count the writes again: what they are for is done, or something new is to be done. */
-  noteRest(): void {
-    this.#writesSinceRest = 0;
+  /** How many writes of the controller have counted. */
+  get writeCount(): number {
+    return this.#writes.length;
   }
 
   /** ms since the last request of the controller. Those for leases do not count. */

@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { builtFolder } from '../page/server/page-files.ts';
-import { unpackProgram } from '../page/site/packed-program.ts';
 import { shippedExperiments } from '../page/site/shipped-list.ts';
 import type { FromTabWorker, ToTabWorker } from '../page/tab/tab-messages.ts';
 import type { Figures } from './shared/measure.ts';
@@ -28,8 +27,8 @@ export async function measureTab(): Promise<Figures> {
       if (message.is === 'outcome') resolve(message.outcome.virtualMs / 1000);
     };
   });
-  const program = unpackProgram(readFileSync(join(builtFolder, '..', 'site', 'cluster.pack')));
-  await import(`data:text/javascript;base64,${Buffer.from(program).toString('base64')}`);
+  const program = readFileSync(join(builtFolder, '..', 'site', 'cluster.js'));
+  await import(`data:text/javascript;base64,${program.toString('base64')}`);
   scope.onmessage({ data: { do: 'play', story: { name: `${name}.yaml`, text, files }, speed: 'max' } });
   const speed = (await ended) / ((cpuUs() - startUs) / 1e6);
   // The cluster would live on, and this process with it.

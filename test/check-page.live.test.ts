@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { exampleManifests } from '../page/browser/check/example.ts';
-import { laterFiles } from '../page/site/site-release.ts';
+import { isLoadedLater } from '../page/site/site-release.ts';
 import { FolderServer } from '../page/site/testing/folder-server.ts';
 import { lowContrast } from '../page/site/testing/low-contrast.ts';
 import { Browser, hasChromium } from '../replay/export/testing/browser.ts';
@@ -36,7 +36,7 @@ describe.skipIf(!hasChromium)('the page of a check', () => {
   let servedUrl: string;
   let site: FolderServer;
   /** Sent with every file, so that it holds for the workers too, and the server hears of each violation. */
-  const policy = `default-src 'self'; worker-src 'self' blob:; report-uri /violation`;
+  const policy = `default-src 'self'; report-uri /violation`;
 
   beforeAll(async () => {
     mkdirSync(join(folder, 'shop'));
@@ -110,7 +110,7 @@ describe.skipIf(!hasChromium)('the page of a check', () => {
     const expected = await browser.evaluate<string[]>(results);
     await browser.goTo(site.url, 'document.querySelector(".start-state").textContent.startsWith("Up and running")');
     await browser.waitFor('navigator.serviceWorker.controller');
-    expect(site.requested.filter((url) => laterFiles.includes(url.slice(1)))).toEqual([]);
+    expect(site.requested.filter((url) => isLoadedLater(url.slice(1)))).toEqual([]);
 
     site.requested.length = 0;
     await drop('window', { [file]: manifests });
@@ -124,7 +124,7 @@ describe.skipIf(!hasChromium)('the page of a check', () => {
     expect(await saved).toBe(readFileSync(join(folder, 'shop', file), 'utf8'));
     // The policy allows only this server, which was asked for the code of the check. Browsers look for a new release.
     const requested = site.requested.filter((url) => url !== '/service-worker.js');
-    expect(requested.sort()).toEqual(['/check.pack', '/report.css', '/site-check.js']);
+    expect(requested.sort()).toEqual(['/check.js', '/report.css', '/site-check.js']);
   });
 
   test('the site says what is wrong with files, and a check can be cancelled', async () => {

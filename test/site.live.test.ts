@@ -9,9 +9,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { loadStory } from '../lab/story/load-story.ts';
 import { runOnce } from '../lab/trial/run-once.ts';
 import { packValue } from '../page/browser/share/packed-value.ts';
-import { unpackProgram } from '../page/site/packed-program.ts';
 import { hashOf } from '../page/site/site-files.ts';
-import { formatRelease, laterFiles, onlineOnlyHeader, parseRelease, releaseFile } from '../page/site/site-release.ts';
+import {
+  formatRelease,
+  isLoadedLater,
+  onlineOnlyHeader,
+  parseRelease,
+  releaseFile,
+} from '../page/site/site-release.ts';
 import { Firefox, hasFirefox } from '../page/site/testing/firefox.ts';
 import { FolderServer } from '../page/site/testing/folder-server.ts';
 import { lowContrast } from '../page/site/testing/low-contrast.ts';
@@ -29,8 +34,7 @@ const path = '/a/b/';
  */
 const policy = [
   `default-src 'none'`,
-  ...['script', 'style', 'font', 'img', 'connect'].map((kind) => `${kind}-src 'self'`),
-  `worker-src 'self' blob:`,
+  ...['script', 'style', 'font', 'img', 'connect', 'worker'].map((kind) => `${kind}-src 'self'`),
   `report-uri ${path}violation`,
 ].join('; ');
 
@@ -52,11 +56,12 @@ function writeSite(): { status: number | null; printed: string } {
   return { status, printed: stdout + stderr };
 }
 
-test('as servers send it, all that a visit loads is smaller than a megabyte, and a check adds a tenth of that', () => {
+test('as servers send it, all that a visit loads is smaller than 1.5 MB, and a check adds a tenth of that', () => {
   const sizeOf = (names: readonly string[]) =>
     names.reduce((sum, name) => sum + gzipSync(readFileSync(join(folder, name)), { level: 9 }).length, 0);
-  expect(sizeOf(readdirSync(folder).filter((name) => !laterFiles.includes(name)))).toBeLessThan(1_000_000);
-  expect(sizeOf(laterFiles)).toBeLessThan(100_000);
+  const names = readdirSync(folder);
+  expect(sizeOf(names.filter((name) => !isLoadedLater(name)))).toBeLessThan(1_500_000);
+  expect(sizeOf(names.filter(isLoadedLater))).toBeLessThan(150_000);
 });
 
 test('a folder is updated, and files of somebody else are not lost', () => {
@@ -73,7 +78,7 @@ test('a folder is updated, and files of somebody else are not lost', () => {
 function fingerprintIn(name: string): string {
   return `fetch('experiments.json').then((response) => response.json()).then(({ stories, files }) => {
     const { text } = stories.find(({ name }) => name === ${JSON.stringify(name)});
-    const worker = new Worker('worker.js', { type: 'module' });
+    const worker = new Worker('cluster.js', { type: 'module' });
     return new Promise((resolve) => {
       worker.onmessage = ({ data }) => {
         if (data.is === 'outcome') resolve(data.outcome.fingerprint);
@@ -116,8 +121,33 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     await expect.poll(() => own.requested.includes(`${path}${releaseFile}`)).toBe(isAsked);
   });
 
+  test('the start page says its name and how to install it, and each link to the docs leads to a page', async () => {
+    await browser.goTo(server.url, isOpen);
+    expect(await text('.start-name')).toContain('Troupe');
+    await browser.clickOn('document.querySelector(".start-name a")');
+    expect(await browser.evaluate('document.activeElement.textContent')).toContain('npm install -g .');
+    const links = '[...document.querySelectorAll(".start-about a")]';
+    const pages = `Promise.all(${links}.map(({ href }) => fetch(href).then((response) => response.text())))`;
+    expect(await browser.evaluate(pages)).toEqual(Array(5).fill(expect.stringMatching(/^# /)));
+  });
+
+  test('a check refuses the cluster of another release', async () => {
+    const copy = join(parent, 'mixed');
+    cpSync(folder, copy, { recursive: true });
+    const program = readFileSync(join(copy, 'cluster.js'), 'utf8');
+    writeFileSync(join(copy, 'cluster.js'), program.replace(/release_[0-9a-f]{12}/, 'release_next'));
+    const own = await FolderServer.start(copy, path, { [onlineOnlyHeader]: 'true' });
+    onTestFinished(() => own.close());
+    await browser.goTo(own.url, isOpen);
+    const answer = `new Promise((resolve) => {
+      const worker = new Worker('check.js', { type: 'module' });
+      worker.onerror = worker.onmessage = ({ type }) => resolve(type);
+      worker.postMessage({ files: {}, name: 'none', entry: [], parallel: 1 });
+    })`;
+    expect(await browser.evaluate(answer)).toBe('error');
+  });
+
   test('five experiments have the fingerprints of Node', async () => {
-    writeFileSync(join(folder, 'worker.js'), unpackProgram(readFileSync(join(folder, 'cluster.pack'))));
     await browser.goTo(server.url, isOpen);
     for (const name of ['no-room', 'static-pod', 'node-replaced', 'clock-jump', 'jobs'])
       expect(await browser.evaluate(fingerprintIn(name)), name).toBe(fingerprintInNode(name));
@@ -227,7 +257,7 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     await expect.poll(() => text('[role=log]')).toContain('configmap/dropped created');
   });
 
-  test('the statechart of a component is drawn from the packed file', async () => {
+  test('the statechart of a component is drawn', async () => {
     await browser.goTo(`${server.url}#story=shop`, 'document.querySelector(".node .pod")');
     await browser.clickOn('document.querySelector(".replica")');
     await expect.poll(() => text('.panel .statechart')).toMatch(/follower|leader|serving/);

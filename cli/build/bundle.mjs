@@ -9,7 +9,7 @@ import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
 import { licencesOf } from './licences.mjs';
-import { bundleSite, pack } from './site.mjs';
+import { bundleSite } from './site.mjs';
 import { bundleStandIns } from './stand-ins.mjs';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -168,7 +168,6 @@ async function layOutCharts(folder) {
   const elk = new Elk();
   const charts = await layOutCharts((graph) => elk.layout(graph));
   writeFileSync(join(folder, 'page/browser/charts.json'), JSON.stringify(charts));
-  writeFileSync(join(folder, 'page/site/charts.pack'), pack(JSON.stringify(charts)));
   rmSync(place, { recursive: true });
 }
 

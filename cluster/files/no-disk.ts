@@ -1,5 +1,6 @@
 /** Stands for the disk in browsers, which have none. */
 
-import { type Files, filesInMemory } from './files.ts';
+import type * as Original from './disk.ts';
+import { filesInMemory } from './files.ts';
 
-export const disk: Files = filesInMemory({});
+export const disk = filesInMemory({}) satisfies typeof Original.disk;

@@ -2,8 +2,9 @@
 
 import { failure } from '../../protocol/kubernetes/status.ts';
 import { StatusError } from '../../protocol/rest/status-error.ts';
+import type * as Original from './v2.ts';
 
 /** @throws StatusError, which says where the documents are */
-export async function openApiV2(): Promise<never> {
+export const openApiV2 = (async () => {
   throw new StatusError(failure.badRequest('in a browser, OpenAPI documents are at /openapi/v3 only'));
-}
+}) satisfies typeof Original.openApiV2;

@@ -1,6 +1,6 @@
 /**
  * How users' add-ons change what a cluster acts on: they add what they declare, and take away the scopes of the
- * components that they replace. In browsers, `no-addons.ts` takes the place of this module.
+ * components that they replace.
  */
 
 import { basename } from 'node:path';

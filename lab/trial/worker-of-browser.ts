@@ -2,6 +2,7 @@
 
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';
+import type * as Original from './worker-process.ts';
 
 /** A message to the worker, which answers with the trial. */
 export interface TrialRequest {
@@ -22,7 +23,7 @@ const scope = globalThis as unknown as {
 };
 
 /** Plays trials one at a time. */
-export class WorkerProcess {
+export const WorkerProcess = class {
   #worker: BrowserWorker | undefined;
   /** Settled when the worker fails, which it may do before it gets a trial. */
   #failure: Promise<Error> | undefined;
@@ -50,4 +51,4 @@ export class WorkerProcess {
   end(): void {
     this.#worker?.terminate();
   }
-}
+} satisfies new () => Pick<Original.WorkerProcess, keyof Original.WorkerProcess>;

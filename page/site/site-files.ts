@@ -15,7 +15,7 @@ export interface SiteFile {
 }
 
 /** What the server of a live cluster needs, and the site does not. */
-const isOfServer = /^(index\.html|report\.js|charts\.json)$/;
+const isOfServer = /^(index\.html|report\.js)$/;
 
 /**
  * Returns all files. The last one is the service worker, which names the others.

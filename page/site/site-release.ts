@@ -10,8 +10,10 @@ export interface SiteRelease {
 /** The file that has the release. */
 export const releaseFile = 'service-worker.js';
 
-/** The files that a browser loads only when they are needed. No cluster needs them. */
-export const laterFiles: readonly string[] = ['check.pack', 'site-check.js', 'report.css', 'LICENCES.txt'];
+/** Returns whether a browser loads a file only when it is needed. No cluster needs such a file. */
+export function isLoadedLater(path: string): boolean {
+  return ['check.js', 'site-check.js', 'report.css'].includes(path) || path.endsWith('.txt');
+}
 
 /** The response header by which a server says that it does not serve that file. */
 export const onlineOnlyHeader = 'troupe-online-only';

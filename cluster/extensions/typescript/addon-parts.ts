@@ -1,4 +1,4 @@
-/** Collects what users' add-ons bring beside their actors. In browsers, `no-addons.ts` takes the place of this module. */
+/** Collects what users' add-ons bring beside their actors. */
 
 import { basename } from 'node:path';
 import type { Addon } from '../../../actors/addons/addon.ts';

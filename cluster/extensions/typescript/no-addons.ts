@@ -1,32 +1,21 @@
-/** Stands for `load-addons.ts` and all that needs users' add-ons in browsers, which load no modules of users. */
+/** Stands for `load-addons.ts` and `image-programs.ts` in browsers, which load no modules of users. */
 
 import { InputError } from '../../../protocol/text/input-error.ts';
-import type { AddonModule } from './addon-module.ts';
+import type * as Images from './image-programs.ts';
+import type * as Loader from './load-addons.ts';
 
 function refuse(file: string, subject: string): never {
   throw new InputError([{ file, what: `${subject} cannot run in a browser`, fix: 'run the story with "troupe run"' }]);
 }
 
-export function readAddonModule(file: string): never {
-  return refuse(file, 'an add-on');
-}
+const refuseAddon = (file: string) => refuse(file, 'an add-on');
 
-export function loadGoImage(path: string): never {
-  return refuse(path, 'a Go program');
-}
-
-export function addonsOfModules([module]: readonly AddonModule[]): never {
-  return readAddonModule(module?.file ?? '');
-}
+export const readAddonModule = refuseAddon satisfies typeof Loader.readAddonModule;
+export const readProgramModule = refuseAddon satisfies typeof Loader.readProgramModule;
+export const findAddonModule = refuseAddon satisfies typeof Loader.findAddonModule;
+export const addonsOfModule = (({ file }) => refuseAddon(file)) satisfies typeof Loader.addonsOfModule;
+export const addonsOfModules = ((modules) => modules.flatMap(addonsOfModule)) satisfies typeof Loader.addonsOfModules;
+export const loadGoImage = ((path) => refuse(path, 'a Go program')) satisfies typeof Loader.loadGoImage;
 
 /** Images run a plain server in place of their programs. */
-export function loadImageProgram(): undefined {}
-
-// Only a cluster with add-ons calls these.
-export {
-  addonsOfModules as schedulerOf,
-  addonsOfModules as scopeWithAddons,
-  addonsOfModules as addonClaimsOf,
-  readAddonModule as findAddonModule,
-  readAddonModule as readProgramModule,
-};
+export const loadImageProgram = (() => undefined) satisfies typeof Images.loadImageProgram;

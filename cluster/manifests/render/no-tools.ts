@@ -2,5 +2,5 @@
 
 import type * as Tools from './tools.ts';
 
-export const runKustomize: typeof Tools.runKustomize = () => undefined;
-export const runHelm: typeof Tools.runHelm = () => undefined;
+export const runKustomize = (() => undefined) satisfies typeof Tools.runKustomize;
+export const runHelm = (() => undefined) satisfies typeof Tools.runHelm;

@@ -1,19 +1,16 @@
 /** Stands for the modules of stories in browsers, where stories have no functions from files. */
 
-import type { Mistake } from '../../../protocol/text/input-error.ts';
-import type { CheckFunction } from '../../invariants/custom/check-code.ts';
+import type * as Original from './modules.ts';
 
-export function functionAt(reference: string): CheckFunction | undefined {
-  throw new Error(`${reference} is a function in a file, which cannot run in a browser`);
-}
+const describe = (reference: string) => `${reference} is a function in a file, which cannot run in a browser`;
 
-export function sourcesOf(): readonly string[] {
-  return [];
-}
+export const functionAt = ((reference) => {
+  throw new Error(describe(reference));
+}) satisfies typeof Original.functionAt;
 
-export function problemOfFunction(reference: string): Pick<Mistake, 'what' | 'fix'> {
-  return {
-    what: `${reference} is a function in a file, which cannot run in a browser`,
-    fix: 'use an expression instead, or run the story with "troupe run"',
-  };
-}
+export const sourcesOf = (() => []) satisfies typeof Original.sourcesOf;
+
+export const problemOfFunction = ((reference) => ({
+  what: describe(reference),
+  fix: 'use an expression instead, or run the story with "troupe run"',
+})) satisfies typeof Original.problemOfFunction;

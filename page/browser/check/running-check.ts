@@ -3,7 +3,6 @@
 import { signal } from '@preact/signals';
 import type { CheckRequest, FromCheckWorker } from '../../tab/check/check-messages.ts';
 import { readContents } from '../editor/file-reading.ts';
-import { loadProgram, startWorker } from '../start/packed-worker.ts';
 
 /** What is checked. */
 export type CheckedFiles = Omit<CheckRequest, 'parallel'>;
@@ -15,7 +14,6 @@ export const checkedFiles = signal<CheckedFiles | undefined>(undefined);
 /** Each worker holds several clusters, so more of them need too much memory. */
 const workersMax = 6;
 
-let program: Promise<string> | undefined;
 let worker: Worker | undefined;
 /** Counts the checks that were begun or cancelled, so that a late result is recognised. */
 let turn = 0;
@@ -47,31 +45,23 @@ export async function checkDropped(dropped: readonly File[]): Promise<void> {
   if (mistakes.length + tops.length === 0)
     mistakes.push({ file: '', what: 'No YAML or JSON file could be read.', fix: 'drop files or folders of manifests' });
   if (mistakes.length > 0) checkState.value = { is: 'refused', mistakes };
-  else
-    await startCheck({ files: contents, name: tops.length > 3 ? `${tops.length} files` : tops.join(', '), entry: [] });
+  else startCheck({ files: contents, name: tops.length > 3 ? `${tops.length} files` : tops.join(', '), entry: [] });
 }
 
 /** Begins a check in place of the one that runs. */
-export async function startCheck(files: CheckedFiles): Promise<void> {
+export function startCheck(files: CheckedFiles): void {
   const own = beginTurn();
   checkedFiles.value = files;
-  program ??= loadProgram(document.documentElement.dataset.worker!, 'check.pack');
-  const url = await program.catch(() => undefined);
-  if (url === undefined) program = undefined;
-  if (own !== turn) return;
-  if (url === undefined) {
-    checkState.value = { is: 'unloaded' };
-    return;
-  }
-  const started = startWorker(url);
+  const started = new Worker('check.js', { type: 'module' });
   worker = started;
-  const receive = (message: FromCheckWorker) => {
+  const receive = (message: NonNullable<typeof checkState.value>) => {
     if (own !== turn) return;
     if (message.is !== 'progress') cancelCheck();
     checkState.value = message;
   };
   started.onmessage = ({ data }) => receive(data);
-  started.onerror = ({ message }) => receive({ is: 'crashed', error: message || 'its worker could not be started' });
+  // A script that cannot be loaded has no message.
+  started.onerror = ({ message }) => receive(message ? { is: 'crashed', error: message } : { is: 'unloaded' });
   const parallel = Math.min(navigator.hardwareConcurrency || 1, workersMax);
   started.postMessage({ ...files, parallel } satisfies CheckRequest);
 }

@@ -5,8 +5,6 @@ import type { ShippedList } from '../../site/shipped-list.ts';
 import { onlineOnlyHeader, releaseFile } from '../../site/site-release.ts';
 import type { StoryFiles, ViewerInput } from '../../tab/tab-messages.ts';
 import { parseAddress } from '../address-state.ts';
-import { chartsFile } from '../run-source.ts';
-import { loadPackedText, loadProgram, startWorker } from '../start/packed-worker.ts';
 import { isStart } from '../start/start-state.ts';
 import { inputs, playInTab, refusal, runName } from '../tab-run.ts';
 import { awaitedMs, beginAnew, clock, endMs, goTo, isFollowing, nowMs, request, select } from '../viewer.ts';
@@ -30,13 +28,12 @@ let goesOnFromMs: number | undefined;
 
 /** Starts the worker with what the address names, and follows the address from then on. */
 export async function openAddress(workerFile: string): Promise<void> {
-  const worker = startWorker(await loadProgram(workerFile));
+  const worker = new Worker(workerFile, { type: 'module' });
   const response = await fetch('experiments.json');
   const { stories, files } = (await response.json()) as ShippedList;
   experiments.value = stories;
   manifests = files;
   runName.read = nameOfRun;
-  chartsFile.load = () => loadPackedText('charts.pack');
   await open(worker);
   addEventListener('hashchange', () => void open(worker));
   effect(() => void noteInputs(inputs.value));

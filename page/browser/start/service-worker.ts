@@ -3,7 +3,7 @@
  * of this file, so each release has another file, and browsers install it.
  */
 
-import { laterFiles, type SiteRelease } from '../../site/site-release.ts';
+import { isLoadedLater, type SiteRelease } from '../../site/site-release.ts';
 
 /** What this program uses of its surroundings, which the types of a page lack. */
 interface ServiceWorkerScope {
@@ -37,7 +37,7 @@ worker.addEventListener('fetch', (event) => {
 
 /** Stores all files that a cluster needs, or none: while a release is being uploaded, old and new files are there. */
 async function install(): Promise<void> {
-  const needed = Object.entries(release.files).filter(([path]) => !laterFiles.includes(path));
+  const needed = Object.entries(release.files).filter(([path]) => !isLoadedLater(path));
   const files = await Promise.all(needed.map(load));
   const cache = await caches.open(cacheName);
   await Promise.all(files.map(([url, file]) => cache.put(url, file)));
@@ -72,7 +72,8 @@ async function answer(request: Request): Promise<Response> {
   const url = urlOf(path === '' ? 'index.html' : path);
   const cache = await caches.open(cacheName);
   const kept = await cache.match(url);
-  if (kept !== undefined || !laterFiles.includes(path)) return kept ?? (await caches.match(url)) ?? fetch(request);
+  const isLater = isLoadedLater(path) && Object.hasOwn(release.files, path);
+  if (kept !== undefined || !isLater) return kept ?? (await caches.match(url)) ?? fetch(request);
   const [, file] = await load([path, release.files[path]]);
   await cache.put(url, file.clone());
   return file;

@@ -6,6 +6,7 @@ import { ThemeButton } from '../header.tsx';
 import { addressProblem } from '../share/open-address.ts';
 import { experiments } from '../share/played-story.ts';
 import { playhead, run, snapshotVersion } from '../viewer.ts';
+import { About, SiteName } from './about.tsx';
 import { perform, type StartAction, startActions } from './start-actions.ts';
 import { leaveStart } from './start-state.ts';
 import { experimentThemes } from './themes.ts';
@@ -36,10 +37,12 @@ export function StartPage() {
   return (
     <>
       <section class="start-intro" aria-labelledby="start-title">
+        <SiteName />
         {addressProblem.value !== undefined && <p role="alert">{addressProblem.value}</p>}
         <h1 id="start-title">A Kubernetes cluster runs in this browser tab. Break it.</h1>
         <StartActions />
       </section>
+      <About />
       <Experiments />
     </>
   );

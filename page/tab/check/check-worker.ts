@@ -1,6 +1,6 @@
 /**
  * The main module of the workers of a check in a tab: one checks, and starts others that play its trials. The build
- * keeps it apart from the program of a cluster, and the page joins the two.
+ * keeps it apart from the program of a cluster, which it imports.
  */
 
 import '../worker.ts';

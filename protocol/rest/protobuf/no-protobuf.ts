@@ -3,23 +3,22 @@
  * tab, and speaks JSON.
  */
 
-import type { DecodeError } from '../request-body.ts';
+import type * as Envelope from './envelope.ts';
+import type * as Layout from './layout.ts';
+import type * as Frame from './watch-frame.ts';
 
-export function readEnvelope(): DecodeError {
-  return { problem: 'protobuf is not supported in a browser' };
+const problem = 'protobuf is not supported in a browser';
+
+export const readEnvelope = (() => ({ problem })) satisfies typeof Envelope.readEnvelope;
+
+// No kind has a message, so no client is offered one.
+export const layoutOfKind = (() => undefined) satisfies typeof Layout.layoutOfKind;
+export const writeEnvelope = (() => undefined) satisfies typeof Envelope.writeEnvelope;
+export const writeListPart = (() => undefined) satisfies typeof Envelope.writeListPart;
+
+function refuse(): never {
+  throw new Error(problem);
 }
 
-/** Returns that no kind has a message, so that no client is offered one. */
-function nothing(): undefined {
-  return undefined;
-}
-
-export {
-  nothing as encodeV2,
-  nothing as encodeV3,
-  nothing as layoutOfKind,
-  nothing as wrapMessage,
-  nothing as writeEnvelope,
-  nothing as writeFrame,
-  nothing as writeListPart,
-};
+export const wrapMessage = refuse satisfies typeof Envelope.wrapMessage;
+export const writeFrame = refuse satisfies typeof Frame.writeFrame;

@@ -1,7 +1,4 @@
-/**
- * Turns the invariants and measures of users' add-ons into claims and measures of the story. In browsers, `no-addons.ts`
- * takes the place of this module.
- */
+/** Turns the invariants and measures of users' add-ons into claims and measures of the story. */
 
 import type { Addon, ClusterObservation } from '../../../../actors/addons/addon.ts';
 import { userAddonsOf } from '../../../../cluster/extensions/typescript/addon-parts.ts';

@@ -21,7 +21,7 @@ const restTimeoutMs = 60_000;
 const idleFactor = 1.5;
 
 /** The parts of a live run. */
-export interface LiveRun {
+export interface LiveTrialParts {
   readonly test: ControllerTest;
   readonly cluster: EphemeralCluster;
   readonly recorder: ControllerRecorder;
@@ -36,12 +36,12 @@ export class LiveDriver implements TrialDriver {
   readonly speed;
   readonly objects;
   readonly history;
-  readonly #run: LiveRun;
+  readonly #run: LiveTrialParts;
   readonly #recorder: ControllerRecorder;
   /** The functions that end the faults of the gateway. */
   readonly #ends: (() => void)[] = [];
 
-  constructor(run: LiveRun) {
+  constructor(run: LiveTrialParts) {
     this.#run = run;
     this.#recorder = run.recorder;
     this.speed = run.test.speed;

@@ -24,7 +24,7 @@ import { ControllerReplicas } from './controller-replicas.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';
 import { hasCounters } from './go-coverage.ts';
 import { accountFolder, isIsolated } from './isolated-process.ts';
-import { LiveDriver, type LiveRun } from './live-driver.ts';
+import { LiveDriver, type LiveTrialParts } from './live-driver.ts';
 import { ControllerRecorder, controllerUser } from './run-recorder.ts';
 
 /** Plays one run. `signal` ends it early. `onPassed` is called with each plan of several that the run has passed. */
@@ -103,7 +103,7 @@ function makeReplicas(
 
 /** A run on a cluster that has just started. Several plans may share it. */
 class LiveTrial {
-  readonly #run: LiveRun;
+  readonly #run: LiveTrialParts;
   readonly #plans: readonly TestPlan[];
   readonly #onPassed: PassedHandler;
   readonly #driver: LiveDriver;
@@ -114,7 +114,7 @@ class LiveTrial {
   /** Returns whether the fault of a plan came about. */
   #wasDisturbed = () => false;
 
-  constructor(run: LiveRun, plans: readonly TestPlan[], onPassed: PassedHandler) {
+  constructor(run: LiveTrialParts, plans: readonly TestPlan[], onPassed: PassedHandler) {
     this.#run = run;
     this.#plans = plans;
     this.#onPassed = onPassed;

@@ -1,6 +1,10 @@
-/** A parser for HTTP/1.1 requests on a forwarded port, and a writer for their responses. */
+/**
+ * HTTP/1 on a forwarded port. Heads are read and written as in a pod. Bodies of up to 16 MB arrive in many pieces, so they
+ * are read as a stream.
+ */
 
 import { STATUS_CODES } from 'node:http';
+import { readHead, writeHead } from '../../actors/network/http/http-text.ts';
 
 /** A complete request. */
 export interface TunnelledRequest {
@@ -68,23 +72,19 @@ export class RequestReader {
   }
 
   #readHead(): PartialRequest | undefined {
-    const end = this.#rest.indexOf('\r\n\r\n');
-    if ((end < 0 ? this.#rest.length : end) > maxHeadBytes) throw new NotHttpError();
-    if (end < 0) {
-      if (!couldBeHttp(this.#rest)) throw new NotHttpError();
+    const text = this.#rest.toString('latin1', 0, maxHeadBytes);
+    const head = readHead(text, 'request');
+    // Other protocols may wait for an answer before they send a line.
+    if (head === undefined && text.length < maxHeadBytes && /^[\r\n]*(?:[A-Z]{1,16} |[A-Z]{0,16}$)/.test(text))
       return undefined;
-    }
-    const [first = '', ...lines] = this.#take(end + 4)
-      .toString('latin1', 0, end)
-      .split('\r\n');
-    const [, method = '', path = '', version = ''] = /^([A-Z]{1,16}) (\S+) HTTP\/1\.([01])$/.exec(first) ?? [];
-    if (method === '') throw new NotHttpError();
-    const headers = headersOf(lines);
-    const connection = (headers.connection ?? '').toLowerCase();
-    const isLast = connection.includes('close') || (version === '0' && !connection.includes('keep-alive'));
-    const isChunked = /chunked/i.test(headers['transfer-encoding'] ?? '');
-    const left = isChunked ? 0 : bodyLengthOf(headers);
-    return { method, path, headers, isLast, pieces: [], bodyBytes: left, left, nextLine: isChunked ? 'size' : 'none' };
+    if (typeof head !== 'object') throw new NotHttpError();
+    const { first, headers, isLast, rest, length = 0 } = head;
+    const [method = '', path = ''] = first;
+    const left = length === 'chunked' ? 0 : length;
+    if (left === 'invalid' || left > maxBodyBytes) throw new NotHttpError();
+    this.#take(text.length - rest.length);
+    const nextLine = length === 'chunked' ? 'size' : 'none';
+    return { method, path, headers, isLast, pieces: [], bodyBytes: left, left, nextLine };
   }
 
   /** Reads bytes of the body. Returns false if none are there. */
@@ -124,25 +124,6 @@ export class RequestReader {
   }
 }
 
-function couldBeHttp(bytes: Buffer): boolean {
-  if (bytes.length === 0) return true;
-  return /^[A-Z]{1,16}( |$)/.test(bytes.toString('latin1', 0, 20).split(' ')[0] ?? '');
-}
-
-function headersOf(lines: readonly string[]): Record<string, string> {
-  const headers: Record<string, string> = {};
-  for (const line of lines) {
-    const colon = line.indexOf(':');
-    if (colon > 0) headers[line.slice(0, colon).toLowerCase()] = line.slice(colon + 1).trim();
-  }
-  return headers;
-}
-
-function bodyLengthOf({ 'content-length': text = '0' }: Readonly<Record<string, string>>): number {
-  if (!/^\d+$/.test(text) || Number(text) > maxBodyBytes) throw new NotHttpError();
-  return Number(text);
-}
-
 /** Writes a response as bytes. */
 export function writeResponse(
   status: number,
@@ -152,11 +133,6 @@ export function writeResponse(
 ): Buffer {
   const bytes = Buffer.from(body);
   const all = { ...headers, 'content-length': String(bytes.length), ...(isLast && { connection: 'close' }) };
-  const lines = Object.entries(all).map(([name, value]) => `${title(name)}: ${value}\r\n`);
-  const head = Buffer.from(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${lines.join('')}\r\n`);
+  const head = Buffer.from(writeHead(`HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}`, all));
   return isHead ? head : Buffer.concat([head, bytes]);
-}
-
-function title(name: string): string {
-  return name.replace(/(^|-)[a-z]/g, (letter) => letter.toUpperCase());
 }

@@ -4,29 +4,34 @@ import { decodeBytes, encodeBytes } from '../../../protocol/byte-text.ts';
 import type { Payload } from '../../../protocol/messages/network.ts';
 import { toRfc1123 } from '../../../protocol/time.ts';
 
-/** A request or a response, and the bytes after it. */
-export interface HttpText {
+/** The head of a request or a response, and the bytes after it. */
+interface HttpHead {
   /** The method and the path, or the status. */
   readonly first: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
-  readonly content: string;
   readonly rest: string;
-  /** Whether the connection ends after it. */
+  /** Whether the connection ends after this message. */
   readonly isLast: boolean;
+  /** The length of the body; undefined where no header has it. */
+  readonly length: number | 'chunked' | 'invalid' | undefined;
 }
+
+/** A request or a response, and the bytes after it. */
+export interface HttpText extends Omit<HttpHead, 'length'> {
+  readonly content: string;
+}
+
+/** `head` is the response to a HEAD request. */
+type HttpKind = 'request' | 'response' | 'head';
 
 /** The longest head that is accepted, as with Go's server. */
 const headLengthMax = 1 << 20;
 
 /**
- * Reads the first message of some bytes. Returns undefined if it is not complete yet. As most servers and clients do, it
- * accepts lines that end without a carriage return. `head` is the response to a HEAD request.
+ * Reads the head at the beginning of some bytes. Returns undefined if it is not complete yet. As most servers and clients
+ * do, it accepts lines that end without a carriage return.
  */
-export function readHttp(
-  bytes: string,
-  kind: 'request' | 'response' | 'head',
-  hasEnded = false,
-): HttpText | 'invalid' | undefined {
+export function readHead(bytes: string, kind: HttpKind, hasEnded = false): HttpHead | 'invalid' | undefined {
   const text = bytes.replace(/^[\r\n]+/, '');
   const pattern = kind === 'request' ? /^([A-Z]+) (\S+) HTTP\/1\.[01]\r?\n/ : /^HTTP\/1\.[01] +(\d{3})\b/;
   const [line, ...first] = pattern.exec(text) ?? [];
@@ -35,15 +40,29 @@ export function readHttp(
   if (line === undefined || end === null) return text.length > headLengthMax ? 'invalid' : undefined;
   const fields = [...text.slice(0, end.index).matchAll(/\n([^:\s]+):(.*)/g)];
   const headers = Object.fromEntries(fields.map(([, name = '', value = '']) => [name.toLowerCase(), value.trim()]));
-  const { connection = '', 'content-length': length, 'transfer-encoding': encoding = '' } = headers;
+  const { connection = '' } = headers;
   const isLast = /close/i.test(connection) || (line.includes('HTTP/1.0') && !/keep-alive/i.test(connection));
-  const after = text.slice(end.index + end[0].length);
+  return { first, headers, isLast, length: lengthOf(headers), rest: text.slice(end.index + end[0].length) };
+}
+
+function lengthOf(headers: HttpHead['headers']): HttpHead['length'] {
+  const length = headers['content-length'];
+  if (/chunked/i.test(headers['transfer-encoding'] ?? '')) return 'chunked';
+  if (length === undefined) return undefined;
+  return /^\d+$/.test(length) ? Number(length) : 'invalid';
+}
+
+/** Reads the first message of some bytes. Returns undefined if it is not complete yet. */
+export function readHttp(bytes: string, kind: HttpKind, hasEnded = false): HttpText | 'invalid' | undefined {
+  const head = readHead(bytes, kind, hasEnded);
+  if (typeof head !== 'object') return head;
+  const { first, headers, isLast, length, rest } = head;
   const hasNoBody = kind === 'head' || (kind === 'response' && /^(1..|204|304)$/.test(first[0] ?? ''));
-  let body: ReturnType<typeof readChunks> = ['', after];
-  if (hasNoBody) return { first, headers, content: '', rest: after, isLast };
-  if (/chunked/i.test(encoding)) body = readChunks(after);
-  else if (length !== undefined) body = /^\d+$/.test(length) ? splitBytes(after, Number(length)) : 'invalid';
-  else if (kind !== 'request') body = hasEnded ? [after, ''] : undefined;
+  let body: ReturnType<typeof readChunks>;
+  if (hasNoBody || (length === undefined && kind === 'request')) body = ['', rest];
+  else if (length === undefined) body = hasEnded ? [rest, ''] : undefined;
+  else if (length === 'chunked') body = readChunks(rest);
+  else body = length === 'invalid' ? length : splitBytes(rest, length);
   return typeof body === 'object' ? { first, headers, content: body[0], rest: body[1], isLast } : body;
 }
 
@@ -66,7 +85,8 @@ function readChunks(text: string): [string, string] | 'invalid' | undefined {
   }
 }
 
-function writeHead(first: string, headers: Readonly<Record<string, string>>): string {
+/** Returns the bytes of a head. The body that follows is never chunked. */
+export function writeHead(first: string, headers: Readonly<Record<string, string>>): string {
   const lines = Object.entries(headers)
     .filter(([name]) => name !== 'transfer-encoding')
     .map(([name, value]) => `${name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase())}: ${value}\r\n`);

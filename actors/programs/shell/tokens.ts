@@ -6,18 +6,30 @@ export interface Token {
   readonly isOperator: boolean;
   /** Whether the script ends inside its quotes, or inside the here-document that it names. */
   isOpen?: boolean;
+  /** Of the word after `<<`: the line that ends the here-document, and its text as written. */
+  document?: { readonly mark: string; body: string };
+}
+
+/** What separates the words of a language. All forms but `wordEnd` are sticky. */
+export interface Syntax {
+  readonly operatorForm: RegExp;
+  readonly wordEnd: RegExp;
+  /** The beginnings of words with parentheses. */
+  readonly parenthesesForm?: RegExp;
 }
 
 const blankForm = /[ \t\r]+|\\\n|#[^\n]*/y;
-const operatorForm = /&&|\|\||;;|&>>?|\d?(?:>>|>&|<&|>\||<<[<-]?|[<>])|[;|&()\n]/y;
-/** The beginnings of bash's words with parentheses: `((i++))`, `<(command)` and `list=(a b)`. */
-const parenthesesForm = /\((?=\()|[<>](?=\()|\w+\+?=(?=\()/y;
-const wordEnd = /[\s;&|<>()]/;
+const bash: Syntax = {
+  operatorForm: /&&|\|\||;;|&>>?|\d?(?:>>|>&|<&|>\||<<[<-]?|[<>])|[;|&()\n]/y,
+  wordEnd: /[\s;&|<>()]/,
+  // `((i++))`, `<(command)` and `list=(a b)`
+  parenthesesForm: /\((?=\()|[<>](?=\()|\w+\+?=(?=\()/y,
+};
 
 /** Returns the tokens of a script. The word after `<<` becomes the here-document itself, in quotes. */
-export function tokenize(text: string): Token[] {
+export function tokenize(text: string, { operatorForm, wordEnd, parenthesesForm }: Syntax = bash): Token[] {
   const tokens: Token[] = [];
-  const documents: { token: Token; stripsTabs: boolean }[] = [];
+  const documents: AwaitedDocument[] = [];
   const endOf = (form: RegExp, at: number) => {
     form.lastIndex = at;
     return form.test(text) ? form.lastIndex : undefined;
@@ -29,7 +41,7 @@ export function tokenize(text: string): Token[] {
       continue;
     }
     const before = tokens.at(-1)?.text ?? '';
-    const open = endOf(parenthesesForm, at);
+    const open = parenthesesForm && endOf(parenthesesForm, at);
     let end = open === undefined ? undefined : endOfPart(text, open + 1, [')']) + (text[at] === '(' ? 1 : 0);
     // `((a) || b)` is two subshells.
     if (text[at] === '(' && text[(end ?? 0) - 1] !== ')') end = undefined;
@@ -41,7 +53,8 @@ export function tokenize(text: string): Token[] {
     if (end > text.length + 1) token.isOpen = true;
     if (/^\d?<<-?$/.test(before) && !token.isOperator) {
       token.isOpen = true;
-      documents.push({ token, stripsTabs: before.endsWith('-') });
+      token.document = { mark: token.text.replace(/["'\\]/g, ''), body: '' };
+      documents.push({ token, document: token.document, stripsTabs: before.endsWith('-') });
     }
     tokens.push(token);
     at = end;
@@ -51,21 +64,23 @@ export function tokenize(text: string): Token[] {
   return tokens;
 }
 
+/** A here-document that begins on the next line. */
+interface AwaitedDocument extends Required<Pick<Token, 'document'>> {
+  readonly token: Token;
+  readonly stripsTabs: boolean;
+}
+
 /** Reads a here-document into its token, and returns where it ends. */
-function readDocument(
-  text: string,
-  from: number,
-  { token, stripsTabs }: { token: Token; stripsTabs: boolean },
-): number {
-  const mark = token.text.replace(/["'\\]/g, '');
-  let [body, at] = ['', from];
+function readDocument(text: string, from: number, { token, document, stripsTabs }: AwaitedDocument): number {
+  let at = from;
   while (at < text.length && token.isOpen) {
     const end = text.indexOf('\n', at) + 1 || text.length + 1;
     const line = text.slice(at, end - 1).replace(stripsTabs ? /^\t+/ : /^/, '');
-    if (line === mark) token.isOpen = false;
-    else body += `${line}\n`;
+    if (line === document.mark) token.isOpen = false;
+    else document.body += `${line}\n`;
     at = end;
   }
+  const { mark, body } = document;
   token.text = mark === token.text ? inDoubleQuotes(body) : `'${body.replaceAll("'", "'\\''")}'`;
   return at;
 }

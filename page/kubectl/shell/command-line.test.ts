@@ -25,6 +25,15 @@ describe('a command line', () => {
     expect(second.commands[0]?.words).toEqual(['kubectl', 'get', 'pods']);
   });
 
+  it('runs what follows a here-document on its line', () => {
+    // Regression: the rest of the line was skipped.
+    const text = 'k apply -f - <<EOF && k get pods -l a in (b)\nargs: [$(NAME)]\nEOF';
+    expect([...parseCommandLine(text)]).toMatchObject([
+      { input: 'args: [$(NAME)]\n' },
+      { condition: '&&', commands: [{ words: ['k', 'get', 'pods', '-l', 'a', 'in', '(b)'] }] },
+    ]);
+  });
+
   it('says what it does not know, after what stands before it has been read', () => {
     const pipelines = parseCommandLine('kubectl get pods; kubectl get $(x)');
     expect(pipelines.next().value).toMatchObject({ condition: ';' });

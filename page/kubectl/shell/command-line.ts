@@ -1,5 +1,6 @@
 /** Reads what a user types or pastes: quotes, pipes, here-documents, prompts and several lines at once. */
 
+import { type Syntax, type Token, tokenize } from '../../../actors/programs/shell/tokens.ts';
 import { CommandError } from '../../../protocol/kubernetes/kubectl/kubectl-errors.ts';
 
 /** A program with its arguments. */
@@ -19,9 +20,8 @@ export interface Pipeline {
   readonly condition: ';' | '&&' | '||';
 }
 
-type Token = { readonly kind: 'word'; readonly text: string } | { readonly kind: 'operator'; readonly text: string };
-
-const operators = ['&&', '||', '<<<', '<<-', '<<', '>>', '2>&1', '2>', '>', '<', '|', ';', '&', '\n'];
+/** There are no subshells here, so parentheses need no quotes. */
+const syntax: Syntax = { operatorForm: /&&|\|\||<<[<-]?|>>|2>&1|2?>|[<|;&\n]/y, wordEnd: /[\s|;&<>]/ };
 
 /** What a shell would do and this page does not, with the words for it. */
 const refusedOperators: Partial<Record<string, string>> = {
@@ -34,158 +34,72 @@ const refusedOperators: Partial<Record<string, string>> = {
  *
  * @throws CommandError for what is not closed or not known
  */
-export function parseCommandLine(text: string): Generator<Pipeline, void> {
-  return new Reader(withoutPrompts(text)).read();
+export function* parseCommandLine(text: string): Generator<Pipeline, void> {
+  // Prompts are often copied with commands.
+  const tokens = tokenize(text.replaceAll(/^[ \t]*\$[ \t]+/gm, '').replaceAll('\r\n', '\n'), syntax);
+  let condition: Pipeline['condition'] = ';';
+  while (tokens.length > 0) {
+    const pipeline = takePipeline(tokens);
+    if (pipeline !== undefined) yield { ...pipeline, condition };
+    const end = tokens.shift()?.text;
+    condition = end === '&&' || end === '||' ? end : ';';
+  }
 }
 
-/** Removes the `$` prompts that are copied with commands. */
-function withoutPrompts(text: string): string {
-  return text.replaceAll(/^[ \t]*\$[ \t]+/gm, '');
+type Redirections = Pick<Pipeline, 'input' | 'inputFile' | 'outputFile'>;
+
+/** Takes the tokens up to the operator that ends a pipeline. Returns undefined for one without a command. */
+function takePipeline(tokens: Token[]): Omit<Pipeline, 'condition'> | undefined {
+  let words: string[] = [];
+  const commands = [{ words }];
+  let redirections: Redirections = {};
+  for (let token = tokens[0]; token !== undefined; token = tokens[0]) {
+    const { text, isOperator } = token;
+    const isContinued = text === '\n' && commands.length > 1 && words.length === 0;
+    if (isOperator && !isContinued && [';', '\n', '&&', '||'].includes(text)) break;
+    tokens.shift();
+    if (!isOperator) words.push(unquote(text));
+    else if (text === '|') {
+      words = [];
+      commands.push({ words });
+    } else if (!isContinued && text !== '2>&1') redirections = { ...redirections, ...redirect(text, tokens.shift()) };
+  }
+  if (commands.length === 1 && words.length === 0) return undefined;
+  if (commands.some((command) => command.words.length === 0))
+    throw new CommandError("syntax error near unexpected token '|'", 2);
+  return { ...redirections, commands };
 }
 
-class Reader {
-  readonly #text: string;
-  #at = 0;
-  /** The here-documents that begin on the next line. */
-  #awaited: { readonly end: string; readonly isIndented: boolean; readonly take: (text: string) => void }[] = [];
+function redirect(operator: string, target: Token | undefined): Redirections {
+  const refusal = refusedOperators[operator];
+  if (refusal !== undefined) throw new CommandError(refusal, 2);
+  if (target?.isOperator !== false) throw new CommandError(`syntax error: ${operator} needs a name after it`, 2);
+  const { document, isOpen } = target;
+  if (document !== undefined && isOpen)
+    throw new CommandError(`the here-document has no end: write ${document.mark} on a line of its own after it`, 2);
+  if (document !== undefined) return { input: document.body };
+  const path = unquote(target.text);
+  if (operator === '<<<') return { input: `${path}\n` };
+  return operator === '<' ? { inputFile: path } : { outputFile: { path, appends: operator === '>>' } };
+}
 
-  constructor(text: string) {
-    this.#text = text.replaceAll('\r\n', '\n');
-  }
-
-  *read(): Generator<Pipeline, void> {
-    let condition: Pipeline['condition'] = ';';
-    while (this.#at < this.#text.length) {
-      const { pipeline, end } = this.#pipeline(condition);
-      if (pipeline !== undefined) yield pipeline;
-      condition = end === '&&' || end === '||' ? end : ';';
-    }
-  }
-
-  #pipeline(condition: Pipeline['condition']): { pipeline: Pipeline | undefined; end: string } {
-    const commands: { words: string[] }[] = [{ words: [] }];
-    const parts: { -readonly [K in keyof Pipeline]?: Pipeline[K] } = {};
-    let end = '\n';
-    for (let token = this.#token(); token !== undefined; token = this.#token()) {
-      if (token.kind === 'word') {
-        commands.at(-1)!.words.push(token.text);
-        continue;
-      }
-      const { text } = token;
-      if (text === '|') commands.push({ words: [] });
-      else if (text === '\n' && commands.length > 1 && commands.at(-1)!.words.length === 0) continue;
-      else if (text === ';' || text === '\n' || text === '&&' || text === '||') {
-        end = text;
-        break;
-      } else this.#redirect(text, parts);
-    }
-    this.#takeDocuments(end);
-    if (commands.length === 1 && commands[0]!.words.length === 0) return { pipeline: undefined, end };
-    if (commands.some(({ words }) => words.length === 0))
-      throw new CommandError("syntax error near unexpected token '|'", 2);
-    return { pipeline: { ...parts, commands, condition }, end };
-  }
-
-  #redirect(operator: string, parts: { -readonly [K in keyof Pipeline]?: Pipeline[K] }): void {
-    if (operator === '2>&1') return;
-    const refusal = refusedOperators[operator];
-    if (refusal !== undefined) throw new CommandError(refusal, 2);
-    const target = this.#token();
-    if (target?.kind !== 'word') throw new CommandError(`syntax error: ${operator} needs a name after it`, 2);
-    if (operator === '<<<') parts.input = `${target.text}\n`;
-    else if (operator === '<') parts.inputFile = target.text;
-    else if (operator.startsWith('>')) parts.outputFile = { path: target.text, appends: operator === '>>' };
-    else
-      this.#awaited.push({
-        end: target.text,
-        isIndented: operator === '<<-',
-        take: (text) => {
-          parts.input = text;
-        },
-      });
-  }
-
-  /** Reads the here-documents of the line that has ended. */
-  #takeDocuments(end: string): void {
-    if (this.#awaited.length === 0 || end !== '\n') {
-      if (this.#awaited.length > 0) this.#skipLine();
-      else return;
-    }
-    const awaited = this.#awaited;
-    this.#awaited = [];
-    for (const { end, isIndented, take } of awaited) {
-      let text = '';
-      for (;;) {
-        if (this.#at >= this.#text.length)
-          throw new CommandError(`the here-document has no end: write ${end} on a line of its own after it`, 2);
-        const next = this.#text.indexOf('\n', this.#at);
-        const lineEnd = next < 0 ? this.#text.length : next;
-        const line = this.#text.slice(this.#at, lineEnd);
-        this.#at = lineEnd + 1;
-        const shown = isIndented ? line.replace(/^\t+/, '') : line;
-        if (shown === end) break;
-        text += `${shown}\n`;
-      }
-      take(text);
-    }
-  }
-
-  #skipLine(): void {
-    const next = this.#text.indexOf('\n', this.#at);
-    this.#at = next < 0 ? this.#text.length : next + 1;
-  }
-
-  #token(): Token | undefined {
-    while (/^(?:[ \t]|\\\n)/.test(this.#text.slice(this.#at, this.#at + 2)))
-      this.#at += this.#text[this.#at] === '\\' ? 2 : 1;
-    if (this.#at >= this.#text.length) return undefined;
-    if (this.#text[this.#at] === '#') {
-      const end = this.#text.indexOf('\n', this.#at);
-      this.#at = end < 0 ? this.#text.length : end;
-      return this.#token();
-    }
-    const operator = operators.find((one) => this.#text.startsWith(one, this.#at));
-    if (operator !== undefined) {
-      this.#at += operator.length;
-      return { kind: 'operator', text: operator };
-    }
-    return this.#word();
-  }
-
-  #word(): Token {
-    let text = '';
-    for (; this.#at < this.#text.length; this.#at++) {
-      const character = this.#text[this.#at]!;
-      if (/[\s|;&<>]/.test(character)) break;
-      if (character === "'" || character === '"') text += this.#quoted(character);
-      else if (character === '\\') {
-        this.#at++;
-        const next = this.#text[this.#at] ?? '';
-        if (next !== '\n') text += next;
-      } else text += this.#plain(character);
-    }
-    return { kind: 'word', text };
-  }
-
-  /** Reads up to the closing quote, and stays on it. */
-  #quoted(quote: string): string {
-    let text = '';
-    for (this.#at++; this.#text[this.#at] !== quote; this.#at++) {
-      const character = this.#text[this.#at];
-      if (character === undefined) throw new CommandError(`a ${quote} is not closed`, 2);
-      const next = this.#text[this.#at + 1] ?? '';
-      if (quote === '"' && character === '\\' && '"\\$`\n'.includes(next)) {
-        this.#at++;
-        if (next !== '\n') text += next;
-      } else text += quote === '"' ? this.#plain(character) : character;
-    }
-    return text;
-  }
-
-  /** @throws CommandError for a command inside a command */
-  #plain(character: string): string {
-    if (character === '`' || this.#text.startsWith('$(', this.#at))
+/** Returns a word without its quotes and escapes. Nothing is expanded. @throws CommandError */
+function unquote(word: string): string {
+  let text = '';
+  let quote: string | undefined;
+  for (let at = 0; at < word.length; at++) {
+    const character = word.charAt(at);
+    const next = word.charAt(at + 1);
+    if (character === quote) quote = undefined;
+    else if (quote === "'") text += character;
+    else if (quote === undefined && `'"`.includes(character)) quote = character;
+    else if (character === '\\' && (quote === undefined || '"\\$`\n'.includes(next))) {
+      at++;
+      if (next !== '\n') text += next;
+    } else if (character === '`' || (character === '$' && next === '('))
       throw new CommandError('a command inside a command is not known here: run it first, and copy its output', 2);
-    return character;
+    else text += character;
   }
+  if (quote !== undefined) throw new CommandError(`a ${quote} is not closed`, 2);
+  return text;
 }

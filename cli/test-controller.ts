@@ -2,7 +2,7 @@
 
 import { buildController } from '../lab/controller/virtual/go-controller.ts';
 import { loadWorkload } from '../lab/controller/workload.ts';
-import { TrialPool } from '../lab/harness/controller/trial-pool.ts';
+import { RunPool } from '../lab/harness/controller/run-pool.ts';
 import { interruptedExitCode, untilSignal } from './live/until-signal.ts';
 import { defineCommand } from './shared/cli-command.ts';
 import { checkOutputFile, makeOutputFolder } from './shared/output-files.ts';
@@ -38,7 +38,7 @@ For a tutorial, see docs/guides/controllers.md.
     makeOutputFolder(options.record);
     if ('program' in command && isVirtual) command = buildController(command, workload);
     const test = { workload, command, speed, settleMs, patienceMs: settleMs * patienceFactor, ignored };
-    const pool = new TrialPool(options.isolation);
+    const pool = new RunPool(options.isolation);
     let code = interruptedExitCode;
     await untilSignal(async (signal) => {
       signal.addEventListener('abort', () => pool.end());

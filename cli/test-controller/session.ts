@@ -19,8 +19,8 @@ import { controllerJunit, describeCauses, selectPatterns } from '../../lab/contr
 import type { ControllerTest } from '../../lab/harness/controller/controller-test.ts';
 import { defaultJobs, plansForEachJob, virtualJobs } from '../../lab/harness/controller/default-jobs.ts';
 import { GoCoverage } from '../../lab/harness/controller/go-coverage.ts';
+import type { RunPool } from '../../lab/harness/controller/run-pool.ts';
 import { SavedProgress } from '../../lab/harness/controller/saved-progress.ts';
-import type { TrialPool } from '../../lab/harness/controller/trial-pool.ts';
 import { livenessProperties } from '../../lab/invariants/cluster/built-in.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { StatusLine, stderrStatus } from '../lab/status-line.ts';
@@ -41,7 +41,7 @@ export class ControllerTestSession {
   readonly #options: TestControllerOptions;
   /** The test, with what is known of undisturbed runs. */
   #test: ControllerTest;
-  readonly #pool: TrialPool;
+  readonly #pool: RunPool;
   readonly #signal: AbortSignal;
   readonly #reporter: TestReporter;
   readonly #status = new StatusLine(stderrStatus);
@@ -52,7 +52,7 @@ export class ControllerTestSession {
   /** Absent for a controller that is started elsewhere, and in virtual time. */
   #coverage: GoCoverage | undefined;
 
-  constructor(options: TestControllerOptions, test: ControllerTest, pool: TrialPool, signal: AbortSignal) {
+  constructor(options: TestControllerOptions, test: ControllerTest, pool: RunPool, signal: AbortSignal) {
     this.#options = options;
     this.#test = test;
     this.#pool = pool;

@@ -2,7 +2,7 @@
 
 import { appendTo } from '../../protocol/multimap.ts';
 import { plural } from '../../protocol/text/counts.ts';
-import { escapeXml } from '../trial/junit.ts';
+import { formatJunit, type JunitCase } from '../trial/junit.ts';
 import { type CommandForPlan, describeErrors } from './describe-error.ts';
 import { missingWrite } from './judge.ts';
 import type { Reference } from './learn.ts';
@@ -145,26 +145,19 @@ export function controllerJunit(
   results: readonly PlanResult[],
   again: CommandForPlan,
 ): string {
-  const countOf = (verdict: PlanResult['verdict']) => results.filter((result) => result.verdict === verdict).length;
-  const counts = `tests="${results.length}" failures="${countOf('failed')}" errors="0" skipped="${countOf('not played') + countOf('unsure')}"`;
-  const cases = results.map((result) => {
-    const head = `<testcase classname="${escapeXml(name)}" name="${escapeXml(describePlan(result.plan))}"`;
-    if (result.verdict === 'passed') return `${head}/>`;
-    const { verdict, reason } = result;
-    const skipped = reason === undefined ? verdict : `${verdict}: ${reason}`;
-    if (verdict !== 'failed') return `${head}><skipped message="${escapeXml(skipped)}"/></testcase>`;
+  const cases = results.map((result): JunitCase => {
+    const { plan, verdict, reason, errors } = result;
+    const passed = { classname: name, name: describePlan(plan), file: name };
+    if (verdict === 'passed') return passed;
+    if (verdict !== 'failed')
+      return {
+        ...passed,
+        problem: { type: 'skipped', message: reason === undefined ? verdict : `${verdict}: ${reason}` },
+      };
     const text = describeResult(reference, result, again).join('\n');
-    return `${head}><failure message="${escapeXml(result.errors[0]?.key ?? '')}">${escapeXml(text)}</failure></testcase>`;
+    return { ...passed, problem: { type: 'failure', message: errors[0]?.key ?? '', text } };
   });
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites ${counts}>`,
-    `<testsuite name="${escapeXml(name)}" ${counts}>`,
-    ...cases,
-    '</testsuite>',
-    '</testsuites>',
-    '',
-  ].join('\n');
+  return formatJunit(name, cases, []);
 }
 
 /** Returns the plans of some patterns; all without any. */

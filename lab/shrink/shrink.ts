@@ -11,8 +11,10 @@ import { type PreparedStory, parseStory } from '../story/prepared-story.ts';
 import { storySchema } from '../story/schema/story.ts';
 import { sharedMs } from '../story/shared-beginning.ts';
 import { writtenStory } from '../story/story-addons.ts';
+import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import { runTrial, type Trial } from '../trial/run-trial.ts';
 import type { SharedBeginning } from '../trial/trial-job.ts';
+import { lostTrial } from '../trial/worker-process.ts';
 import { findSimplest, simplifyMost } from './delta-debugging.ts';
 import { cutAfter, idleTimesOf, withIdleTimes } from './idle-times.ts';
 import { onFewerNodes } from './nodes.ts';
@@ -22,7 +24,6 @@ import { resolveStory } from './resolve-story.ts';
 import { shrinkableNumbersOf, withNumbers } from './shrinkable-numbers.ts';
 import { describeReduction, maxSize, type StorySize, sizeOf } from './size.ts';
 import { storyText } from './story-text.ts';
-import { WorkerPool } from './worker-pool.ts';
 
 /** Options for shrinking. */
 export interface ShrinkOptions {
@@ -72,12 +73,15 @@ export async function shrink(story: PreparedStory, options: ShrinkOptions = {}):
   const { jobs = 1, isWatched = true, budget = 500, signal, onProgress, definitions } = options;
   const { name, folder } = options.file ?? { name: 'shrunk.yaml', folder: '' };
   const inlinedStory = inlineObjects(story, name, folder);
-  const workers = definitions === undefined ? new WorkerPool(jobs, isWatched) : undefined;
-  const end = () => workers?.end();
-  signal?.addEventListener('abort', end);
+  const pool = definitions === undefined ? new TrialPool({ parallel: jobs, signal }) : undefined;
   const observers = { isWatched, ...(definitions && { definitions }) };
-  const play = async (one: PreparedStory, soughtFailure?: string, beginning?: SharedBeginning) =>
-    workers?.play(one, soughtFailure, beginning) ?? runTrial(one, { ...observers, soughtFailure });
+  const play = async (script: PreparedStory, soughtFailure?: string, beginning?: SharedBeginning) => {
+    if (pool === undefined) return runTrial(script, { ...observers, soughtFailure });
+    return pool.play({ script, isWatched, soughtFailure, beginning }, script.seed).catch((error) => {
+      if (!(error instanceof PoolEnded)) throw error;
+      return lostTrial(script.seed, 'interrupted');
+    });
+  };
   try {
     const trial = await play(inlinedStory, '');
     const soughtFailure = trial.reasons[0]?.group;
@@ -102,8 +106,7 @@ export async function shrink(story: PreparedStory, options: ShrinkOptions = {}):
       { before: maxSize(sizeOf(inlinedStory.story), sizeOf(resolvedStories[0])), script: story, isCutShort, trials },
     );
   } finally {
-    signal?.removeEventListener('abort', end);
-    end();
+    pool?.end();
   }
 }
 

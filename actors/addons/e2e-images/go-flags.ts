@@ -1,5 +1,6 @@
 /** The flags of a Go program, read as cobra and pflag read them. */
 
+import { parseDuration } from '../../../protocol/flags.ts';
 import type { Process } from '../../programs/program.ts';
 
 /** The default of a flag that takes a duration, such as `1m30s`. Its value is in ms. */
@@ -22,16 +23,6 @@ export type GoFlags<Defaults> = { [Name in keyof Defaults]: ValueOf<Defaults[Nam
 /** Returns the default of a flag that takes a duration. */
 export function duration(ms: number): DurationFlag {
   return { ms };
-}
-
-const unitsMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 36e5 };
-
-/** Returns the ms of a text such as `1m30s`, or undefined if it is not a duration. */
-export function parseDuration(text: string): number | undefined {
-  if (text === '0') return 0;
-  const parts = [...text.matchAll(/([\d.]{1,30})(ns|us|µs|ms|s|m|h)/g)];
-  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0), 0);
-  return text !== '' && parts.map(([part]) => part).join('') === text && !Number.isNaN(ms) ? ms : undefined;
 }
 
 /** Every Kubernetes program takes these. */

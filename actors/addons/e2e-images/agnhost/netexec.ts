@@ -1,8 +1,9 @@
 /** `agnhost netexec`: a server for HTTP and UDP that tells who it is and who asks, and calls others on request. */
 
+import { parseDuration } from '../../../../protocol/flags.ts';
 import { toRfc3339Micro } from '../../../../protocol/time.ts';
 import { defineProgram, type HttpRequest, type HttpResponse, type Process } from '../../../programs/program.ts';
-import { parseDuration, readFlags } from '../go-flags.ts';
+import { readFlags } from '../go-flags.ts';
 import { httpError, urlOf } from '../go-http.ts';
 import { goLog } from '../go-log.ts';
 import { type Dial, dialHandlers, startDial } from './dial.ts';
@@ -134,7 +135,7 @@ const exit: Endpoint = (process, request, value) => {
   }
   const code = value('code');
   if (!/^(-?\d+)?$/.test(code)) return `argument 'code' must be an integer [0-127] or empty, got "${code}"\n`;
-  process.setTimer(waitMs, { exitCode: Number(code) & 255, request, timeoutMs });
+  process.setTimer(Math.max(0, waitMs), { exitCode: Number(code) & 255, request, timeoutMs: Math.max(0, timeoutMs) });
   return undefined;
 };
 

@@ -1,4 +1,7 @@
-/** Goal: what goes wrong between the end of a finalizer and its clean-up is found, like between any other two writes. */
+/**
+ * Goal: what goes wrong between the end of a finalizer and its clean-up is found, like between any other two writes. A
+ * controller whose cache still has a deleted owner makes objects in vain: that is no fault, and costs little time.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +11,7 @@ import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { ControllerFunction } from './controller-function.ts';
 import { testController } from './test-controller.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'troupe-finalizers-'));
+const scratch = mkdtempSync(join(tmpdir(), 'troupe-deleted-owner-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 const workload = join(scratch, 'delete.yaml');
 writeFileSync(
@@ -58,4 +61,29 @@ test('a controller that lets an object go before it has cleaned up leaves an orp
 test('a controller that cleans up first passes', async () => {
   const result = await testController(badgeController('badge first'), options);
   expect(result).toEqual({ findings: [], played: 4, notPlayed: [], reasons: {}, warnings: [] });
+});
+
+/** Gives each Box a badge, which goes with it. */
+const ownedBadgeController: ControllerFunction = {
+  name: 'badge-controller',
+  watches: [boxes, 'configmaps'],
+  *reconcile({ namespace, name }, client) {
+    const box = client.cached(boxes, { namespace, name });
+    const badge = { namespace, name: `${name}-badge` };
+    if (box === undefined || (yield* client.get('configmaps', badge)) !== undefined) return;
+    const { apiVersion = '', kind = '', metadata } = box;
+    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }];
+    yield* client.create('configmaps', {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { ...badge, ownerReferences },
+    });
+  },
+};
+
+test('what is made for a deleted owner again and again is no finding', async () => {
+  // The garbage collector and the controller went on for ten minutes of virtual time, in each run of each plan.
+  const { findings, played } = await testController(ownedBadgeController, { ...options, patterns: ['stale'] });
+  expect(findings).toEqual([]);
+  expect(played).toBeGreaterThan(0);
 });

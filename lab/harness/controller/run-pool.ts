@@ -8,10 +8,10 @@ import type { ControllerTest, RunRequest } from './controller-test.ts';
 import { type Isolation, startTrialProcess } from './isolated-process.ts';
 import type { TrialMessage, TrialProgress, TrialReply } from './trial-process.ts';
 
-const module = new URL(import.meta.url.replace(/trial-pool(?=\.\w+$)/, 'trial-process'));
+const module = new URL(import.meta.url.replace(/run-pool(?=\.\w+$)/, 'trial-process'));
 
 /** Plays runs. A process is started when it is needed, and used again. */
-export class TrialPool {
+export class RunPool {
   readonly #idle: ChildProcess[] = [];
   readonly #all = new Set<ChildProcess>();
   /** What each process has got last. A test with its reference is large, and seldom changes. */

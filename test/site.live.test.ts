@@ -160,7 +160,8 @@ describe.skipIf(!hasChromium)('in Chromium', () => {
     const before = await browser.evaluate(theme);
     await browser.press('t');
     expect(await browser.evaluate(theme)).not.toBe(before);
-    await browser.press('Tab');
+    // The links to the installation and the docs come first.
+    for (let i = 0; i < 3; i++) await browser.press('Tab');
     expect(await browser.evaluate('document.activeElement.textContent')).toContain('Cut a machine’s power');
     await browser.press('Enter');
     await expect.poll(() => text('.stage')).toContain('No power');

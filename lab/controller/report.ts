@@ -147,7 +147,7 @@ export function controllerJunit(
 ): string {
   const cases = results.map((result): JunitCase => {
     const { plan, verdict, reason, errors } = result;
-    const passed = { classname: name, name: describePlan(plan), file: name };
+    const passed = { classname: name, name: describePlan(plan) };
     if (verdict === 'passed') return passed;
     if (verdict !== 'failed')
       return {
@@ -157,7 +157,7 @@ export function controllerJunit(
     const text = describeResult(reference, result, again).join('\n');
     return { ...passed, problem: { type: 'failure', message: errors[0]?.key ?? '', text } };
   });
-  return formatJunit(name, cases, []);
+  return formatJunit(name, cases, [], { hasTimes: false });
 }
 
 /** Returns the plans of some patterns; all without any. */

@@ -10,7 +10,7 @@ import { type SometimesCount, summarize } from './summary.ts';
 export interface JunitCase {
   readonly classname: string;
   readonly name: string;
-  readonly file: string;
+  readonly file?: string;
   readonly seconds?: number;
   /** Absent if it passed. */
   readonly problem?: {
@@ -36,15 +36,21 @@ export function junitOf(story: PreparedStory, trials: readonly Trial[]): string 
 }
 
 /** Formats a report of one test suite. `output` has the lines of its `system-out`. */
-export function formatJunit(suite: string, cases: readonly JunitCase[], output: readonly string[]): string {
+export function formatJunit(
+  suite: string,
+  cases: readonly JunitCase[],
+  output: readonly string[],
+  { hasTimes = true } = {},
+): string {
   const count = (type: string) => cases.filter(({ problem }) => problem?.type === type).length;
-  const time = cases.reduce((sum, { seconds = 0 }) => sum + seconds, 0).toFixed(3);
-  const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}" time="${time}"`;
+  const timeOf = (seconds?: number) => (hasTimes ? ` time="${seconds?.toFixed(3) ?? 0}"` : '');
+  const time = timeOf(cases.reduce((sum, { seconds = 0 }) => sum + seconds, 0));
+  const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}"${time}`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${counts}>`,
     `<testsuite name="${escapeXml(suite)}" ${counts}>`,
-    ...cases.map(formatCase),
+    ...cases.map((one) => formatCase(one, timeOf(one.seconds))),
     ...(output.length === 0 ? [] : [`<system-out>${escapeXml(output.join('\n'))}</system-out>`]),
     '</testsuite>',
     '</testsuites>',
@@ -52,9 +58,9 @@ export function formatJunit(suite: string, cases: readonly JunitCase[], output: 
   ].join('\n');
 }
 
-function formatCase({ classname, name, file, seconds, problem }: JunitCase): string {
-  const names = `classname="${escapeXml(classname)}" name="${escapeXml(name)}" file="${escapeXml(file)}"`;
-  const head = `<testcase ${names} time="${seconds?.toFixed(3) ?? 0}"`;
+function formatCase({ classname, name, file, problem }: JunitCase, time: string): string {
+  const place = file === undefined ? '' : ` file="${escapeXml(file)}"`;
+  const head = `<testcase classname="${escapeXml(classname)}" name="${escapeXml(name)}"${place}${time}`;
   if (problem === undefined) return `${head}/>`;
   const { type, message, text } = problem;
   const rest = text === undefined ? '/>' : `>${escapeXml(text)}</${type}>`;

@@ -13,7 +13,6 @@ const firstPages = {
 export function SiteName() {
   return (
     <nav class="start-name" aria-label="Troupe">
-      <img src="icon.svg" alt="" width="28" height="28" />
       <b>Troupe</b>
       <SectionLink id="install">Install</SectionLink>
       <SectionLink id="docs">Docs</SectionLink>

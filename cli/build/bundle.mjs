@@ -24,6 +24,7 @@ const innerEntries = [
   'engine/process/running-build',
   'lab/live/worker',
   'lab/trial/worker',
+  'lab/trial/worker-process',
   'page/server/worker',
   'page/statecharts/lay-out',
   'lab/harness/cluster/test-cluster-process',
@@ -145,18 +146,21 @@ async function writePage(build, dir) {
   return written;
 }
 
+/** The frame of the page, in the order of the cascade. The style sheets of its parts follow, and may override it. */
+const frameStyles = ['top-line', 'stage', 'panel', 'time-bar', 'narrow', 'statechart'];
+
 /** Returns the parts of the style sheets of the page and of reports. The file with the name of a sheet comes first. */
 function pageStyles() {
   const folder = join(root, 'page/browser');
   const names = readdirSync(folder, { recursive: true }).filter((name) => name.endsWith('.css'));
   const sheetOf = (name) => (name.startsWith('report') ? 'report.css' : 'app.css');
   const partsOf = (sheet, first) =>
-    [first, ...names.filter((name) => sheetOf(name) === sheet && name !== first).sort()].map((name) =>
+    [...first, ...names.filter((name) => sheetOf(name) === sheet && !first.includes(name)).sort()].map((name) =>
       join(folder, name),
     );
   return {
-    'app.css': partsOf('app.css', 'app.css'),
-    'report.css': partsOf('report.css', join('report', 'report.css')),
+    'app.css': partsOf('app.css', ['app.css', ...frameStyles.map((name) => join('styles', `${name}.css`))]),
+    'report.css': partsOf('report.css', [join('report', 'report.css')]),
   };
 }
 

@@ -3,7 +3,7 @@
 import { offersFirstMinute } from './first-minute/offer.ts';
 import { graphOffer } from './graph/graph-offer.ts';
 import { runAssumptions } from './outcome/run-assumptions.ts';
-import type { PagePart } from './page-parts.tsx';
+import type { PagePart } from './page-part.ts';
 import { playedStory } from './share/played-story.ts';
 import { isStart } from './start/start-state.ts';
 import { crash, introduction, isPlayedInTab, outcome, refusal } from './tab-run.ts';

@@ -6,7 +6,7 @@ import { mayImport, root } from './sources.ts';
 
 /** The top-level folders whose paths are recognised in a text. */
 const folders = [...Object.keys(mayImport), 'test', 'experiments', 'docs'];
-const path = new RegExp(`(?:^|[\\s\`])((?:${folders.join('|')})/[\\w./-]+\\.(?:ts|mjs|md|yaml|css))\\b`, 'g');
+const path = new RegExp(`(?:^|[\\s\`])((?:${folders.join('|')})/[\\w./-]+\\.(?:tsx?|mjs|md|yaml|css))\\b`, 'g');
 const comment = /\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/ [^\n]*/g;
 const link = /\]\(([^)#:\s]+)(?:#[^)]*)?\)/g;
 
@@ -26,8 +26,8 @@ export function readTexts(): { file: string; text: string }[] {
   const below = folders.flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
   );
-  const files = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'SECURITY.md', ...below].filter((name) =>
-    /\.(md|ts|mjs)$/.test(name),
+  const files = ['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...below].filter(
+    (name) => /\.(md|tsx?|mjs|css)$/.test(name),
   );
   return files.map((file) => ({ file, text: readFileSync(join(root, file), 'utf8') }));
 }

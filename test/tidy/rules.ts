@@ -14,7 +14,7 @@ export interface Refusal {
 const maxLines = 400;
 
 /** Names that say nothing; what is in such a file belongs to its only user, or earns a name. */
-const emptyNames = /(^|[-/])(utils?|helpers?|common|types|misc|manager|data|info)\.ts$/;
+const emptyNames = /(^|[-/])(utils?|helpers?|common|types|misc|manager|data|info)\.(tsx?|css)$/;
 
 /** What the pure layers may not touch, and what they have instead. */
 const impure: readonly { word: RegExp; instead: string }[] = [
@@ -147,7 +147,7 @@ function checkShape(source: Source): Refusal[] {
   if (!/^(#![^\n]*\n)?\/\*\*/.test(source.text)) {
     refusals.push(refuse(source, 1, 'does not open with one sentence on what it is for: begin with /** ... */'));
   }
-  if (!/(^|\/)[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9-]+)?\.ts$/.test(source.path)) {
+  if (!/(^|\/)[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9-]+)?\.(tsx?|css)$/.test(source.path)) {
     refusals.push(refuse(source, 1, 'is not named as a kebab-case noun: rename it'));
   }
   if (emptyNames.test(source.path)) {

@@ -8,9 +8,9 @@ import { analyse } from 'scslre';
 import type { Source } from './sources.ts';
 
 /** Returns the slow regular expressions of a source, with their lines. */
-export function slowPatterns({ text }: Source): { pattern: string; line: number }[] {
-  if (!mayHavePattern(text)) return [];
-  return patternsIn(parseAst(text, { lang: 'ts' })).flatMap(({ regex, start }) => {
+export function slowPatterns({ path, text }: Source): { pattern: string; line: number }[] {
+  if (path.endsWith('.css') || !mayHavePattern(text)) return [];
+  return patternsIn(parseAst(text, { lang: path.endsWith('.tsx') ? 'tsx' : 'ts' })).flatMap(({ regex, start }) => {
     const { pattern, flags } = regex;
     if (analyse({ source: pattern, flags }).reports.length === 0) return [];
     return [{ pattern: `/${pattern}/${flags}`, line: text.slice(0, start).split('\n').length }];

@@ -45,10 +45,10 @@ export function layerOf(path: string): string {
   return holding.reduce((inner, layer) => (layer.length > inner.length ? layer : inner), '');
 }
 
-/** Reads every TypeScript source of some folders, by default of the layers. */
+/** Reads every TypeScript source and style sheet of some folders, by default of the layers. */
 export function readSources(folders = Object.keys(mayImport)): Source[] {
   return [...new Set(folders.flatMap((layer) => filesBelow(layer)))]
-    .filter((path) => path.endsWith('.ts'))
+    .filter((path) => /\.(tsx?|css)$/.test(path))
     .sort()
     .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')));
 }
@@ -60,7 +60,7 @@ export function readSource(path: string, text: string): Source {
 
 /** Tells whether a file is a test, or only there for tests. */
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || path.startsWith('test/') || path.includes('/testing/');
+  return /\.test\.tsx?$/.test(path) || path.startsWith('test/') || path.includes('/testing/');
 }
 
 /** Where an import leads: the path of a file of ours, or the package's name. */

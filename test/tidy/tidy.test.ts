@@ -16,6 +16,9 @@ describe('the sources', () => {
 
   test('are found', () => {
     expect(sources.length).toBeGreaterThan(20);
+    expect(sources.map(({ path }) => path)).toEqual(
+      expect.arrayContaining(['page/browser/app.tsx', 'page/browser/app.css']),
+    );
   });
 
   test('keep to every rule', () => {
@@ -74,6 +77,8 @@ describe('the rules refuse', () => {
     ['actors/utils.ts', '/** A. */', 'has a name that says nothing'],
     ['actors/KubeThing.ts', '/** A. */', 'is not named as a kebab-case noun'],
     ['actors/a.ts', `/** A. */${'\n'.repeat(500)}`, 'split it by idea'],
+    ['page/a.css', `/** A. */${'\n'.repeat(500)}`, 'split it by idea'],
+    ['page/a.tsx', "/** A. */\nimport { x } from '../cli/x.ts';", 'imports cli/x.ts'],
   ])('%s: %j', (path, text, message) => {
     expect(messages(path, text)).toContainEqual(expect.stringContaining(message));
   });

@@ -9,11 +9,11 @@ import { MistakeList } from './mistake-list.tsx';
 import { changeFile, isFolded, isOpen, openFiles, showFile, shownFile } from './open-files.ts';
 import { openStory } from './story-files.ts';
 import { beginChecks, mistakes, suggest } from './text-checks.ts';
-import { TextField, type TextPlace } from './text-field.tsx';
+import { type CursorPosition, TextField } from './text-field.tsx';
 
 /** Draws the editor. */
 export function Editor() {
-  const [place, setPlace] = useState<TextPlace | undefined>(undefined);
+  const [place, setPlace] = useState<CursorPosition | undefined>(undefined);
   useEffect(openStory, []);
   useEffect(() => {
     isOpen.value = true;

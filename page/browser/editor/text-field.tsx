@@ -19,7 +19,7 @@ import { TextLayer } from './text-layer.tsx';
 const noWords: Suggestions = { from: 0, indent: 0, words: [] };
 
 /** A place in a text, from 1. */
-export interface TextPlace {
+export interface CursorPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -30,7 +30,7 @@ interface TextFieldProps {
   readonly mistakes: readonly FoundMistake[];
   readonly isShown: boolean;
   /** The place to go to, once it changes. */
-  readonly place: TextPlace | undefined;
+  readonly place: CursorPosition | undefined;
   change(text: string): void;
   suggest(text: string, at: number): Promise<Suggestions>;
 }
@@ -140,7 +140,7 @@ function applyEdit(field: HTMLTextAreaElement, { from, to, insert, selected }: T
   field.setSelectionRange(selected.from, selected.to);
 }
 
-function showPlace(field: HTMLTextAreaElement, { line, column }: TextPlace): void {
+function showPlace(field: HTMLTextAreaElement, { line, column }: CursorPosition): void {
   const at =
     field.value
       .split('\n')

@@ -2,7 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { partsOf, visitors } from '../../snapshot/service-calls.ts';
-import type { PagePart } from '../page-parts.tsx';
+import type { PagePart } from '../page-part.ts';
 import { track, trackVersion } from '../viewer.ts';
 
 /** The calls of the run. It changes only when one is added. */

@@ -2,7 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { visitors } from '../../snapshot/service-calls.ts';
-import type { PagePart } from '../page-parts.tsx';
+import type { PagePart } from '../page-part.ts';
 import { nowMs, playhead, select, selection, shownMs, shownSpeed, snapshotVersion } from '../viewer.ts';
 import { linksOf } from './call-traffic.ts';
 import { graphOffer, seenCalls } from './graph-offer.ts';

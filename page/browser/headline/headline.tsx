@@ -7,7 +7,7 @@ import { describeLine, formatTime } from '../words.ts';
 import { describeCluster } from './cluster-sentence.ts';
 
 /** Matches durations, which change all the time. */
-const durations = /\d+ (?:s|min|h)\b/g;
+const durations = /(?<!\d)\d+ (?:s|min|h)\b/g;
 
 /** Draws the headline. The words of a story stay until its next ones, so they may be out of date: they have their time. */
 export function Headline() {

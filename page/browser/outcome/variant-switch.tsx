@@ -35,13 +35,15 @@ export function VariantSwitch() {
   );
 }
 
-/** Matches the first three sentences of a text, and the rest. */
-const firstSentences = /^((?:.*?[.?]\s+){3})(.*)$/s;
+/** Matches the place between two sentences. */
+const sentenceEnd = /(?<=[.?]\s)/;
 
 /** Says what happened in the real outage. Its assumptions and its source are a click away. */
 function Report({ outage, about }: { outage: Outage; about: string | undefined }) {
   const { by, date, source, cluster, standIn } = outage;
-  const [, gist = about, rest = ''] = firstSentences.exec(about ?? '') ?? [];
+  const sentences = (about ?? '').split(sentenceEnd);
+  const gist = sentences.slice(0, 3).join('');
+  const rest = sentences.slice(3).join('');
   return (
     <details>
       <summary>

@@ -5,7 +5,7 @@
  * tests compare them with the sources.
  */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { snapshotOf } from '../../actors/control-plane/etcd/store/snapshot.ts';
@@ -15,12 +15,14 @@ import { exchangeFormats } from './version-skew.ts';
 const root = join(import.meta.dirname, '..', '..');
 const recordedFile = join(import.meta.dirname, 'exchange-format.txt');
 const recordedStore = join(import.meta.dirname, 'exchange-format-store.txt');
-/** The files with types of which values leave a host. A node is on one host with all that it runs. */
+/** The files of messages that stay on their node. A node is on one host with all that it runs. */
+const local = ['cri.ts', 'device-plugin.ts', 'informer.ts', 'pod-worker.ts'];
+/** The files with types of which values may leave a host. */
 const sources = [
   'protocol/message.ts',
-  ...['api', 'etcd', 'health', 'network', 'raft', 'retry-after', 'streaming'].map(
-    (name) => `protocol/messages/${name}.ts`,
-  ),
+  ...readdirSync(join(root, 'protocol', 'messages'))
+    .filter((name) => !local.includes(name) && !name.endsWith('.test.ts'))
+    .map((name) => `protocol/messages/${name}`),
   'actors/control-plane/etcd/store/members.ts',
   'actors/control-plane/etcd/store/store.ts',
   'cluster/cluster-spec.ts',
@@ -37,13 +39,6 @@ const advice = `Hosts of the version before cannot read this. Either
     (deploy/hosts/version-skew.ts). The next minor version may write the new form, and raises \`writes\`.
 In the second case, and at each release, remove deploy/hosts/exchange-format.txt, and run this test to record the types.`;
 
-/** Changes that do no harm to older hosts, by the reason. */
-const harmless: Readonly<Record<string, RegExp>> = {
-  'These messages stay on their node.': /^. (PortListen|HostPortOpen|HostPortOpened|HostPortClose): /,
-  'Bytes go only to an end that has asked for them, and a pod on an older host gets no datagram.':
-    /^\+ Payload: (kind: 'data'|kind: 'datagram'|text: string)$/,
-};
-
 function readShapes(): Shapes {
   const shapes = new Map<string, string[]>();
   for (const path of sources) {
@@ -56,7 +51,9 @@ function readShapes(): Shapes {
         const plain = part.trim().replace(/^readonly |,$/g, '');
         return plain.includes('<') ? plain : plain.replace('>', '');
       });
-      shapes.set(name, [...new Set(parts.filter((part) => /\w/.test(part)))].sort());
+      // Two files may each have a type of this name.
+      const all = [...(shapes.get(name) ?? []), ...parts.filter((part) => /\w/.test(part))];
+      shapes.set(name, [...new Set(all)].sort());
     }
   }
   return shapes;
@@ -91,9 +88,7 @@ test('hosts of the version before can read what this one writes', () => {
   // What has been added since the last record is free to change until the next one.
   if (!existsSync(recordedFile)) writeFileSync(recordedFile, format(shapes));
   const recorded = readFileSync(recordedFile, 'utf8');
-  const breaks = findBreaks(parse(recorded), shapes).filter(
-    (change) => !Object.values(harmless).some((pattern) => pattern.test(change)),
-  );
+  const breaks = findBreaks(parse(recorded), shapes);
   if (breaks.length > 0) throw new Error(`${breaks.join('\n')}\n${advice}`);
   expect(recorded.split('\n')[0], advice).toBe(format(shapes).split('\n')[0]);
 });

@@ -1,9 +1,10 @@
 /**
- * Goal: a container that was saved while its programs were fields of its state goes on exactly as recorded.
+ * Goal: a container that was saved while its programs were fields of its state goes on as recorded.
  *
  * Method: the trace is from such a version, built to save each container after 19 messages. It has CoreDNS, an ingress
  * controller, servers with dependencies and a queue, exec probes, and a script that calls a server and reads a volume.
- * The script's requests now have headers and its files have modes, so it only has to go on calling and writing.
+ * All but the script must repeat the record exactly. The script's messages are compared without what has changed since,
+ * and until one of its timers differs: a replay cannot go on from there, since it fires only the recorded ones.
  */
 
 import { join } from 'node:path';
@@ -11,7 +12,29 @@ import { expect, test } from 'vitest';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
+import type { OutputDifference } from './actor-replayer.ts';
 import { TraceReplay } from './replay.ts';
+
+/** Files now have modes. Requests have headers, which add bytes, and the path of `http://back` is no longer `//back`. */
+function withoutChanges(body: unknown): string {
+  return JSON.stringify(body, (key, value) => {
+    if (key === 'attributes' || key === 'headers' || key === 'bytes') return undefined;
+    return value === '//back' ? '/' : value;
+  });
+}
+
+/** Returns the type of a message that differs from the recorded one only by these changes. */
+function typeOfSameMessage({ recorded, replayed }: OutputDifference): string | undefined {
+  if (recorded?.what !== 'message.sent' || replayed?.what !== 'message.sent') return undefined;
+  const { type, to, body } = recorded.message;
+  const isSame = type === replayed.type && to === replayed.to && withoutChanges(body) === withoutChanges(replayed.body);
+  return isSame ? type : undefined;
+}
+
+/** Returns whether one of the runs has only moved its next task forward. */
+function isRescheduling({ recorded, replayed }: OutputDifference): boolean {
+  return [recorded, replayed].every((one) => !one || (one.what === 'actor.stepped' && one.event === 'work.hastened'));
+}
 
 test('an older container goes on from each of its saved states', () => {
   const reader = new TraceReader(join(import.meta.dirname, 'older-container.troupe'));
@@ -24,11 +47,16 @@ test('an older container goes on from each of its saved states', () => {
     for (const [field, value] of Object.entries((saved.state as SavedActor).memory as object))
       if (value) fields.add(field);
     const isScript = saved.address.endsWith('.container.a');
+    let hasOtherTimers = false;
     const replay = new TraceReplay(reader.header as TraceHeader, (address) => address === saved.address, {
-      onDifference({ address, during, replayed, why = '' }) {
-        const isLost = /cannot start|has no state/.test(why) || replayed?.what === 'actor.ended';
-        if (!isScript || isLost) differences.push(`${address} at ${during.atMs}`);
-        else if (replayed?.what === 'message.sent') sent.add(replayed.type);
+      onDifference(difference) {
+        const { address, during, replayed, why } = difference;
+        const isLost = /cannot start|has no state/.test(why ?? '') || replayed?.what === 'actor.ended';
+        hasOtherTimers ||= why?.startsWith('the timer ') === true;
+        const type = typeOfSameMessage(difference);
+        const isExpected = hasOtherTimers || type !== undefined || (why === undefined && isRescheduling(difference));
+        if (!isScript || isLost || !isExpected) differences.push(`${address} at ${during.atMs}`);
+        else if (type !== undefined) sent.add(type);
       },
     });
     replay.resume(saved);

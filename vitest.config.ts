@@ -11,14 +11,17 @@ function tier(name: string, groupOrder: number, test: TestUserConfig): TestProje
   return { extends: true, test: { name, sequence: { groupOrder }, ...test } };
 }
 
-/** Tests of whole clusters, which take longest. */
-const usesClusters = (file: TestSpecification) => file.moduleId.startsWith(`${import.meta.dirname}/test/`);
+/**
+ * What runs first: the transcripts, which fail most often; then the tests of whole clusters and the debugger's, which
+ * take longest, so that no worker has one of them left at the end.
+ */
+const firstPaths = ['test/docs/', 'test/hosts/', 'lab/trial/', 'test/', ''];
+const rankOf = ({ moduleId }: TestSpecification) =>
+  firstPaths.findIndex((path) => moduleId.startsWith(`${import.meta.dirname}/${path}`));
 
-/** Starts with the tests that take longest, so that no worker has one of them left at the end. */
-class LongestFirst extends BaseSequencer {
+class RankedSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return [...sorted.filter(usesClusters), ...sorted.filter((file) => !usesClusters(file))];
+    return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
@@ -37,7 +40,7 @@ export default defineConfig({
     env: { NO_COLOR: '1' },
     // As the workers of a lab: with more space for short-lived objects, fewer of them are copied before they die.
     execArgv: ['--max-semi-space-size=64', '--single-threaded-gc'],
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: RankedSequencer },
     maxConcurrency: 2,
     projects: [
       tier('unit', 0, {

@@ -14,10 +14,17 @@ import { type PreparedStory, parseStory } from '../lab/story/prepared-story.ts';
 import { storySchema } from '../lab/story/schema/story.ts';
 import { runOnce } from '../lab/trial/run-once.ts';
 import { builtProgram } from './built.ts';
+import { readVirtualPages } from './docs/transcripts.ts';
+import { sample, sampleSeed } from './sample.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments');
 const pages = join(folder, '..', 'docs', 'examples', 'experiments');
 const stories = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
+/** A sample leaves out the experiments that its transcripts play. */
+const transcribed = sampleSeed === undefined ? [] : sample('pages of experiments', readVirtualPages().ofExperiments);
+const untranscribed = stories.filter(
+  (file) => !transcribed.some(({ text }) => text.includes(`run experiments/${file}`)),
+);
 const main = join(builtProgram(), 'cli', 'main.js');
 const traces = mkdtempSync(join(tmpdir(), 'troupe-experiments-'));
 afterAll(() => rmSync(traces, { recursive: true }));
@@ -94,7 +101,7 @@ describe('the shipped story', () => {
   // Another major version of Node, if there is one: a run is the same in all versions.
   const { OTHER_NODE = process.execPath } = process.env;
 
-  test.each(stories)('%s passes, and accepts all that it assumes', (file) => {
+  test.each(sample('experiments', untranscribed))('%s passes, and accepts all that it assumes', (file) => {
     expectPassed(playShipped(file));
     expect(playShipped(file).outcome.assumptions).toEqual([]);
   });
@@ -133,18 +140,20 @@ describe('the shipped story', () => {
   });
 });
 
-test('only these stages of syncs and requests are entered in no story', () => {
-  for (const file of stories) playShipped(file);
-  expectPassed(playToEnd(loadStory([join(import.meta.dirname, 'busy-cluster.yaml')]), [stageObserver]));
-  const unseen = actorDefinitions.flatMap(({ stages = {} }) =>
-    Object.entries(stages).flatMap(([table, outline]) => {
-      const names = Object.keys(outline).filter(
-        (name) => !commonStages.has(name) && !enteredStages.has(`${table} ${name}`),
-      );
-      return names.length === 0 ? [] : [`${table}: ${names.join(', ')}`];
-    }),
-  );
-  expect(unseen).toMatchInlineSnapshot(`
+// It needs the runs of all stories.
+if (sampleSeed === undefined)
+  test('only these stages of syncs and requests are entered in no story', () => {
+    for (const file of stories) playShipped(file);
+    expectPassed(playToEnd(loadStory([join(import.meta.dirname, 'busy-cluster.yaml')]), [stageObserver]));
+    const unseen = actorDefinitions.flatMap(({ stages = {} }) =>
+      Object.entries(stages).flatMap(([table, outline]) => {
+        const names = Object.keys(outline).filter(
+          (name) => !commonStages.has(name) && !enteredStages.has(`${table} ${name}`),
+        );
+        return names.length === 0 ? [] : [`${table}: ${names.join(', ')}`];
+      }),
+    );
+    expect(unseen).toMatchInlineSnapshot(`
     [
       "get: awaiting",
       "get-scale: awaiting",
@@ -181,7 +190,7 @@ test('only these stages of syncs and requests are entered in no story', () => {
       "service-lb-controller: protecting, releasing, publishing",
     ]
   `);
-});
+  });
 
 describe('docs/reference/stories.md', () => {
   const text = readFileSync(join(folder, '..', 'docs', 'reference', 'stories.md'), 'utf8');
@@ -191,9 +200,12 @@ describe('docs/reference/stories.md', () => {
     expect(blocks.length).toBeGreaterThan(0);
   });
 
-  test.each(blocks.map(([, story = '', name = '']) => [name, story]))('its story "%s" passes', (name, story) => {
-    expectPassed(playToEnd(parseStory(story, { file: name, folder })));
-  });
+  test.each(sample('stories of the reference', blocks).map(([, story = '', name = '']) => [name, story]))(
+    'its story "%s" passes',
+    (name, story) => {
+      expectPassed(playToEnd(parseStory(story, { file: name, folder })));
+    },
+  );
 });
 
 test('experiments/story.schema.json is the current schema of story files', async () => {

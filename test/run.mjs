@@ -1,6 +1,6 @@
 /**
- * Runs tiers of tests: `node test/run.mjs checks unit stories live soak [ARGUMENTS OF VITEST]`, or some of these. It ends
- * with the line `N passed, N failed`, and with exit code 1 unless all passed.
+ * Runs tiers of tests: `node test/run.mjs checks unit stories live soak newest-node [ARGUMENTS OF VITEST]`, or some of
+ * these. It ends with the line `N passed, N failed`, and with exit code 1 unless all passed.
  */
 
 import { spawn, spawnSync } from 'node:child_process';
@@ -8,6 +8,11 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { createJiti } from 'jiti';
+
+const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = await createJiti(import.meta.url).import(
+  './sample.ts',
+);
 
 // On Debian, servers are in a folder that is only in root's PATH.
 process.env.PATH += ':/usr/sbin';
@@ -103,12 +108,12 @@ function printSlowest(files) {
 }
 
 /** Runs vitest, and adds its counts. A run that crashes before it reports counts as one failure. */
-async function runTests(...options) {
+async function runTests(options, node = process.execPath) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-test-'));
   const file = join(folder, 'results.json');
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${file}`];
   const args = [join('node_modules', 'vitest', 'vitest.mjs'), 'run', ...reporters, ...options, ...vitestArguments];
-  const ended = await succeeds(spawn(process.execPath, args, { stdio: 'inherit' }));
+  const ended = await succeeds(spawn(node, args, { stdio: 'inherit' }));
   try {
     const results = JSON.parse(readFileSync(file, 'utf8'));
     counts.passed += results.numPassedTests;
@@ -129,11 +134,11 @@ function hasNamespaces() {
   return spawnSync('unshare', [...asRoot, '--net', '--mount', '--pid', '--fork', 'true']).status === 0;
 }
 
-/** The plan of this seed has nine kinds of faults, and kills each host of the control plane. */
-const soakOptions = ['--minutes', '5', '--seed', '72'];
-
-/** Runs the soak for five minutes: a cluster on five machines that break. */
+/** Runs the soak: a cluster on five machines that break. */
 async function runSoak() {
+  // In five minutes, the plan of seed 72 has nine kinds of faults, and kills each host of the control plane.
+  const [minutes, seed] = sampleSeed === undefined ? [soakMinutes.whole, 72] : [soakMinutes.sample, draw('soak')];
+  const soakOptions = ['--minutes', String(minutes), '--seed', String(seed)];
   const missing = ['nats-server', 'unshare', 'ip', 'tc', 'iptables'].filter(
     (program) => spawnSync(program, ['--version']).error !== undefined,
   );
@@ -146,7 +151,21 @@ async function runSoak() {
   const passed = await succeeds(
     spawn('npm', ['run', '--silent', 'bench', 'soak', '--', ...soakOptions], { stdio: 'inherit' }),
   );
-  count('nothing is lost while hosts, NATS servers, links and clocks fail for five minutes', passed);
+  count(`nothing is lost while hosts, NATS servers, links and clocks fail for ${minutes} minutes`, passed);
+}
+
+/** Runs the first tier on the Node that `OTHER_NODE` names. */
+async function runOnNewestNode() {
+  if (!process.env.OTHER_NODE) return count('OTHER_NODE has the path of the newest Node', false);
+  const shard = `--shard=${(draw('newest Node') % shardsOfNewestNode) + 1}/${shardsOfNewestNode}`;
+  await runTests(['--project=unit', ...(sampleSeed === undefined ? [] : [shard])], process.env.OTHER_NODE);
+}
+
+/** Returns the options that exclude the long files outside the sample. They do not count as skipped. */
+function withoutUndrawn(ending) {
+  const files = filesLeftOut().filter((file) => file.endsWith(ending));
+  if (files.length > 0) console.log(`Not in this sample: ${files.join(', ')}`);
+  return files.map((file) => `--exclude=${file}`);
 }
 
 const tiers = {
@@ -156,16 +175,23 @@ const tiers = {
       checkTypes('tsconfig.json').then((passed) => count('types', passed)),
       checkTypes('tsconfig.page.json').then((passed) => count('types of the page', passed)),
     ]),
-  unit: () => runTests('--project=unit'),
-  stories: () => runTests('--project=stories'),
-  live: () => runTests('--project=live', ...withoutAbsent()),
+  unit: () => runTests(['--project=unit']),
+  stories: () => runTests(['--project=stories', ...withoutUndrawn('.story.test.ts')]),
+  live: () => runTests(['--project=live', ...withoutUndrawn('.live.test.ts'), ...withoutAbsent()]),
   soak: runSoak,
+  'newest-node': runOnNewestNode,
 };
 const words = process.argv.slice(2);
 /** Such as words in the paths of test files. */
 const vitestArguments = words.filter((word) => !Object.hasOwn(tiers, word));
 for (const word of words) if (Object.hasOwn(tiers, word)) await tiers[word]();
 if (process.env.CI && counts.skipped > 0) count(`nothing is skipped in CI (${counts.skipped} were)`, false);
+
+// The first tier is always played whole.
+if (sampleSeed !== undefined && words.some((word) => ['stories', 'live', 'soak', 'newest-node'].includes(word))) {
+  const command = `node test/run.mjs ${words.join(' ')}`;
+  console.log(`\nThis was a sample.\nrepeat:   TROUPE_SAMPLE=${sampleSeed} ${command}\nplay all: ${command}`);
+}
 
 const skipped = counts.skipped > 0 ? `, ${counts.skipped} skipped` : '';
 console.log(`\n${counts.passed} passed, ${counts.failed} failed${skipped}`);

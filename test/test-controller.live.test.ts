@@ -20,6 +20,7 @@ import { loadWorkload } from '../lab/controller/workload.ts';
 import { playRun } from '../lab/harness/controller/trial.ts';
 import { patienceOf } from '../lab/harness/controller/trial-waits.ts';
 import { builtProgram } from './built.ts';
+import { sample } from './sample.ts';
 
 const folder = join(import.meta.dirname, '..', 'experiments', 'controller');
 const program = join(folder, 'box-controller.mjs');
@@ -74,7 +75,10 @@ const summaryOf = ({ plan, verdict, errors }: PlanResult) => [
   ...errors.map(({ is, key }) => `${key} ${is}`),
 ];
 
-test('a controller that forgets what it was doing when it is killed', async () => {
+/** The tests by their titles. Each can run without the others. */
+const cases = new Map<string, () => Promise<void>>();
+
+cases.set('a controller that forgets what it was doing when it is killed', async () => {
   const found = await testController('crash', /^crash:delete/);
   // After the first one, the next step resizes the disk all the same.
   expect(found.map(summaryOf)).toEqual([
@@ -82,7 +86,7 @@ test('a controller that forgets what it was doing when it is killed', async () =
   ]);
 });
 
-test('a controller that is started elsewhere: its own command kills it', async () => {
+cases.set('a controller that is started elsewhere: its own command kills it', async () => {
   const [pid, kubeconfig] = [join(scratch, 'pid'), join(scratch, 'kubeconfig')];
   const end = `[ ! -e ${pid} ] || kill -9 $(cat ${pid})`;
   const restart = `${end}; ${process.execPath} ${program} crash >${scratch}/log 2>&1 & echo $! >${pid}`;
@@ -96,7 +100,7 @@ test('a controller that is started elsewhere: its own command kills it', async (
   expect(judgeRun(reference, run).map(({ key }) => key)).toEqual(['configmaps default/a-disk']);
 });
 
-test('a controller that cannot finish its work: it logs errors when nobody writes any more', async () => {
+cases.set('a controller that cannot finish its work: it logs errors when nobody writes any more', async () => {
   const logs = 'while sleep 0.5; do echo level=error msg=unreachable; done';
   const args = ['-c', `${logs} & exec ${process.execPath} ${program} none`];
   const test = { ...timing, command: { program: 'sh', args, env: {} } };
@@ -113,7 +117,7 @@ function commandOfModule(name: string, text: string) {
   return { program: process.execPath, args: [path], env: {} };
 }
 
-test('a controller that always waits longer than others before it writes', async () => {
+cases.set('a controller that always waits longer than others before it writes', async () => {
   const command = commandOfModule(
     'slow',
     `await follow(boxes, async ({ spec }) => {
@@ -131,7 +135,7 @@ test('a controller that always waits longer than others before it writes', async
   expect(patienceOf({ ...timing, patienceMs: 1_500, reference: learnReference([run]) }, 0)).toBeGreaterThan(2_000);
 });
 
-test('a controller that writes a field again and again comes to rest where the field is ignored', async () => {
+cases.set('a controller that writes a field again and again comes to rest where the field is ignored', async () => {
   const command = commandOfModule(
     'restless',
     `const patch = (object) => ask('PATCH', \`\${maps}/a-server\`, object);
@@ -153,7 +157,7 @@ test('a controller that writes a field again and again comes to rest where the f
   expect(writes).toEqual(['create configmaps/a-server', patch, patch]);
 });
 
-test('controllers in one process that each have a service account', async () => {
+cases.set('controllers in one process that each have a service account', async () => {
   const command = commandOfModule(
     'accounts',
     `import { request } from 'node:https';
@@ -174,7 +178,7 @@ test('controllers in one process that each have a service account', async () => 
   expect(writes).toContain('create configmaps/size-1');
 });
 
-test('a controller that trusts a stale cache after a restart', async () => {
+cases.set('a controller that trusts a stale cache after a restart', async () => {
   const found = await testController('stale', /^stale:.* #2$/);
   expect(found.map(summaryOf)).toContainEqual([
     'stale:boxes.example.com default/a #2',
@@ -183,7 +187,7 @@ test('a controller that trusts a stale cache after a restart', async () => {
   ]);
 });
 
-test('a controller whose cache is behind its own writes; what went wrong first', async () => {
+cases.set('a controller whose cache is behind its own writes; what went wrong first', async () => {
   const [result] = await testController('lag', /^lag:delete configmaps\/a-server$/);
   expect(result === undefined ? [] : summaryOf(result)).toEqual([
     'lag:delete configmaps/a-server',
@@ -223,7 +227,7 @@ async function runCommand(args: readonly string[], interruptAt: () => boolean = 
   return { stdout, code };
 }
 
-test('a controller whose result depends on a transition that it may not see; Ctrl-C, and going on', async () => {
+cases.set('a controller whose result depends on a transition that it may not see; Ctrl-C, and going on', async () => {
   const report = join(scratch, 'report.xml');
   const options = ['--workload', join(folder, 'resize.yaml'), '--crds', join(folder, 'boxes.yaml'), '--junit', report];
   const speed = ['--pattern', 'hidden', '--speed', '20', '--settle', '250ms', '--jobs', '2', '--env', 'BUG=hidden'];
@@ -244,18 +248,19 @@ test('a controller whose result depends on a transition that it may not see; Ctr
   expect(readFileSync(report, 'utf8')).toContain('<testsuites tests="2" failures="1" errors="0" skipped="0">');
 });
 
-test.each([
+for (const [fault, bug, plan, object] of [
   ['tries again what was done', 'timeout', /^timeout:create configmaps\/a-ticket/, 'a-ticket-*'],
   ['takes a conflict for success', 'conflict', /^conflict:update configmaps\/a-disk #2$/, 'a-disk'],
   ['forgets what was refused', 'error', /^error:create configmaps\/a-server #3$/, 'a-server'],
   ['does not expect another replica', 'replicas', /^replicas/, 'a-ticket-*'],
-])('a controller that %s', async (_, bug, plan, object) => {
-  const found = await testController(bug, plan);
-  expect(found.map(({ verdict }) => verdict)).toEqual(['failed']);
-  expect(found[0]?.errors.map(({ key }) => key).join()).toContain(`configmaps default/${object}`);
-});
+] as const)
+  cases.set(`a controller that ${fault}`, async () => {
+    const found = await testController(bug, plan);
+    expect(found.map(({ verdict }) => verdict)).toEqual(['failed']);
+    expect(found[0]?.errors.map(({ key }) => key).join()).toContain(`configmaps default/${object}`);
+  });
 
-test('a leader that goes on writing after it was replaced', async () => {
+cases.set('a leader that goes on writing after it was replaced', async () => {
   const found = await testController('lease', /^lease:delete configmaps/, '--leader-elect');
   expect(found.map(summaryOf)).toEqual([
     ['lease:delete configmaps/a-server', 'failed', 'configmaps default/a-disk different'],
@@ -265,10 +270,12 @@ test('a leader that goes on writing after it was replaced', async () => {
 /** On a busy machine a plan may be unsure, which is no failure. */
 const isFailed = ({ verdict }: PlanResult) => verdict === 'failed';
 
-test('a controller without a bug fails no plan', async () => {
+cases.set('a controller without a bug fails no plan', async () => {
   expect((await testController('none', /^/)).filter(isFailed).map(summaryOf)).toEqual([]);
 });
 
-test('a controller that elects a leader fails no plan', async () => {
+cases.set('a controller that elects a leader fails no plan', async () => {
   expect((await testController('none', /^lease/, '--leader-elect')).filter(isFailed).map(summaryOf)).toEqual([]);
 });
+
+for (const [title, play] of sample('tests of controllers', [...cases])) test(title, play);

@@ -7,15 +7,20 @@
 
 import { afterAll, expect, test } from 'vitest';
 import { componentFlags } from '../../cluster/components.ts';
+import { sample } from '../sample.ts';
 import { callCounting, endCounting } from './counting-process.ts';
-import type { playFlags, playPrograms } from './play-extremes.ts';
+import { type playFlags, type playProgramField, programPlaces } from './play-extremes.ts';
 
 afterAll(endCounting);
 
-test.each(Object.keys(componentFlags) as (keyof typeof componentFlags)[])('the flags of %s', async (component) => {
+const components = Object.keys(componentFlags) as (keyof typeof componentFlags)[];
+
+test.each(sample('flags of components', components))('the flags of %s', async (component) => {
   expect(await callCounting<typeof playFlags>('play-extremes.ts', 'playFlags', component)).toEqual([]);
 });
 
-test('the fields of a program', async () => {
-  expect(await callCounting<typeof playPrograms>('play-extremes.ts', 'playPrograms')).toEqual([]);
+const fields = new Set(programPlaces.map(([[field]]) => String(field)));
+
+test.each(sample('fields of a program', [...fields]))("a program's %s", async (field) => {
+  expect(await callCounting<typeof playProgramField>('play-extremes.ts', 'playProgramField', field)).toEqual([]);
 });

@@ -7,6 +7,7 @@
 
 import { afterAll, expect, test } from 'vitest';
 import { resourceKinds } from '../../protocol/kubernetes/resources.ts';
+import { sample, sampleSeed } from '../sample.ts';
 import { callCounting, endCounting } from './counting-process.ts';
 import { numericFieldsOf } from './numeric-fields.ts';
 import type { playSample } from './play-sample.ts';
@@ -16,7 +17,9 @@ const played = new Set<string>();
 
 afterAll(endCounting);
 
-test.each(Object.keys(samples))('%s costs no more with the largest values', async (name) => {
+const names = sample('largest values', Object.keys(samples));
+
+test.each(names)('%s costs no more with the largest values', async (name) => {
   const { fields, growth } = await callCounting<typeof playSample>('play-sample.ts', 'playSample', name);
   for (const field of fields) played.add(field);
   expect(fields).not.toEqual([]);
@@ -43,10 +46,12 @@ const unplayed: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-test('every field that holds a number is played, or left out for a reason', () => {
-  const all = resourceKinds.flatMap(({ group, version, kind }) =>
-    numericFieldsOf({ apiVersion: group === '' ? version : `${group}/${version}`, kind }).map(({ name }) => name),
-  );
-  const left = [...new Set(all)].filter((name) => !played.has(name));
-  expect(left.sort()).toEqual(Object.values(unplayed).flat().sort());
-});
+// It needs the runs of all objects.
+if (sampleSeed === undefined)
+  test('every field that holds a number is played, or left out for a reason', () => {
+    const all = resourceKinds.flatMap(({ group, version, kind }) =>
+      numericFieldsOf({ apiVersion: group === '' ? version : `${group}/${version}`, kind }).map(({ name }) => name),
+    );
+    const left = [...new Set(all)].filter((name) => !played.has(name));
+    expect(left.sort()).toEqual(Object.values(unplayed).flat().sort());
+  });

@@ -6,6 +6,7 @@
  */
 
 import { afterAll, expect, test } from 'vitest';
+import { sample } from '../sample.ts';
 import { callCounting, endCounting } from './counting-process.ts';
 import type { ManyObjects, playMany } from './play-many.ts';
 
@@ -20,6 +21,6 @@ const kinds: readonly ManyObjects[] = [
   'EndpointSlices',
 ];
 
-test.each(kinds)('five times as many %s cost at most ten times as much', async (kind) => {
+test.each(sample('many objects', kinds))('five times as many %s cost at most ten times as much', async (kind) => {
   expect(await callCounting<typeof playMany>('play-many.ts', 'playMany', kind, 50, 250)).toEqual([]);
 });

@@ -115,6 +115,9 @@ function placesIn({ type, title, items, properties = {} }: ProgramPart, path: Fi
   return Object.entries(properties).flatMap(([name, part]) => placesIn(part, [...path, name]));
 }
 
+/** The numbers and durations that a program can have. */
+export const programPlaces = placesIn(programSchema, []);
+
 /** What a program needs beside a number in each of its parts. */
 const programParts: Readonly<Record<string, object>> = {
   writes: { writes: [{ to: '/tmp', bytesPerSecond: 1 }] },
@@ -135,9 +138,10 @@ function readLog({ engine }: TestCluster): void {
   engine.runFor(1000);
 }
 
-/** Plays each number and duration of a program, in a pod that gets requests. Returns what went wrong. */
-export function playPrograms(): string[] {
-  return placesIn(programSchema, []).flatMap(([path, values]) => {
+/** Plays each number and duration in a field of a program, in a pod that gets requests. Returns what went wrong. */
+export function playProgramField(field: string): string[] {
+  const places = programPlaces.filter(([path]) => path[0] === field);
+  return places.flatMap(([path, values]) => {
     const textOf = (value: unknown) => JSON.stringify(withValue(programParts[path[0] ?? ''] ?? {}, path, value));
     const extremes = extremesOf(values, (value) => typeof parseProgram(textOf(value)) !== 'string');
     if (extremes.size === 0) return `${path.join('.')}: no value is valid; add what it needs to programParts`;

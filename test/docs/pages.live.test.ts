@@ -4,10 +4,13 @@ import { join } from 'node:path';
 import { test } from 'vitest';
 import { hasGo } from '../go/has-go.ts';
 import { hasNatsPy } from '../nats-py.ts';
+import { sample } from '../sample.ts';
 import { needsGo, renewPage } from './page-session.ts';
 import { placeOf, readPages, root } from './transcripts.ts';
 
-for (const page of readPages().filter((one) => placeOf(one) === 'live'))
+const pages = readPages().filter((page) => placeOf(page) === 'live');
+
+for (const page of sample('live pages', pages))
   test.skipIf((page.text.includes('nats-py') && !hasNatsPy) || (needsGo(page) && !hasGo))(
     page.path,
     { timeout: 900_000 },

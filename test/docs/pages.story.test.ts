@@ -2,10 +2,13 @@
 
 import { join } from 'node:path';
 import { test } from 'vitest';
+import { sample } from '../sample.ts';
 import { renewPage } from './page-session.ts';
-import { placeOf, readPages, root } from './transcripts.ts';
+import { readVirtualPages, root } from './transcripts.ts';
 
-for (const page of readPages().filter((one) => one.transcripts.length > 0 && placeOf(one) === 'virtual'))
+const { ofExperiments, others } = readVirtualPages();
+
+for (const page of [...sample('pages of experiments', ofExperiments), ...sample('other pages in virtual time', others)])
   test.concurrent(page.path, async ({ expect }) => {
     await expect(await renewPage(page)).toMatchFileSnapshot(join(root, page.path));
   });

@@ -9,6 +9,7 @@ import { loadStory } from '../../lab/story/load-story.ts';
 import { describeImpact } from '../../lab/story/report/impact-sentence.ts';
 import { experimentNames, packageFolder } from '../../lab/story/shipped-experiments.ts';
 import { fixedVariant, originalVariant } from '../../lab/story/variant-choice.ts';
+import { sample, sampleSeed } from '../sample.ts';
 import { galleryPage } from './gallery-page.ts';
 import { outageFigure } from './outage-figure.ts';
 import { type PlayedOutage, playVariant } from './played-outage.ts';
@@ -24,9 +25,7 @@ function play({ file }: ShippedOutage): readonly [published: PlayedOutage, fixed
   return runs;
 }
 
-describe.each(outages)('$name', (outage) => {
-  const { name, file, story } = outage;
-
+describe.each(outages)('$name', ({ name, file, story }) => {
   test('is short, has no warnings, and says where it is from and what its variants change', () => {
     const { length } = readFileSync(file, 'utf8').trimEnd().split('\n');
     expect(length).toBeGreaterThanOrEqual(40);
@@ -37,6 +36,10 @@ describe.each(outages)('$name', (outage) => {
     expect(story.outage).toMatchObject({ source: expect.any(String), cluster: expect.any(String) });
     for (const { about } of Object.values(story.variants)) expect(about).toMatch(/\.$/);
   });
+});
+
+describe.each(sample('outages', outages))('$name', (outage) => {
+  const { name, story } = outage;
 
   test('fails as it is written, by its own claims alone, and passes with its fix', () => {
     const [published, fixed] = play(outage).map(({ outcome }) => outcome);
@@ -53,16 +56,18 @@ describe.each(outages)('$name', (outage) => {
   });
 });
 
-test('docs/examples/outages.md tells the stories and these runs', async () => {
-  const entries = outages.map((outage) => {
-    const [{ outcome, steps }, fixed] = play(outage);
-    return { ...outage, steps, impact: describeImpact(outcome.impact!, fixed.outcome.impact) };
+// It needs the runs of all outages.
+if (sampleSeed === undefined)
+  test('docs/examples/outages.md tells the stories and these runs', async () => {
+    const entries = outages.map((outage) => {
+      const [{ outcome, steps }, fixed] = play(outage);
+      return { ...outage, steps, impact: describeImpact(outcome.impact!, fixed.outcome.impact) };
+    });
+    await expect(galleryPage(entries)).toMatchFileSnapshot(join(docs, 'outages.md'));
+    expect(
+      readdirSync(join(docs, 'outages')).filter((file) => !outages.some(({ name }) => file === `${name}.svg`)),
+    ).toEqual([]);
   });
-  await expect(galleryPage(entries)).toMatchFileSnapshot(join(docs, 'outages.md'));
-  expect(
-    readdirSync(join(docs, 'outages')).filter((file) => !outages.some(({ name }) => file === `${name}.svg`)),
-  ).toEqual([]);
-});
 
 test('no outage has the name of another experiment', () => {
   const names = experimentNames();

@@ -9,13 +9,16 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { actionDefinitions } from '../../lab/story/actions/actions.ts';
 import { storyRandom } from '../../lab/story/play/story-random.ts';
 import { WorkerProcess } from '../../lab/trial/worker-process.ts';
+import { builtProgram } from '../built.ts';
 import { hasGo } from '../go/has-go.ts';
+import { sample } from '../sample.ts';
 import { applicationOf, programs, type Subject, sources, subjects } from './application.ts';
 import { commands, type PairCase } from './commands.ts';
 import { allPairs, coveringArray, pairsOf, type RowOf } from './covering-array.ts';
@@ -64,11 +67,12 @@ test('each pair is in a row that works, or else it is refused itself', () => {
 const hasTools =
   hasGo && ['helm version', 'kubectl version --client'].every((line) => spawnSync(line, { shell: true }).status === 0);
 
-describe.skipIf(!hasTools)(`with seed ${seed}`, () => {
+describe.skipIf(!hasTools)(`with seed ${seed}`, async () => {
   const output = captureOutput();
   const [start, home] = [process.cwd(), realpathSync(mkdtempSync(join(tmpdir(), 'troupe-pairs-')))];
-  // A new worker process for each lab would take most of the time.
-  const worker = new WorkerProcess();
+  // A new worker process for each lab would take most of the time, and so would one that compiles the sources.
+  const built = await import(pathToFileURL(join(builtProgram(), 'lab', 'trial', 'worker-process.js')).href);
+  const worker: WorkerProcess = new built.WorkerProcess();
   const [play, end] = [worker.play.bind(worker), worker.end.bind(worker)];
 
   beforeAll(async () => {
@@ -146,7 +150,7 @@ describe.skipIf(!hasTools)(`with seed ${seed}`, () => {
       ] as const,
   );
 
-  test.each(cases)('%s', async (_, row, number) => {
+  test.each(sample('pairs', cases))('%s', async (_, row, number) => {
     const one = writeCase(row, number);
     process.chdir(one.folder);
     const reason = reasonToRefuse(row);

@@ -17,6 +17,7 @@ import { captureOutput } from '../../cli/testing/captured-output.ts';
 import { runTroupe } from '../../cli/troupe.ts';
 import { formats } from '../../replay/export/export.ts';
 import { builtProgram, runBuiltTroupe } from '../built.ts';
+import { sample } from '../sample.ts';
 import { type StoredKind, storedFiles } from './stored-files.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'troupe-released-'));
@@ -192,23 +193,31 @@ async function followHints(text: string, file: string, name: string): Promise<st
 
 const uses = Object.entries(fileUses).flatMap(([command, all]) => all.map((use) => ({ command, use })));
 
-test.each(
-  uses.flatMap(({ command, use }) =>
-    storedFiles
-      .filter(({ kind, name }) => kind === use.reads && use.only?.test(name) !== false)
-      .map((stored) => {
-        const line = [command, ...use.args(stored.name)].join(' ').replace(smallStory, 'small.yaml');
-        return [line, command, use, stored] as const;
-      }),
-  ),
-)('troupe %s', async (_, command, use, stored) => {
-  const file = stored.copyTo(scratch(''));
-  const { printed, isRefused } = await open(command, use, file);
-  const more = await followHints(isRefused ? printed : output.err, file, stored.name);
-  if (isRefused && more !== undefined) expect((await open(command, use, more)).isRefused).toBe(false);
-});
+const cases = uses.flatMap(({ command, use }) =>
+  storedFiles
+    .filter(({ kind, name }) => kind === use.reads && use.only?.test(name) !== false)
+    .map((stored) => {
+      const line = [command, ...use.args(stored.name)].join(' ').replace(smallStory, 'small.yaml');
+      return [line, command, use, stored] as const;
+    }),
+);
+/** A sample opens every stored file, with the first command that reads it, and tries some of the other commands. */
+const firstCases = storedFiles.flatMap((file) => cases.filter(([, , , stored]) => stored === file).slice(0, 1));
+const otherCases = cases.filter((one) => !firstCases.includes(one));
 
-test.each(Object.keys(fileUses))('troupe %s refuses the files of other commands with a fix', async (command) => {
+test.each([...firstCases, ...sample('commands on released files', otherCases)])(
+  'troupe %s',
+  async (_, command, use, stored) => {
+    const file = stored.copyTo(scratch(''));
+    const { printed, isRefused } = await open(command, use, file);
+    const more = await followHints(isRefused ? printed : output.err, file, stored.name);
+    if (isRefused && more !== undefined) expect((await open(command, use, more)).isRefused).toBe(false);
+  },
+);
+
+const refusing = sample('refusals of released files', Object.keys(fileUses));
+
+test.each(refusing)('troupe %s refuses the files of other commands with a fix', async (command) => {
   const all = fileUses[command] ?? [];
   for (const stored of storedFiles) {
     // Most commands have some use for YAML, and for a folder of it.

@@ -11,6 +11,7 @@ import { measureHosts } from './nats/hosts.ts';
 import { measureWire } from './nats/rows.ts';
 import { measurePage } from './page.ts';
 import { measurePingPong } from './ping-pong.ts';
+import { measureFastDay } from './quiet-day.ts';
 import { type Figures, measure, medianSeconds } from './shared/measure.ts';
 import { stepActor } from './single-actor.ts';
 import { measureTab } from './tab.ts';
@@ -57,6 +58,7 @@ export const benchmarks = {
   wire: measureWire,
   hosts: measureHosts,
   traces: measureTraces,
+  'fast-forward': measureFastDay,
   trials: measureTrials,
   variants: measureVariants,
   check: () => measureCheck(),

@@ -1,7 +1,6 @@
 /** The command `npm run bench`: measures each row in a process of its own, and prints the figures of docs/reference/performance.md. */
 
 import { spawnSync } from 'node:child_process';
-import { cpus, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { heapOptions, stopPretenuring } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
@@ -12,9 +11,9 @@ import { compare, comparisonLines } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { measureQuietDay } from './quiet-day.ts';
-import { type Figures, measure } from './shared/measure.ts';
+import { describeMachine, type Figures, measure } from './shared/measure.ts';
 import { soak } from './soak/main.ts';
-import { machineLines, printLines, type RowName, ratioLines } from './table.ts';
+import { furtherLines, printLines, type RowName, tableLines } from './table.ts';
 import { startEmpty, startPods } from './whole-cluster.ts';
 
 /** Runs one row in a new process, so that the heap and the compiled code of other rows do not influence it. */
@@ -38,9 +37,7 @@ function formatFigure(figures: Figures, name: string): string {
 
 /** Prints the whole table, with the ratios against another version's `dist` if that is given. Returns the exit code. */
 function printTable(other?: string): number {
-  const [cpu] = cpus();
-  const memory = `${wholeNumber.format(totalmem() / 2 ** 30)} GiB`;
-  console.log(`${cpu?.model ?? 'unknown processor'}, ${cpus().length} cores, ${memory}, Node ${process.version}\n`);
+  console.log(`${describeMachine()}\n`);
   console.log('| what | measured | row |\n|---|---|---|');
   const isCompared =
     other === undefined ||
@@ -48,7 +45,7 @@ function printTable(other?: string): number {
       comparisonLines,
       once((row) => compare(row, other)),
     );
-  return printLines([...ratioLines, ...machineLines], once(runAlone)) && isCompared ? 0 : 1;
+  return printLines([...tableLines, ...furtherLines], once(runAlone)) && isCompared ? 0 : 1;
 }
 
 /** Returns a function that measures each row only once, and reports one that fails. */
@@ -109,6 +106,8 @@ const [, , requestedRow, requestedSize = ''] = process.argv;
 if (requestedRow === 'growth') {
   if (requestedSize === '') printGrowth();
   else process.stdout.write(JSON.stringify(measureGrowth(Number(requestedSize))));
+} else if (requestedRow === 'alone' && requestedSize in benchmarks) {
+  console.log(JSON.stringify(runAlone(requestedSize as RowName)));
 } else if (requestedRow === 'scale-out') {
   await printScaleOut(requestedSize === '' ? undefined : requestedSize.split(',').map(Number));
 } else if (requestedRow === 'flight') {
@@ -131,7 +130,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'growth', 'scale-out', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

@@ -17,11 +17,11 @@ export const comparisonLines: readonly TableLine<string>[] = [
     'quiet-day',
     '{daySpeedup} ×: {daySeconds} s of CPU',
   ],
-  ['… a quiet hour without it', 'quiet-day', '{hourSpeedup.2} ×'],
-  ['… a lab of five variants that differ after minute 10 of 12, with 20 seeds', 'variants', '{speedup.1} ×'],
-  ['… starting 3,000 pods', 'small', '{speedup.2} ×'],
-  ['… serving requests', 'serving', '{speedup.2} ×'],
-  ['… seeds in a lab', 'trials', '{speedup.2} ×'],
+  ['… a quiet hour without it', 'quiet-day', '{hourSpeedup} ×'],
+  ['… a lab of five variants that differ after minute 10 of 12, with 20 seeds', 'variants', '{speedup} ×'],
+  ['… starting 3,000 pods', 'small', '{speedup} ×'],
+  ['… serving requests', 'serving', '{speedup} ×'],
+  ['… seeds in a lab', 'trials', '{speedup} ×'],
 ];
 
 /** Measures a row in both versions, by turns. */

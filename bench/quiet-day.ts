@@ -1,4 +1,4 @@
-/** The row `quiet-day`: 100 nodes, 500 pods with probes and three control-plane machines, where nothing happens. */
+/** The rows `fast-forward` and `quiet-day`: 100 nodes, 500 pods with probes and three control-plane machines, where nothing happens. */
 
 import { fileURLToPath } from 'node:url';
 import type { Figures } from './shared/measure.ts';
@@ -33,6 +33,11 @@ export function secondsOfQuietCluster(program: string, minutes: number, fastForw
   return withStory({ ...story, end: `${minutes}m` }, (file) =>
     secondsOfProgram(program, 'run', file, '--quiet', ...options),
   );
+}
+
+/** Measures a whole day with `fastForward`. */
+export function measureFastDay(): Figures {
+  return { daySeconds: secondsOfQuietCluster(ownProgram, 24 * 60, true) };
 }
 
 /** Measures some hours with `fastForward` and without. */

@@ -2,8 +2,9 @@
  * Goal: the hosts of a cluster are upgraded one after the other while clients write all the time. Nothing that was
  * acknowledged is lost, and only a write during a change of etcd's leader can fail.
  *
- * Method: three hosts of the control plane and one with nodes, each a process of the built program. Their next version
- * is a copy of the build with another version and other code.
+ * Method: three hosts of the control plane and one with nodes, each a process of the built program. They begin with the
+ * program that `TROUPE_UPGRADE_FROM` names, which `npm run check:all -- upgrade` builds from the last release. Without
+ * it, both versions are copies of this build, with other version numbers and other code.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -100,7 +101,9 @@ class Host {
 test.skipIf(!hasNatsServer)(
   'an upgrade of all hosts loses no acknowledged write, and fails none but while the leader of etcd changes',
   async () => {
-    const [old, next] = [install('1.0.0'), install('1.1.0')];
+    const released = process.env.TROUPE_UPGRADE_FROM;
+    const old = released ?? install('1.0.0');
+    const next = released === undefined ? install('1.1.0') : join(builtProgram(), 'cli', 'main.js');
     nats = await NatsServer.start({ jetstream: true });
     const control: Host[] = [];
     for (const name of ['a', 'b', 'c']) {

@@ -1,5 +1,7 @@
 /** Measures the real time and the memory of a function. */
 
+import { cpus, totalmem } from 'node:os';
+
 /** Figures by name. */
 export type Figures = Record<string, number>;
 
@@ -11,6 +13,12 @@ export interface Measure<T> {
   processorSeconds: number;
   /** The peak resident memory of the process, in MiB. */
   peakMiB: number;
+}
+
+/** Returns what a figure depends on: the processor, the memory and the version of Node. */
+export function describeMachine(): string {
+  const memory = `${Math.round(totalmem() / 2 ** 30)} GiB`;
+  return `${cpus()[0]?.model ?? 'unknown processor'}, ${cpus().length} cores, ${memory}, Node ${process.version}`;
 }
 
 /** Runs a function once, and measures it. */

@@ -75,7 +75,7 @@ if (values.output !== undefined) mkdirSync(values.output, { recursive: true });
 const servers = await startServerCluster(3, { jetstream: true });
 await waitUntilHealthy(servers);
 const names = positionals.length > 0 ? positionals : experimentNames();
-const counts = new Map<Result[0], number>();
+const counts: Record<Result[0], number> = { 'same verdict': 0, differs: 0, 'does not fit': 0, 'not run': 0 };
 const work = async () => {
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
     const cluster = new StoryCluster();
@@ -85,11 +85,15 @@ const work = async () => {
     const [list, detail] = await compare(name, cluster, urls).catch((error): Result => ['differs', error.message]);
     await cluster.stop();
     for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, stop);
-    counts.set(list, (counts.get(list) ?? 0) + 1);
+    counts[list]++;
     process.stdout.write(`${list.padEnd(13)} ${name.padEnd(22)} ${detail}\n`);
   }
 };
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));
 await Promise.all(servers.map((server) => server.dispose()));
-process.stdout.write(`${[...counts].map(([list, count]) => `${count} ${list}`).join(', ')}\n`);
-process.exitCode = counts.has('differs') ? 1 : 0;
+process.stdout.write(
+  `${Object.entries(counts)
+    .map(([list, count]) => `${count} ${list}`)
+    .join(', ')}\n`,
+);
+process.exitCode = counts.differs > 0 ? 1 : 0;

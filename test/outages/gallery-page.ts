@@ -2,6 +2,7 @@
 
 import { outageThemes, type ShippedOutage } from '../../lab/outages/shipped-outages.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
+import { quoteOf } from '../check-all/figures.ts';
 import type { PlayedOutage } from './played-outage.ts';
 
 /** An outage with what came of it. */
@@ -30,6 +31,8 @@ function introduction(entries: readonly GalleryEntry[]): string {
 # Outages
 
 Teams have published these ${entries.length} outages and near misses of Kubernetes clusters. Each is a [story](../reference/stories.md#outages) that fails as written and passes with its fix.
+
+${quoteOf('docs/examples/outages.md')}
 
 \`\`\`sh
 troupe lab outages                                        # lists them

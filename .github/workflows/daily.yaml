@@ -1,0 +1,46 @@
+# Once a day: all of npm run check:all, with a job for each part. Each job uploads its figures.
+name: daily
+on:
+  schedule: [{ cron: "17 3 * * *" }]
+  workflow_dispatch:
+permissions: { contents: read }
+jobs:
+  check:
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - test
+          - stories
+          - live
+          - soak
+          - newest-node
+          - upgrade
+          - pull-requests
+          - outages
+          - hosts
+          - conformance
+          - other-specs
+          - kubernetes
+          - fast-forward
+          - etcd
+          - linux
+          - bench
+    timeout-minutes: 350
+    runs-on: ubuntu-latest
+    # .ci/run installs packages of Debian, starts a Docker daemon and makes network namespaces.
+    container:
+      image: node:20-trixie
+      options: --privileged --init
+      volumes: [/var/lib/docker]
+    steps:
+      - uses: actions/checkout@v7
+        # The upgrade builds the last release.
+        with: { fetch-depth: 0 }
+      - if: matrix.part == 'conformance' || matrix.part == 'other-specs'
+        uses: azure/setup-kubectl@v4
+        with: { version: v1.36.1 }
+      - run: git config --global --add safe.directory "$PWD" && .ci/run all ${{ matrix.part }}
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with: { name: "figures-${{ matrix.part }}", path: test/check-all/figures.json }

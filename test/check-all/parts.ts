@@ -1,0 +1,82 @@
+/** The parts of `npm run check:all`. */
+
+import { tableLines } from '../../bench/table.ts';
+
+/** The commit of the last release. Each release changes it. */
+export const lastRelease = '876e7165f26552b63d6c0272d938669420489340';
+
+/** One check, or one row of the benchmark. */
+export interface Part {
+  /** A line for `sh`, which runs in the root. The part has passed if it exits with 0. */
+  readonly command: string;
+  /** Roughly, on two cores. */
+  readonly minutes: number;
+  /** Reads the figures from its output. Returns undefined if the output lacks them. */
+  readonly figuresIn?: (output: string) => Record<string, number> | undefined;
+}
+
+/** Returns a reader of the numbers in the named groups of a pattern. A group that is absent counts as 0. */
+function groupsOf(pattern: RegExp): NonNullable<Part['figuresIn']> {
+  return (output) => {
+    const groups = pattern.exec(output)?.groups;
+    return groups && Object.fromEntries(Object.entries(groups).map(([name, text]) => [name, Number(text ?? 0)]));
+  };
+}
+
+const testCounts = groupsOf(/^(?<passed>\d+) passed, (?<failed>\d+) failed/m);
+const specCounts = groupsOf(/^(?:(?<skipped>\d+) skipped themselves\n)?(?<passed>\d+) passed, (?<failed>\d+) failed;/m);
+
+const upgrade = `release="$(mktemp -d)" && trap 'rm -rf "$release"' EXIT &&
+  git archive ${lastRelease} | tar -x -C "$release" && (cd "$release" && npm ci --no-audit --no-fund) &&
+  TROUPE_UPGRADE_FROM="$release/dist/cli/main.js" npm run test:live -- test/rolling-upgrade`;
+
+/** The minutes of the rows that take more than one. */
+const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, variants: 3 };
+
+function benchRow(row: string): Part {
+  const figuresIn = (output: string) => JSON.parse(/^\{.*\}$/m.exec(output)?.[0] ?? 'null') ?? undefined;
+  return { command: `npm run --silent bench alone ${row}`, minutes: longRows[row] ?? 1, figuresIn };
+}
+
+/** The parts by name, in the order in which they run. */
+export const parts: Readonly<Record<string, Part>> = {
+  test: { command: 'npm test', minutes: 6, figuresIn: testCounts },
+  stories: { command: 'npm run test:stories', minutes: 20, figuresIn: testCounts },
+  live: { command: 'npm run test:live', minutes: 24, figuresIn: testCounts },
+  soak: { command: 'npm run test:soak', minutes: 6, figuresIn: testCounts },
+  'newest-node': { command: 'node test/run.mjs newest-node', minutes: 4, figuresIn: testCounts },
+  upgrade: { command: upgrade, minutes: 2, figuresIn: testCounts },
+  'pull-requests': {
+    command: 'npm run bench pull-requests',
+    minutes: 15,
+    figuresIn: groupsOf(
+      /^(?<caught>\d+) of (?<weakening>\d+) failed, as[\s\S]*?^(?<passed>\d+) of (?<harmless>\d+) passed, as/m,
+    ),
+  },
+  outages: {
+    command: 'npm run check:outages',
+    minutes: 30,
+    figuresIn: groupsOf(
+      /^seeds 1\.\.(?<seeds>\d+): (?<right>\d+) outages? fails? only without the fix(?:; (?<wrong>\d+))?/m,
+    ),
+  },
+  hosts: {
+    command: 'npm run check:hosts',
+    minutes: 90,
+    figuresIn: groupsOf(
+      /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run$/m,
+    ),
+  },
+  conformance: { command: 'npm run check:conformance', minutes: 20, figuresIn: specCounts },
+  'other-specs': { command: 'npm run check:conformance -- --others', minutes: 45, figuresIn: specCounts },
+  kubernetes: { command: 'npm run check:kubernetes', minutes: 10 },
+  'fast-forward': { command: 'npm run check:fast-forward', minutes: 150 },
+  etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
+  linux: { command: 'npm run check:linux', minutes: 12 },
+  ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
+};
+
+/** Returns the parts that a word names: `bench` names all that begin with `bench:`. */
+export function partsNamed(word: string): string[] {
+  return Object.keys(parts).filter((name) => name === word || name.startsWith(`${word}:`));
+}

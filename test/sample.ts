@@ -10,9 +10,9 @@ const sizes = {
   // The story tier, in CPU seconds.
   'pages of experiments': 5, // 7
   'other pages in virtual time': 2, // 35
-  experiments: 6, // 2
-  'stories of the reference': 3, // 2
-  outages: 3, // 7
+  experiments: 4, // 3
+  'stories of the reference': 2, // 3
+  outages: 2, // 10
   'commands on released files': 25, // 0.5
   'refusals of released files': 3, // 2
   'flags of components': 2, // 5
@@ -23,11 +23,11 @@ const sizes = {
   'longest story files': 1, // 70
   // The live tier, in seconds of one of its two workers.
   'live pages': 2, // 35
-  pairs: 20, // 1
+  pairs: 15, // 2
   'tests of controllers': 3, // 20
   'files with browsers': 2, // 55
   'files with Go': 1, // 45
-  'long live files': 4, // 35
+  'long live files': 3, // 35
   'longest live files': 1, // 140
 } as const;
 

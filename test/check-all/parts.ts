@@ -28,7 +28,7 @@ const specCounts = groupsOf(/^(?:(?<skipped>\d+) skipped themselves\n)?(?<passed
 
 const upgrade = `release="$(mktemp -d)" && trap 'rm -rf "$release"' EXIT &&
   git archive ${lastRelease} | tar -x -C "$release" && (cd "$release" && npm ci --no-audit --no-fund) &&
-  TROUPE_UPGRADE_FROM="$release/dist/cli/main.js" npm run test:live -- test/rolling-upgrade`;
+  TROUPE_UPGRADE_FROM="$release/dist/cli/main.js" npx vitest run --project=live test/rolling-upgrade`;
 
 /** The minutes of the rows that take more than one. */
 const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, variants: 3 };
@@ -45,7 +45,11 @@ export const parts: Readonly<Record<string, Part>> = {
   live: { command: 'npm run test:live', minutes: 24, figuresIn: testCounts },
   soak: { command: 'npm run test:soak', minutes: 6, figuresIn: testCounts },
   'newest-node': { command: 'node test/run.mjs newest-node', minutes: 4, figuresIn: testCounts },
-  upgrade: { command: upgrade, minutes: 2, figuresIn: testCounts },
+  upgrade: {
+    command: upgrade,
+    minutes: 2,
+    figuresIn: groupsOf(/^ +Tests +(?:(?<passed>\d+) passed|(?<failed>\d+) failed)/m),
+  },
   'pull-requests': {
     command: 'npm run bench pull-requests',
     minutes: 15,

@@ -227,6 +227,7 @@ function withStandIns(manifests: readonly PlayableManifest[], notes: string[]): 
       object: object as KubernetesObject,
       kind,
       resource: groupResource(kind),
+      isStandIn: true,
       position,
       locate: () => position,
     };

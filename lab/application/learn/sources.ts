@@ -26,6 +26,8 @@ export interface SourceManifest extends Omit<Manifest, 'locate'> {
   readonly written?: Pick<AppWorkload, 'object' | 'templateObject'>;
   /** Whether it comes from a dump of a cluster. */
   readonly isDumped?: boolean;
+  /** Whether it stands in for an object that pods need and the files lack. */
+  readonly isStandIn?: boolean;
   /** How long its containers took to start in a real cluster, by their names. */
   readonly starts?: ReadonlyMap<string, StartTime>;
 }

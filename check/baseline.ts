@@ -1,9 +1,8 @@
 /** Starts an application and sends it requests while nothing happens. Only one that works can be judged. */
 
-import type { Manifest } from '../cluster/manifests/manifests.ts';
-import type { Application, Guesses } from '../lab/application/application.ts';
+import type { Guesses } from '../lab/application/application.ts';
 import { allowedStartMs, startMsOf } from '../lab/application/play/guesses.ts';
-import { type DeployedWorkload, objectNameOf, targetPortOf } from '../lab/application/play/workloads.ts';
+import { type DeployedWorkload, targetPortOf } from '../lab/application/play/workloads.ts';
 import { formatMs } from '../lab/story/value-formats.ts';
 import type { FlowResult, Trial } from '../lab/trial/run-trial.ts';
 import type { Service } from '../protocol/objects.ts';
@@ -13,20 +12,11 @@ import { BrokenRun, hasOnlyTimedOut, type ScenarioPlayer } from './scenarios/sce
 import { chainOf, type Flow } from './setup/flows.ts';
 import { type CheckedApplication, type Plot, TestBed } from './setup/test-bed.ts';
 
-/** Finds the Services that select no pods beside a workload of their name that no Service selects: a mistyped label. */
-export function findStrayServices(manifests: readonly Manifest[], { workloads, services }: Application): Obstacle[] {
-  const selected = new Set(services.flatMap((service) => service.workloads));
-  const placeOf = ({ namespace, name }: { namespace: string; name: string }) => `${namespace}/${name}`;
-  const lonely = new Set(workloads.filter(({ name }) => !selected.has(name)).map(({ object }) => placeOf(object)));
-  for (const { object } of services) lonely.delete(placeOf(object));
-  return manifests
-    .filter((one) => one.kind.kind === 'Service' && (one.object as Service).spec?.selector !== undefined)
-    .filter((one) => lonely.has(placeOf(objectNameOf(one))))
-    .map(({ object, locate }) => ({
-      what: `the Service ${object.metadata.name} selects no pods, not even those of the workload with its name`,
-      fix: "correct its selector, or the labels of the workload's pods",
-      position: locate('spec.selector'),
-    }));
+/** Why a workload, or a Service with it, does not work while nothing happens. */
+export interface Failure extends Obstacle {
+  readonly workload: string;
+  /** Whether the manifests are known to be the cause. Otherwise, it may be something that a check cannot play. */
+  readonly isMistake: boolean;
 }
 
 /** What has come of a start. */
@@ -34,7 +24,7 @@ export interface Start {
   /** When all programs serve, in ms since the start. */
   readonly readyMs: number;
   /** Why workloads did not get ready, by their names. */
-  readonly stuck: ReadonlyMap<string, Obstacle>;
+  readonly stuck: ReadonlyMap<string, Failure>;
   readonly trial: Trial;
 }
 
@@ -49,11 +39,12 @@ export async function start(checked: CheckedApplication, player: ScenarioPlayer,
   };
   const trial = await player.play(bed.jobOf(plot, false), seed);
   if (!hasOnlyTimedOut(trial)) throw new BrokenRun({ bed, plot }, trial);
-  const stuck = new Map<string, Obstacle>();
+  const stuck = new Map<string, Failure>();
   for (const workload of trial.passed ? [] : bed.workloads) {
     const reason = whyNotReady(workload, trial);
     const { position } = workload.manifest;
-    if (reason !== undefined) stuck.set(workload.name, { ...reason, position, story: bed.write(plot, seed) });
+    if (reason !== undefined)
+      stuck.set(workload.name, { ...reason, workload: workload.name, position, story: bed.write(plot, seed) });
   }
   if (!trial.passed && stuck.size === 0) throw new BrokenRun({ bed, plot }, trial);
   // Fixes add pods and probes, and other seeds have other times.
@@ -61,7 +52,10 @@ export async function start(checked: CheckedApplication, player: ScenarioPlayer,
   return { readyMs: Math.ceil((trial.virtualMs * 1.25 + startMs + 5000) / 5000) * 5000, stuck, trial };
 }
 
-function whyNotReady(workload: DeployedWorkload, trial: Trial): Pick<Obstacle, 'what' | 'fix'> | undefined {
+function whyNotReady(
+  workload: DeployedWorkload,
+  trial: Trial,
+): Pick<Failure, 'what' | 'fix' | 'isMistake'> | undefined {
   const { name, main, startupMs = 0, replicas } = workload;
   const pods = podsOf(workload, trial.pods ?? []);
   const pod = pods.find(({ isReady }) => !isReady);
@@ -69,18 +63,23 @@ function whyNotReady(workload: DeployedWorkload, trial: Trial): Pick<Obstacle, '
     return {
       what: `${name} gets only ${pods.length} of its ${replicas} pods`,
       fix: 'check its ResourceQuota, LimitRange and pod security level; the story shows the refusal',
+      isMistake: true,
     };
   if (pod === undefined) return undefined;
   const allowedMs = allowedStartMs(main);
   if (pod.restarts > 0 && startupMs > allowedMs) {
     const what = `${name} takes ${formatMs(startupMs)} to start, but its probes kill it after about ${formatMs(allowedMs)}`;
-    return { what, fix: 'give it a startup probe that allows its start' };
+    return { what, fix: 'give it a startup probe that allows its start', isMistake: true };
   }
   const fix =
     pod.node === undefined
       ? 'relax its affinity, or pass more --nodes or --zones'
       : 'check the ports of its probes, and the objects that it refers to';
-  return { what: `${name} never gets ready: ${pod.status}${pod.message === undefined ? '' : `, ${pod.message}`}`, fix };
+  return {
+    what: `${name} never gets ready: ${pod.status}${pod.message === undefined ? '' : `, ${pod.message}`}`,
+    fix,
+    isMistake: false,
+  };
 }
 
 /** Returns the flows that fail while nothing happens, although their callers work. */
@@ -88,8 +87,9 @@ export async function findFailingFlows(
   bed: TestBed,
   player: ScenarioPlayer,
   seed: number,
-): Promise<Map<Flow, Obstacle>> {
+): Promise<Map<Flow, Failure>> {
   const { flows, readyMs } = bed.checked;
+  if (flows.length === 0) return new Map();
   const plot: Plot = {
     name: 'nothing happens',
     traffic: flows.map((flow) => ({ ...bed.trafficOf(flow, 1), from: formatMs(readyMs) })),
@@ -102,11 +102,18 @@ export async function findFailingFlows(
   const fails = (flow: Flow) => resultOf(flow)?.success !== 1;
   const first = flows.filter((flow) => chainOf(flow).find(fails) === flow);
   return new Map(
-    first.map((flow) => [flow, { ...whyFailing(bed, flow, resultOf(flow)), story: bed.write(plot, seed) }]),
+    first.map((flow) => [
+      flow,
+      { ...whyFailing(bed, flow, resultOf(flow)), workload: flow.workloads[0] ?? '', story: bed.write(plot, seed) },
+    ]),
   );
 }
 
-function whyFailing(bed: TestBed, { service, call, entry, workloads }: Flow, result: FlowResult | undefined): Obstacle {
+function whyFailing(
+  bed: TestBed,
+  { service, call, entry, workloads }: Flow,
+  result: FlowResult | undefined,
+): Omit<Failure, 'workload'> {
   const port = call?.port ?? entry.port;
   const who = `${call === undefined ? 'visitors' : call.from} cannot reach ${service}:${port}`;
   const behind = bed.workloads.find(({ name, replicas }) => workloads.includes(name) && replicas !== 0);
@@ -116,7 +123,8 @@ function whyFailing(bed: TestBed, { service, call, entry, workloads }: Flow, res
   if (manifest === undefined || behind === undefined)
     return {
       what: `${who}: the Service has no pods`,
-      fix: "correct its selector, or the workload's labels or replicas",
+      fix: 'give it a replica, or accept the finding if something else scales it up',
+      isMistake: true,
       ...position,
     };
   const served = manifest.object as Service;
@@ -124,16 +132,17 @@ function whyFailing(bed: TestBed, { service, call, entry, workloads }: Flow, res
     return {
       what: `${who}: the Service has no such port`,
       fix: 'correct the port of the Service or of the call',
+      isMistake: true,
       ...position,
     };
   const target = targetPortOf(served, port, behind.pod);
   const declared = (behind.main.ports ?? []).map(({ containerPort }) => containerPort);
   if (target === undefined || (declared.length > 0 && !declared.includes(target))) {
     const what = `${who}: the Service leads to ${target === undefined ? 'a named port' : `port ${target}`}, which ${behind.name} does not declare`;
-    return { what, fix: 'correct targetPort, or the ports of the container', ...position };
+    return { what, fix: 'correct targetPort, or the ports of the container', isMistake: true, ...position };
   }
   const [cause] = Object.keys({ ...result?.errors, ...result?.waits });
   const hasPolicies = bed.objects.some(({ kind }) => kind.kind === 'NetworkPolicy');
   const fix = hasPolicies ? 'check that the NetworkPolicies allow this call, and DNS' : 'watch the story to see why';
-  return { what: cause === undefined ? who : `${who} (${cause})`, fix, ...position };
+  return { what: cause === undefined ? who : `${who} (${cause})`, fix, isMistake: hasPolicies, ...position };
 }

@@ -6,16 +6,17 @@ import type { Application, AppWorkload } from '../lab/application/application.ts
 import { findWorkloads } from '../lab/application/play/workloads.ts';
 import type { Trial } from '../lab/trial/run-trial.ts';
 import type { TrialJob } from '../lab/trial/trial-job.ts';
-import { findStrayServices } from './baseline.ts';
 import { findAssumptions, findNotTried } from './findings/caveats.ts';
-import { judge } from './findings/judge.ts';
+import { judge, judgeMistakes } from './findings/judge.ts';
 import { FixSearch, type VerifiedFix } from './fixes/fix-search.ts';
+import { findMistakes, mistakesOf } from './mistakes/find-mistakes.ts';
+import type { WiringMistake } from './mistakes/mistake.ts';
 import type { CheckCluster, CheckReport, Obstacle } from './report/check-report.ts';
 import { BrokenRun, type CheckProgress, ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { flowsOf } from './setup/flows.ts';
 import { clusterFor, nodeGroupsFor } from './setup/nodes.ts';
-import { TestBed } from './setup/test-bed.ts';
-import { findWorkingPart } from './working-part.ts';
+import { TestBed, withChanges } from './setup/test-bed.ts';
+import { findWorkingPart, isObstacle } from './working-part.ts';
 
 /** What is checked, and who plays the runs. */
 export interface CheckInput {
@@ -37,8 +38,14 @@ export const podsMax = 1000;
 
 /** Checks an application. @throws ManifestError for objects that an API server refuses */
 export async function checkApplication(input: CheckInput): Promise<CheckReport> {
-  const { manifests, application, seed = 1, play, onProgress = () => {} } = input;
+  const { application, accepted = {}, seed = 1, play, onProgress = () => {} } = input;
   const flows = flowsOf(application);
+  const written = { ...input, flows, workloads: findWorkloads(application, input.manifests) };
+  const seen = findMistakes(written);
+  const manifests = withChanges(
+    input,
+    seen.flatMap(({ repairs = [] }) => repairs),
+  );
   const onTheWay = new Set(flows.flatMap(({ workloads }) => workloads));
   // Telemetry is often larger than the application, and cannot fail a visitor.
   const isPlayed = ({ name, role }: AppWorkload) =>
@@ -52,18 +59,16 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
   const checked = { manifests, application: played, flows, cluster, nodes, readyMs: 0 };
   const { notes = [] } = input;
   const empty = { application, cluster, seed, findings: [], questions: [], results: [], notTried: [] };
-  const notJudged = (obstacles: Obstacle[]): CheckReport => ({
-    verdict: 'not-judged',
-    ...empty,
-    obstacles,
-    assumptions: notes,
-  });
+  // What is known to be wrong is a finding, even if nothing can be played.
+  const notJudged = (obstacles: Obstacle[], mistakes: readonly WiringMistake[] = seen): CheckReport => {
+    const judged = judgeMistakes({ mistakes, flows, accepted });
+    const isBroken = judged.findings.some((one) => one.scenario === 'start' && one.accepted === undefined);
+    if (!isBroken && obstacles.length > 0) return { verdict: 'not-judged', ...empty, obstacles, assumptions: notes };
+    const notTried = obstacles.map(({ what }) => `Faults: ${what}.`);
+    return { verdict: 'found', ...empty, ...judged, obstacles: [], notTried, assumptions: notes };
+  };
 
   const pods = deployed.reduce((sum, { replicas = cluster.nodes }) => sum + replicas, 0);
-  const stray = findStrayServices(manifests, application);
-  if (stray.length > 0) return notJudged(stray);
-  if (application.entries.length === 0)
-    return notJudged([{ what: 'no Service is known at which visitors enter', fix: 'name one with --entry SERVICE' }]);
   if (pods > podsMax)
     return notJudged([
       {
@@ -77,11 +82,12 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
   const player = new ScenarioPlayer(play, onProgress);
   try {
     player.beginStage('starting the application');
-    const working = await findWorkingPart(checked, player, seed);
-    if ('obstacles' in working) return notJudged(working.obstacles);
-    const { leftOut } = working;
+    const { playable, broken } = await findWorkingPart(checked, player, seed);
+    const mistakes = [...seen, ...mistakesOf(broken, written)];
+    if (playable === undefined) return notJudged(broken.filter(isObstacle).map(obstacleOf), mistakes);
+    const leftOut = broken.filter(({ isNeeded }) => !isNeeded).map((one) => ({ ...obstacleOf(one), name: one.name }));
     player.beginStage('playing faults');
-    const beds = { kind: new TestBed(working.bed.checked, 'kind'), harsh: working.bed };
+    const beds = { kind: new TestBed(playable.bed.checked, 'kind'), harsh: playable.bed };
     const [harsh, kind] = await Promise.all([player.measure(beds.harsh, seed), player.measure(beds.kind, seed)]);
     const losses = { kind, harsh };
     const notTried: string[] = [];
@@ -93,7 +99,7 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
       notTried.push(`Fixes: with them, ${error.message}.`);
     }
     const pods = await player.podsOf(beds.harsh, seed);
-    const judged = judge({ bed: beds.harsh, pods, losses, fixes, seed, accepted: input.accepted ?? {} });
+    const judged = judge({ bed: beds.harsh, pods, losses, fixes, seed, accepted, mistakes, flows });
     return {
       verdict: judged.findings.length > 0 ? 'found' : 'nothing-found',
       ...empty,
@@ -103,12 +109,19 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
       notTried: [...notTried, ...findNotTried(beds.harsh, judged.results)],
       assumptions: [
         ...notes,
+        ...(seen.some(({ repairs }) => repairs)
+          ? ['The faults were played as if the wrong selectors, ports and keys were corrected.']
+          : []),
         ...leftOut.map(({ what }) => `Left out, since ${what}.`),
-        ...findAssumptions(beds.harsh, application, working.trial),
+        ...findAssumptions(beds.harsh, application, playable.trial),
       ],
     };
   } catch (error) {
     if (!(error instanceof BrokenRun)) throw error;
     return notJudged([{ what: error.message, fix: 'watch the story to see why', story: error.story }]);
   }
+}
+
+function obstacleOf({ what, fix, position, story }: Obstacle): Obstacle {
+  return { what, fix, ...(position && { position }), ...(story && { story }) };
 }

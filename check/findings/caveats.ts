@@ -7,6 +7,7 @@ import type { AssumptionName } from '../../protocol/assumptions.ts';
 import { listWords } from '../edit/fix-text.ts';
 import type { ScenarioResult } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
+import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 
 const listSome = (names: readonly string[]) => listWords(names, 8);
@@ -17,6 +18,8 @@ export function findNotTried(bed: TestBed, results: readonly ScenarioResult[]): 
   const lacks = (name: ScenarioResult['scenario']) => !results.some(({ scenario }) => scenario === name);
   const bare = bed.workloads.filter(({ manifest }) => manifest.kind.kind === 'Pod').map(({ name }) => name);
   return [
+    bed.checked.flows.length === 0 &&
+      'Requests: none can be sent, so only drains and the rollouts of pods with a disk were played.',
     lacks('load') && 'More load: it needs the rate of a call and cpuMsPerRequest of its callee in troupe-app.yaml.',
     lacks('slow') && 'Slow dependencies: they need the timeout of a call in troupe-app.yaml.',
     bare.length > 0 && `Drains: kubectl refuses to evict the bare pod ${listSome(bare)}.`,
@@ -33,7 +36,7 @@ const passedOn: readonly AssumptionName[] = ['sidecars', 'proxies', 'kinds'];
 
 /** Returns a sentence for each thing that the results rest on. `start` is the run in which the application started. */
 export function findAssumptions(bed: TestBed, whole: Application, start: Trial): string[] {
-  const { cluster, flows } = bed.checked;
+  const { cluster, flows, application } = bed.checked;
   const about = (isMeant: (workload: DeployedWorkload) => unknown, sentence: (names: string) => string) => {
     const names = bed.workloads.filter(isMeant).map(({ name }) => name);
     return names.length > 0 && sentence(listSome(names));
@@ -50,12 +53,16 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial):
     offTheWay.length > 0 && `No visitor waits for ${listSome(offTheWay)}, so no faults were played there.`,
     `The cluster has ${cluster.nodes} nodes with plenty of room, in ${cluster.zones === 1 ? 'one zone' : `${cluster.zones} zones`}. Visitors reach the entry's Service directly. Init containers succeed at once, and probes pass once a program listens.`,
     about(
-      ({ autoscaler }) => autoscaler,
+      ({ autoscaler, scaledObject }) => autoscaler ?? scaledObject,
       (names) => `Autoscalers are at their minimum: ${names}.`,
     ),
     about(
       ({ role, replicas }) => role === 'store' && replicas !== 1,
       (names) => `Any replica can answer, without a failover: ${names}.`,
+    ),
+    about(
+      (workload) => balancerLagMs(workload, application) > 0,
+      (names) => `Under the harsh guesses, rollouts and evictions are played behind the cloud balancer of ${names}.`,
     ),
     about(hasClaims, (names) => `Claims get cloud disks, which can move within their zone: ${names}.`),
     about(

@@ -1,13 +1,16 @@
 /** Turns losses into findings and questions, and ranks them. */
 
 import type { Guesses } from '../../lab/application/application.ts';
+import { isSideTool, wordsOf } from '../../lab/application/learn/vocabulary.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
+import { groupBy } from '../../protocol/multimap.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
+import type { WiringMistake } from '../mistakes/mistake.ts';
 import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
-import { chainOf, findUnsureCall, isAssumed } from '../setup/flows.ts';
+import { chainOf, type Flow, findUnsureCall, isAssumed } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { describeFix, describeWeakness, type Weakness } from './sentences.ts';
 import {
@@ -18,14 +21,21 @@ import {
   type StaticFinding,
 } from './static-findings.ts';
 
+/** What is known without any fault. */
+interface KnownMistakes {
+  readonly mistakes: readonly WiringMistake[];
+  /** All flows, also those that fail. */
+  readonly flows: readonly Flow[];
+  readonly accepted: Readonly<Record<string, string>>;
+}
+
 /** What a check has measured. */
-export interface CheckMeasurements {
+export interface CheckMeasurements extends KnownMistakes {
   readonly bed: TestBed;
   readonly pods: readonly PodSummary[];
   readonly losses: Readonly<Record<Guesses, Losses>>;
   readonly fixes: ReadonlyMap<string, VerifiedFix>;
   readonly seed: number;
-  readonly accepted: Readonly<Record<string, string>>;
 }
 
 /** About how often each scenario happens to a workload in a year. Only the order of findings rests on it. */
@@ -39,8 +49,9 @@ const timesAYear: Record<ScenarioName, number> = {
   load: 1,
   start: 1,
   data: 12,
+  budget: 12,
 };
-/** The seconds that a lasting outage, a blocked drain and lost data count for in that order. */
+/** The seconds that a lasting outage, a blocked drain, and lost data or a useless budget count for in that order. */
 const rankedSeconds = { lasting: 900, blocked: 20, data: 20 };
 
 /** Returns the findings, the questions, and all results. */
@@ -51,21 +62,42 @@ export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings'
       losses.harsh.has(keyOf(scenario, workload)) ? [resultOf(scenario, workload, losses)] : [],
     ),
   );
-  const ranked = bed.workloads
-    .flatMap((workload) => [
-      ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
-      ...[
-        findLostData(workload),
-        findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
-      ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
-    ])
-    .sort((a, b) => b.weight - a.weight)
-    .map(({ finding }) => finding);
+  const found = bed.workloads.flatMap((workload) => [
+    ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
+    ...[
+      findLostData(workload),
+      findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
+    ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
+  ]);
+  return { ...rank([...findingsOfMistakes(measured), ...found]), results };
+}
+
+/** Returns the findings and the questions of an application that could not be played. */
+export function judgeMistakes(known: KnownMistakes): Pick<CheckReport, 'findings' | 'questions'> {
+  return rank(findingsOfMistakes(known));
+}
+
+/** Sorts findings and questions. Of several with one key, the first finding also names the other findings. */
+function rank(all: readonly Ranked[]): Pick<CheckReport, 'findings' | 'questions'> {
+  const isAsked = ({ finding }: Ranked) => Number(finding.question !== undefined);
+  const sorted = all.toSorted((a, b) => isAsked(a) - isAsked(b) || b.weight - a.weight).map(({ finding }) => finding);
+  const ranked = [...groupBy(sorted, ({ key }) => key).values()].map((same) => {
+    const first = same[0] as CheckFinding;
+    const others = new Set(same.filter(({ question }) => question === undefined).map(({ headline }) => headline));
+    others.delete(first.headline);
+    return { ...first, explanation: [first.explanation, ...[...others].map((one) => `Also: ${one}`)].join(' ') };
+  });
   return {
     findings: ranked.filter(({ question }) => question === undefined),
     questions: ranked.filter(({ question }) => question !== undefined),
-    results,
   };
+}
+
+function findingsOfMistakes(known: KnownMistakes): Ranked[] {
+  return known.mistakes.map(({ workload, repairs, position, ...mistake }) => {
+    const { finding, weight } = staticFindingOf(mistake, workload, known);
+    return { finding: { ...finding, position, isLasting: mistake.scenario === 'start' }, weight };
+  });
 }
 
 function resultOf(
@@ -99,7 +131,8 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
   const all = playedScenarios.flatMap((scenario): Weakness[] => {
     const [kind, harsh] = [losses.kind.get(keyOf(scenario, workload)), losses.harsh.get(keyOf(scenario, workload))];
     if (!isSignificant(harsh)) return [];
-    const unsure = harsh.isUnfinished && harsh.seconds === 0 ? undefined : harsh.flow && findUnsureCall(harsh.flow);
+    const flow = harsh.isUnfinished && harsh.seconds === 0 ? undefined : harsh.flow;
+    const unsure = flow && (findUnsureCall(flow) ?? chainOf(flow).find(({ call }) => call?.isAssumed)?.call);
     return [{ scenario, workload, bed, kind, harsh, isSure: holdsKindly(kind), unsure }];
   });
   const find = (scenario: PlayedScenario) => all.find((one) => one.scenario === scenario);
@@ -111,10 +144,12 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
   const onEviction = isSingle && !node.harsh.isUnfinished ? pod : undefined;
   if (isSingle) {
     for (const one of [onEviction, isBlocked ? undefined : drain]) merged.add(one);
-  } else if (pod !== undefined && rollout !== undefined && (rollout.isSure || !pod.isSure)) {
+  } else if (pod !== undefined && rollout?.harsh.isUnfinished === false && (rollout.isSure || !pod.isSure)) {
     // A pod that does not end or start cleanly shows in every scenario, and most often in rollouts.
     merged.add(pod);
   }
+  // Teams do not deploy a single database with their releases. Unless it hangs, its rollout is like its eviction.
+  if (workload.role === 'store' && workload.replicas === 1 && !rollout?.harsh.isUnfinished) merged.add(rollout);
   // What a drain costs while a Service has pods, an eviction shows without other workloads moving beside it.
   if (drain?.harsh.wasEmpty === false && !isBlocked) merged.add(drain);
   return all
@@ -150,26 +185,32 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
       (harsh.isUnfinished || harsh.isStuck ? lasting : ((kind?.seconds ?? 0) + harsh.seconds) / 2)
     );
   };
-  // All requests need an entry, and only some need the rest.
-  const share = (flow?.parent === undefined ? 1 : 0.3) * (finding.isAssumed ? 0.5 : 1);
-  return { finding, weight: share * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)) };
+  return { finding, weight: shareOf(flow) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)) };
+}
+
+/** Returns about the share of the visitors who need the end of a flow. All need an entry, and few a tool of the team. */
+function shareOf(flow: Flow | undefined): number {
+  if (flow === undefined) return 0.2;
+  const isTool = isSideTool(wordsOf(flow.service).slice(-1));
+  return (flow.parent === undefined ? 1 : 0.3) * (isAssumed(flow) ? 0.5 : 1) * (isTool ? 0.05 : 1);
 }
 
 function staticFindingOf(
   { scenario, ...sentences }: StaticFinding,
   workload: DeployedWorkload,
-  measured: CheckMeasurements,
+  known: KnownMistakes,
 ): Ranked {
-  const result = resultOf(scenario, workload, measured.losses);
-  const [flow] = measured.bed.flowsTo(workload);
+  const key = keyOf(scenario, workload);
+  const result = { key, scenario, workload: workload.name, loss: { kind: 0, harsh: 0 }, isLasting: false };
+  const flow = known.flows.find(({ workloads }) => workloads.includes(workload.name));
   const chain = flow === undefined ? [] : chainOf(flow).map(({ service }) => service);
-  const finding = { ...result, ...sentences, ...placeOf(workload, result.key, measured), chain, isAssumed: false };
+  const finding = { ...result, ...sentences, ...placeOf(workload, key, known), chain, isAssumed: false };
   // What is wrong from the start needs no fault, and comes first.
   const isBroken = scenario === 'start' && sentences.question === undefined;
-  return { finding, weight: isBroken ? Number.MAX_VALUE : 0.3 * timesAYear[scenario] * rankedSeconds.data };
+  return { finding, weight: isBroken ? 1e12 * shareOf(flow) : 0.3 * timesAYear[scenario] * rankedSeconds.data };
 }
 
-function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: CheckMeasurements) {
+function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: KnownMistakes) {
   return {
     object,
     position: manifest.position,

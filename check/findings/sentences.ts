@@ -4,14 +4,17 @@ import type { ServiceCall } from '../../lab/application/application.ts';
 import { lacksReadiness, startMsOf } from '../../lab/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
+import { askAboutOnePod, askAboutRecreate, type Choice, keepsData } from '../fixes/choices.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
-import { hasOwnDisk, remedies } from '../fixes/remedies.ts';
+import { neededWaitOf, remedies, requestedPortOf } from '../fixes/remedies.ts';
 import type { CheckFinding, Fix } from '../report/check-report.ts';
 import { slowerByMs } from '../scenarios/known-figures.ts';
 import type { Loss } from '../scenarios/losses.ts';
 import type { PlayedScenario } from '../scenarios/scenario-player.ts';
+import { disksOf, isSurelyAttached } from '../setup/disks.ts';
 import { isOptional } from '../setup/flows.ts';
 import { findPin, hostLabel } from '../setup/played-objects.ts';
+import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { isCache } from './static-findings.ts';
 
@@ -34,8 +37,26 @@ type Sentences = Pick<CheckFinding, 'headline' | 'explanation' | 'advice' | 'que
 
 /** Returns the sentences of a finding or a question. */
 export function describeWeakness(weakness: Weakness): Sentences {
-  const question = questionOf(weakness);
-  return { headline: headlineOf(weakness), ...causeOf(weakness), ...(question !== undefined && { question }) };
+  const choice = choiceOf(weakness);
+  const question = weakness.unsure === undefined && choice ? choice.question : questionOf(weakness);
+  return {
+    headline: headlineOf(weakness),
+    ...causeOf(weakness),
+    ...choice,
+    ...(question !== undefined && { question }),
+  };
+}
+
+/** Returns the question about a weakness that the team may have chosen. */
+function choiceOf({ scenario, workload, harsh, bed }: Weakness): Choice | undefined {
+  const { manifests } = bed.checked;
+  if (scenario === 'slow' || scenario === 'load') return undefined;
+  const isOfOnePod = workload.replicas === 1 && (harsh.wasEmpty || (scenario === 'drain' && harsh.isUnfinished));
+  const recreate = scenario === 'rollout' ? askAboutRecreate(workload, manifests) : undefined;
+  const isReplaced = workload.manifest.kind.kind !== 'Pod' && (scenario === 'drain' || !harsh.isUnfinished);
+  return (
+    recreate ?? (isOfOnePod && isReplaced && !keepsData(workload, manifests) ? askAboutOnePod(workload) : undefined)
+  );
 }
 
 /** Formats the seconds of both guesses: `5 to 29 seconds`, `about 6 minutes`. */
@@ -111,7 +132,10 @@ function causeOf(weakness: Weakness): Pick<Sentences, 'explanation' | 'advice'> 
       advice: 'Let its callers use a Service that lists only ready pods.',
     };
   if (scenario === 'rollout' || !harsh.wasEmpty)
-    return { explanation: whyUnclean(weakness), ...(workload.main.lifecycle?.preStop && { advice: waitInHook }) };
+    return {
+      explanation: whyUnclean(weakness),
+      ...(workload.main.lifecycle?.preStop && { advice: waitInHook(weakness) }),
+    };
   if (workload.replicas === 1) return causeOfSinglePod(weakness);
   if (scenario === 'drain')
     return {
@@ -123,8 +147,8 @@ function causeOf(weakness: Weakness): Pick<Sentences, 'explanation' | 'advice'> 
   };
 }
 
-const waitInHook =
-  'Let its preStop hook wait 5 seconds. If it does so in a program of the image, which a check cannot see, accept the finding.';
+const waitInHook = ({ workload, bed }: Weakness) =>
+  `Let its preStop hook wait ${neededWaitOf(workload, bed.checked)} seconds. If it does so in a program of the image, which a check cannot see, accept the finding.`;
 
 /** Says why pods do not take over from each other without a gap. */
 function whyUnclean({ scenario, workload, harsh, bed }: Weakness): string {
@@ -141,7 +165,9 @@ function whyUnclean({ scenario, workload, harsh, bed }: Weakness): string {
     !harsh.wasEmpty && remedies.preStop.changesFor(patient).length > 0 && 'Old pods stop while they still get requests',
   ].filter((reason) => reason !== false);
   const [first = 'Old pods stop while they still get requests', ...others] = reasons;
-  return `${[first, ...others.map((reason) => reason.charAt(0).toLowerCase() + reason.slice(1))].join(', and ')}.`;
+  const hasBalancer = !harsh.wasEmpty && balancerLagMs(workload, bed.checked.application) > 0;
+  const late = hasBalancer ? ' A cloud balancer sends requests straight to its pods, and is slow to drop one.' : '';
+  return `${[first, ...others.map((reason) => reason.charAt(0).toLowerCase() + reason.slice(1))].join(', and ')}.${late}`;
 }
 
 const replicateStore =
@@ -160,14 +186,13 @@ const removeDeadNodes =
 
 function causeOfSinglePod({ workload, bed, scenario }: Weakness): Pick<Sentences, 'explanation' | 'advice'> {
   const { initialDelaySeconds = 0 } = workload.main.readinessProbe ?? {};
-  const hasDisk = hasOwnDisk(workload, bed.checked);
   const isDeath = scenario === 'node';
   const delay =
     initialDelaySeconds >= 15
       ? ` Its readiness probe waits ${initialDelaySeconds} seconds, however quickly it starts.`
       : '';
   const eviction = evictionSentence(workload);
-  const isStateful = workload.role === 'store' || hasDisk || workload.manifest.kind.kind === 'StatefulSet';
+  const isStateful = keepsData(workload, bed.checked.manifests);
   return {
     explanation: `It has only one pod.${delay}${isDeath ? eviction : ''}`,
     ...(isStateful && { advice: isCache(workload) ? doWithoutCache : replicateStore }),
@@ -185,14 +210,15 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Pick<Sent
       advice: 'Remove that from its nodeName, nodeSelector or node affinity.',
     };
   const isDeath = scenario === 'node' || scenario === 'zone';
-  if (kind !== 'StatefulSet' && scenario !== 'drain' && hasOwnDisk(workload, bed.checked))
+  const [disk] = disksOf(workload, bed.checked.manifests);
+  if (kind !== 'StatefulSet' && scenario !== 'drain' && disk !== undefined)
     return isDeath
       ? {
           explanation: 'Its disk stays attached to the dead node, so its new pod cannot start.',
           advice: removeDeadNodes,
         }
       : {
-          explanation: 'Its new pod waits for the disk of the old one, which waits for the new one to be ready.',
+          explanation: `On another node, its new pod waits for the disk ${disk.object.metadata.name}, which the old one keeps until the new one is ready.`,
           advice: 'Use the strategy Recreate, or a StatefulSet.',
         };
   if (harsh.message !== undefined)
@@ -202,6 +228,7 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Pick<Sent
     };
   if (scenario === 'drain') {
     const [budget, ...others] = workload.budgets.map(({ object }) => (object as PodDisruptionBudget).metadata.name);
+    if (budget === undefined) return { explanation: 'Its pods do not get ready on the new nodes.' };
     if (others.length > 0)
       return {
         explanation: 'Several disruption budgets select its pods, so the API server refuses every eviction.',
@@ -209,7 +236,10 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Pick<Sent
       };
     return {
       explanation: `The disruption budget ${budget} never allows an eviction, so a drain waits for ever.`,
-      advice: 'Let the budget allow one eviction.',
+      advice:
+        workload.replicas === 1
+          ? 'It has only one pod. Give it a second if it can have one. Otherwise, let the budget allow an eviction, or move the pod by hand before each drain.'
+          : 'Let the budget allow one eviction.',
     };
   }
   if (kind === 'StatefulSet' && isDeath)
@@ -221,23 +251,36 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Pick<Sent
 }
 
 /** Returns the question whose answer decides about a weakness; undefined where it holds either way. */
-function questionOf({ workload, harsh, isSure, unsure, scenario }: Weakness): string | undefined {
+function questionOf({ workload, harsh, isSure, unsure, scenario, bed }: Weakness): string | undefined {
   const { name, startupMs } = workload;
   const caller = harsh.flow?.call?.from;
+  if (unsure?.isAssumed) return `Does ${unsure.from} need ${unsure.to}, which nothing is known to call?`;
   if (unsure !== undefined) return `Does ${unsure.from} fail a request when ${unsure.to} does not answer?`;
+  const [disk] = harsh.isUnfinished && scenario === 'rollout' ? disksOf(workload, bed.checked.manifests) : [];
+  if (disk && !isSurelyAttached(disk)) return `Is ${disk.object.metadata.name} a disk that gets attached to a node?`;
   if (isSure) return undefined;
   if (harsh.isStuck) return `Does ${caller} send gRPC keepalive pings to ${name}?`;
   const isStart = harsh.wasEmpty || (lacksReadiness(workload) && harsh.seconds > 4);
   if (startupMs === undefined && (isStart || scenario === 'load'))
     return `Does ${name} take as long as ${formatRange(startMsOf(workload, 'harsh') / 1000, startMsOf(workload, 'harsh') / 1000).replace('about ', '')} to start?`;
+  const lagSeconds = balancerLagMs(workload, bed.checked.application) / 1000;
+  if (lagSeconds > 0) return `Can your load balancer take ${lagSeconds} seconds to drop a pod of ${name}?`;
   return caller === undefined
     ? `Does your load balancer take a few seconds to drop a pod of ${name}?`
     : `Does ${caller} retry failed calls to ${name} for a few seconds?`;
 }
 
 /** Returns the fix of a weakness, if one has removed it. */
-export function describeFix({ scenario, harsh, onEviction }: Weakness, fix: VerifiedFix | undefined): Fix | undefined {
+export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined): Fix | undefined {
+  const { scenario, workload, harsh, onEviction, bed } = weakness;
   if (fix === undefined || !fix.cured.has(scenario) || harsh.isStuck) return undefined;
+  if (fix.remainingLoss !== undefined) {
+    const gap = fix.remainingLoss > 0 ? `, and requests failed for ${formatRange(0, fix.remainingLoss)}` : '';
+    return {
+      changes: fix.changes,
+      result: `With it, the rollout finished${gap}. The old pod stops before the new one starts.`,
+    };
+  }
   const changes = scenario === 'rollout' ? fix.forRollout : fix.changes;
   const count = new Set(changes.map(({ title }) => title)).size;
   const withIt = count === 1 ? 'With it' : count === 2 ? 'With both' : 'With all of these';
@@ -247,12 +290,15 @@ export function describeFix({ scenario, harsh, onEviction }: Weakness, fix: Veri
       ? 'for about a minute, if its callers send gRPC keepalive pings'
       : 'for about a minute, until Kubernetes notices';
   const failed = fix.hasStray ? 'at most one request of a run failed' : 'no request failed';
+  const port = changes.some(({ title }) => title === 'a readiness probe') && requestedPortOf(workload, bed.checked);
+  const isGuessed = Boolean(port) && !workload.main.ports?.some(({ containerPort }) => containerPort === port);
   const sentences = [
     isDeath
       ? `${withIt}, a dead node costs only some requests, ${noticed}.`
       : `${withIt}, ${harsh.isUnfinished && harsh.seconds === 0 ? `the ${scenario} finished` : failed}.`,
     onEviction !== undefined && fix.cured.has('pod') && `In an eviction, ${failed}.`,
     scenario === 'rollout' && fix.isReplicaUseless && 'A second replica alone does not help.',
+    isGuessed && `The container does not declare port ${port}: the probe takes it from the Service.`,
   ];
   return { changes, result: sentences.filter((sentence) => sentence !== false).join(' ') };
 }

@@ -3,6 +3,7 @@
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { allowedStartMs, unlimitedStartMs } from '../../lab/application/play/guesses.ts';
 import { type DeployedWorkload, numbersInSettings, targetPortsOf } from '../../lab/application/play/workloads.ts';
+import type { Deployment } from '../../protocol/objects.ts';
 import type { CheckFinding } from '../report/check-report.ts';
 import { claimTemplatesOf } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
@@ -23,18 +24,22 @@ export function isCache({ main }: DeployedWorkload): boolean {
   return cacheImage.test(main.image ?? '');
 }
 
-/** Finds a database or queue without a lasting volume. */
+/** Finds a database or queue without a lasting volume, also one inside a program. */
 export function findLostData(workload: DeployedWorkload): StaticFinding | undefined {
-  const { name, role, pod, main, replicas } = workload;
+  const { name, role, manifest, pod, main, replicas, localDatabase } = workload;
   const { image = '' } = main;
   const hasVolume = pod.spec.volumes?.some((volume) => !passingVolumes.some((kind) => kind in volume));
-  if (role !== 'store' || hasVolume || claimTemplatesOf(workload).length > 0 || isCache(workload)) return undefined;
+  const hasData = role === 'store' ? !isCache(workload) : localDatabase !== undefined;
+  if (!hasData || hasVolume || claimTemplatesOf(workload).length > 0) return undefined;
   const isSure = !maybeCacheImage.test(image) && replicas === 1;
+  // A rolling update would hang on the new disk.
+  const hasStrategy =
+    manifest.kind.kind === 'Deployment' && (manifest.object as Deployment).spec.strategy?.type !== 'Recreate';
   return {
     scenario: 'data',
     headline: `${name} loses its data with its pod.`,
-    explanation: 'It has no persistent volume.',
-    advice: 'Give it a PersistentVolumeClaim. If it can be refilled, accept the finding.',
+    explanation: `It ${role === 'store' ? '' : `keeps a database in a file (${localDatabase}), and `}has no persistent volume.`,
+    advice: `Give it a PersistentVolumeClaim${hasStrategy ? ' and the strategy Recreate' : ''}. If it can be refilled, accept the finding.`,
     ...(!isSure && { question: `Is all data in ${name} safe to lose?` }),
   };
 }

@@ -16,9 +16,11 @@ import {
   playedScenarios,
   type ScenarioPlayer,
 } from '../scenarios/scenario-player.ts';
+import { disksOf, rivalsFor } from '../setup/disks.ts';
 import { chainOf } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
-import { helps, type RemedyName, remedies, remedyNames } from './remedies.ts';
+import { hasOwnDisk, keepsData } from './choices.ts';
+import { helps, type RemedyName, remedies, remedyNames, stopFirst } from './remedies.ts';
 
 /** The changes that remove a workload's losses. */
 export interface VerifiedFix {
@@ -30,6 +32,8 @@ export interface VerifiedFix {
   readonly isReplicaUseless: boolean;
   /** Whether a single request failed in one of the verifying runs. */
   readonly hasStray: boolean;
+  /** What a rollout that hung on a disk loses once it finishes, in seconds. */
+  readonly remainingLoss?: number;
 }
 
 /** A workload with troubles, while its fix is sought. */
@@ -44,57 +48,91 @@ interface Case {
   hasStray: boolean;
 }
 
-type Choice = (one: Case) => Iterable<RemedyName>;
+type Selection = (one: Case) => Iterable<RemedyName>;
 type Wanted = (scenario: PlayedScenario, one: Case) => boolean;
+
+/** What the search needs of a `ScenarioPlayer`. */
+export type LossSource = Pick<ScenarioPlayer, 'measure' | 'beginStage'>;
+
+/** A seed and the guesses with which a fix is verified. */
+interface Round {
+  readonly seed: number;
+  readonly guesses: Guesses;
+}
 
 /** How many more seeds verify a fix under the harsh guesses. */
 const furtherSeeds = 2;
+
+/**
+ * The remedies that are kept even if a run passes without them. While routes are late, a run without the hook passes
+ * only if no client happens to connect to the old pod. And a second replica only hides a strategy that allows a gap.
+ */
+const alwaysKept: readonly RemedyName[] = ['preStop', 'strategy'];
 
 /** A client that keeps its connection to a dead pod is beyond any manifest, and is reported by itself. */
 const isClean = (loss: Loss | undefined) => loss?.isStuck === true || !isSignificant(loss);
 
 export class FixSearch {
   readonly #checked: CheckedApplication;
-  readonly #player: ScenarioPlayer;
+  readonly #player: LossSource;
   readonly #seed: number;
   readonly #before: Readonly<Record<Guesses, Losses>>;
   readonly #cases = new Map<string, Case>();
+  /** The workloads whose new pod waits for the disk of the old one. */
+  readonly #hanging: readonly DeployedWorkload[];
+  /** One for each kind of guesses, in their order, and then those with further seeds. */
+  readonly #rounds: readonly Round[];
 
-  constructor(bed: TestBed, player: ScenarioPlayer, seed: number, before: Readonly<Record<Guesses, Losses>>) {
+  constructor(bed: TestBed, player: LossSource, seed: number, before: Readonly<Record<Guesses, Losses>>) {
     this.#checked = bed.checked;
     this.#player = player;
     this.#seed = seed;
     this.#before = before;
+    this.#rounds = [
+      ...guessNames.map((guesses) => ({ seed, guesses })),
+      ...Array.from({ length: furtherSeeds }, (_, i) => ({ seed: seed + i + 1, guesses: 'harsh' as const })),
+    ];
+    this.#hanging = bed.workloads.filter((one) => hangsOnDisk(one, bed, before.harsh.get(keyOf('rollout', one))));
     for (const workload of bed.workloads) this.#admit(workload);
   }
 
   /** Returns the fixes by workload. */
   async search(): Promise<Map<string, VerifiedFix>> {
     this.#player.beginStage('trying fixes');
-    await this.#tryAll();
+    const [recreated] = await Promise.all([this.#tryRecreate(), this.#tryAll()]);
     await this.#leaveOut();
     this.#player.beginStage('verifying fixes');
-    await this.#verify();
-    return new Map(
-      [...this.#cases].map(([name, one]) => {
-        const { cured, chosen, forRollout, isReplicaUseless, hasStray } = one;
-        return [
-          name,
-          {
-            cured,
-            changes: changesOf(one, chosen),
-            forRollout: changesOf(one, forRollout),
-            isReplicaUseless,
-            hasStray,
-          },
-        ];
-      }),
-    );
+    await this.#retryWithAll(await this.#verify());
+    const found = [...this.#cases].map(([name, one]): [string, VerifiedFix] => {
+      const { cured, chosen, forRollout, isReplicaUseless, hasStray } = one;
+      const changes = { changes: changesOf(one, chosen), forRollout: changesOf(one, forRollout) };
+      return [name, { cured, ...changes, isReplicaUseless, hasStray }];
+    });
+    return new Map([...found, ...recreated]);
+  }
+
+  /** Returns the fixes of the rollouts that hang on a disk, and finish with the strategy Recreate. */
+  async #tryRecreate(): Promise<[string, VerifiedFix][]> {
+    if (this.#hanging.length === 0) return [];
+    const bed = new TestBed(this.#checked, 'harsh', this.#hanging.map(stopFirst));
+    const isWanted = (scenario: PlayedScenario, { name }: DeployedWorkload) =>
+      scenario === 'rollout' && this.#hanging.some((one) => one.name === name);
+    const losses = await this.#player.measure(bed, this.#seed, isWanted);
+    return this.#hanging.flatMap((workload): [string, VerifiedFix][] => {
+      const loss = losses.get(keyOf('rollout', workload));
+      if (loss === undefined || loss.isUnfinished) return [];
+      const changes = [stopFirst(workload)];
+      const rest = { isReplicaUseless: false, hasStray: false, remainingLoss: loss.seconds };
+      return [[workload.name, { cured: new Set(['rollout']), changes, forRollout: changes, ...rest }]];
+    });
   }
 
   #admit(workload: DeployedWorkload): void {
     // Probes and hooks would hide the gap of a single store by running two of it, each with its own data.
-    if (workload.role === 'store' && workload.replicas === 1) return;
+    const { manifests } = this.#checked;
+    if (workload.replicas === 1 && keepsData(workload, manifests)) return;
+    // With a disk, they would only change where the new pod happens to land.
+    if (hasOwnDisk(workload, manifests) && this.#before.harsh.get(keyOf('rollout', workload))?.isUnfinished) return;
     const isTrouble = (scenario: PlayedScenario) => !isClean(this.#before.harsh.get(keyOf(scenario, workload)));
     const troubles = new Set(playedScenarios.filter(isTrouble));
     const options = new Map(
@@ -104,7 +142,15 @@ export class FixSearch {
         .filter(([, changes]) => changes.length > 0),
     );
     const names = [...options.keys()];
-    const cured = new Set([...troubles].filter((scenario) => names.some((name) => helps(name, scenario))));
+    // Only a second pod serves while the only one is evicted.
+    const isHopeless = (scenario: PlayedScenario) =>
+      scenario !== 'rollout' &&
+      !options.has('replicas') &&
+      workload.replicas === 1 &&
+      this.#before.harsh.get(keyOf(scenario, workload))?.wasEmpty;
+    const cured = new Set(
+      [...troubles].filter((scenario) => !isHopeless(scenario) && names.some((name) => helps(name, scenario))),
+    );
     if (cured.size > 0)
       this.#cases.set(workload.name, {
         workload,
@@ -144,10 +190,9 @@ export class FixSearch {
           cured.has(scenario) &&
           helps(name, scenario) &&
           (scenario !== 'drain' || name === 'budget' || !cured.has('pod'));
-        // The only remedy for a scenario is needed, as the first runs have shown. So is the hook: while routes are
-        // late, a run without it passes only if no client happens to connect to the old pod.
+        // The only remedy for a scenario is needed, as the first runs have shown.
         const isNeeded: Wanted = (scenario, { options }) =>
-          name === 'preStop' || [...options.keys()].filter((one) => helps(one, scenario)).length === 1;
+          alwaysKept.includes(name) || [...options.keys()].filter((one) => helps(one, scenario)).length === 1;
         const without = await this.#measure(
           ({ options }) => [...options.keys()].filter((one) => one !== name),
           (scenario, one) => matters(scenario, one) && !isNeeded(scenario, one),
@@ -165,77 +210,67 @@ export class FixSearch {
     );
   }
 
-  /** A choice that fails was too small, or got through by luck. It gets one more chance with all its remedies. */
-  async #verify(): Promise<void> {
-    const failed = await this.#playChoices(new Set(this.#cases.values()), false);
-    for (const one of failed) one.chosen = new Set(one.options.keys());
-    if (failed.size > 0) await this.#playChoices(failed, true);
-  }
-
-  /** Returns the cases whose choice has failed. In the last round, they keep only what was cured. */
-  async #playChoices(cases: ReadonlySet<Case>, isLast: boolean): Promise<Set<Case>> {
-    const isPart = (one: Case) => cases.has(one) && one.cured.has('rollout') && one.forRollout.size < one.chosen.size;
-    const rounds = [
-      ...guessNames.map((guesses) => ({ seed: this.#seed, guesses })),
-      ...Array.from({ length: furtherSeeds }, (_, i) => ({ seed: this.#seed + i + 1, guesses: 'harsh' as const })),
-    ];
-    // Further seeds repeat what a finding claims. The drain of a single replica is no finding of its own.
-    const isRepeated: Wanted = (scenario, one) =>
-      one.cured.has(scenario) &&
-      (scenario === 'rollout' ? isLast || !isPart(one) : scenario !== 'drain' || !isSingle(one));
-    const [whole, rollouts] = await Promise.all([
-      Promise.all(
-        rounds.map(({ seed, guesses }) =>
-          seed === this.#seed && !isLast
-            ? this.#player.measure(
-                this.#bedOf(({ chosen }) => chosen, guesses),
-                seed,
-              )
-            : this.#measure(
-                ({ chosen }) => chosen,
-                (scenario, one) => cases.has(one) && (seed === this.#seed || isRepeated(scenario, one)),
-                guesses,
-                seed,
-              ),
-        ),
-      ),
-      Promise.all(
-        rounds.map(({ seed, guesses }) =>
-          this.#measure(
-            ({ forRollout }) => forRollout,
-            (scenario, one) => scenario === 'rollout' && !isLast && isPart(one),
+  /** Plays the chosen remedies, and those for a rollout by themselves. Returns the cases whose choice has failed. */
+  async #verify(): Promise<Set<Case>> {
+    if (this.#cases.size === 0) return new Set();
+    const hasPart = (one: Case) => one.cured.has('rollout') && one.forRollout.size < one.chosen.size;
+    const playWhole = ({ seed, guesses }: Round) =>
+      seed === this.#seed
+        ? this.#player.measure(this.#bedOf(chosenOf, guesses), seed)
+        : this.#measure(
+            chosenOf,
+            (scenario, one) => isClaimed(scenario, one) && !(scenario === 'rollout' && hasPart(one)),
             guesses,
             seed,
-          ),
-        ),
-      ),
-    ]);
-    const harmful = guessNames.flatMap((guesses, i) => this.#findHarmful(guesses, whole[i] as Losses));
-    const failed = new Set<Case>();
-    for (const one of cases) {
-      const isCuredIn = (all: readonly Losses[], scenario: PlayedScenario) =>
-        all.every((losses) => isClean(losses.get(keyOf(scenario, one.workload))));
-      const losses = [...whole, ...rollouts].flatMap((all) =>
-        [...one.cured].flatMap((scenario) => all.get(keyOf(scenario, one.workload)) ?? []),
+          );
+    const playPart = ({ seed, guesses }: Round) =>
+      this.#measure(
+        ({ forRollout }) => forRollout,
+        (scenario, one) => scenario === 'rollout' && hasPart(one),
+        guesses,
+        seed,
       );
-      one.hasStray = losses.some((loss) => loss.seconds > 0 && !isSignificant(loss));
-      if (isLast) this.#keepCured(one, whole);
-      else if (![...one.cured].every((scenario) => isCuredIn(whole, scenario))) failed.add(one);
-      if (!isLast && !isCuredIn(rollouts, 'rollout')) {
-        const all = failed.has(one) ? one.options.keys() : one.chosen;
-        one.forRollout = new Set(all);
-      }
+    const [whole, parts] = await Promise.all([
+      Promise.all(this.#rounds.map(playWhole)),
+      Promise.all(this.#rounds.map(playPart)),
+    ]);
+    const failed = new Set(this.#findHarmful(whole));
+    for (const one of this.#cases.values()) {
+      one.hasStray = hasStray(one, [...whole, ...parts]);
+      if (![...one.cured].every((scenario) => isCuredIn(whole, scenario, one))) failed.add(one);
+      if (!isCuredIn(parts, 'rollout', one))
+        one.forRollout = new Set(failed.has(one) ? one.options.keys() : one.chosen);
     }
-    for (const one of harmful)
-      if (isLast) this.#cases.delete(one.workload.name);
-      else failed.add(one);
     return failed;
   }
 
+  /** A choice that fails was too small, or got through by luck. With all remedies, it keeps what they cure harmlessly. */
+  async #retryWithAll(failed: ReadonlySet<Case>): Promise<void> {
+    for (const one of failed) one.chosen = new Set(one.options.keys());
+    const whole = await Promise.all(
+      this.#rounds.map(({ seed, guesses }) =>
+        this.#measure(
+          chosenOf,
+          (scenario, one) => failed.has(one) && (seed === this.#seed || isClaimed(scenario, one)),
+          guesses,
+          seed,
+        ),
+      ),
+    );
+    const harmful = this.#findHarmful(whole);
+    for (const one of failed) {
+      one.hasStray = hasStray(one, whole);
+      this.#keepCured(one, whole);
+    }
+    for (const { workload } of harmful) this.#cases.delete(workload.name);
+  }
+
   /** Returns the cases whose changes may have made a scenario worse: of the workload itself, or else of its callers. */
-  #findHarmful(guesses: Guesses, after: Losses): Case[] {
-    return [...after].flatMap(([key, loss]) => {
-      const before = this.#before[guesses].get(key);
+  #findHarmful(rounds: readonly Losses[]): Case[] {
+    const after = guessNames.flatMap((guesses, i) =>
+      [...(rounds[i] ?? [])].map(([key, loss]) => ({ key, loss, before: this.#before[guesses].get(key) })),
+    );
+    return after.flatMap(({ key, loss, before }) => {
       const hasGrown = isSignificant(before)
         ? (loss.isUnfinished && !before.isUnfinished) ||
           loss.seconds > Math.max(before.seconds + 5, before.seconds * 1.5)
@@ -248,25 +283,24 @@ export class FixSearch {
   }
 
   #keepCured(one: Case, all: readonly Losses[]): void {
-    for (const scenario of one.cured)
-      if (!all.every((losses) => isClean(losses.get(keyOf(scenario, one.workload))))) one.cured.delete(scenario);
+    for (const scenario of one.cured) if (!isCuredIn(all, scenario, one)) one.cured.delete(scenario);
     if (one.cured.size === 0) this.#cases.delete(one.workload.name);
   }
 
-  #bedOf(choice: Choice, guesses: Guesses): TestBed {
-    const changes = [...this.#cases.values()].flatMap((one) => changesOf(one, new Set(choice(one))));
+  #bedOf(selection: Selection, guesses: Guesses): TestBed {
+    const changes = [...this.#cases.values()].flatMap((one) => changesOf(one, new Set(selection(one))));
     return new TestBed(this.#checked, guesses, changes);
   }
 
   /** What passes the harsh guesses passes the kind ones, as the verification confirms. */
-  async #measure(choice: Choice, wanted: Wanted, guesses: Guesses = 'harsh', seed = this.#seed): Promise<Losses> {
+  async #measure(selection: Selection, wanted: Wanted, guesses: Guesses = 'harsh', seed = this.#seed): Promise<Losses> {
     const isWanted = (scenario: PlayedScenario, name: string) => {
       const one = this.#cases.get(name);
       return one !== undefined && wanted(scenario, one);
     };
     if (![...this.#cases.keys()].some((name) => playedScenarios.some((scenario) => isWanted(scenario, name))))
       return new Map();
-    const bed = this.#bedOf(choice, guesses);
+    const bed = this.#bedOf(selection, guesses);
     return this.#player.measure(bed, seed, (scenario, workload, pods) => {
       // A Service with pods on two nodes survives either. The first seed of the verification plays that, too.
       const isSafe =
@@ -276,8 +310,27 @@ export class FixSearch {
   }
 }
 
-function isSingle({ workload, cured }: Case): boolean {
-  return workload.replicas === 1 && cured.has('node');
+const chosenOf: Selection = ({ chosen }) => chosen;
+
+/** Further seeds repeat what a finding claims. The drain of a single replica is no finding of its own. */
+function isClaimed(scenario: PlayedScenario, { workload, cured }: Case): boolean {
+  return cured.has(scenario) && !(scenario === 'drain' && workload.replicas === 1 && cured.has('node'));
+}
+
+function isCuredIn(rounds: readonly Losses[], scenario: PlayedScenario, { workload }: Case): boolean {
+  return rounds.every((losses) => isClean(losses.get(keyOf(scenario, workload))));
+}
+
+function hasStray({ workload, cured }: Case, rounds: readonly Losses[]): boolean {
+  const losses = rounds.flatMap((all) => [...cured].flatMap((scenario) => all.get(keyOf(scenario, workload)) ?? []));
+  return losses.some((loss) => loss.seconds > 0 && !isSignificant(loss));
+}
+
+/** Returns whether the rollout of an only pod has hung on a disk that no other workload needs. */
+function hangsOnDisk(workload: DeployedWorkload, { checked, workloads }: TestBed, rollout: Loss | undefined): boolean {
+  const disks = disksOf(workload, checked.manifests);
+  const isOwn = disks.length > 0 && disks.every((disk) => rivalsFor(disk, workloads).length === 0);
+  return rollout?.isUnfinished === true && workload.object.kind === 'Deployment' && workload.replicas === 1 && isOwn;
 }
 
 function changesOf({ options }: Case, names: ReadonlySet<RemedyName>): Change[] {

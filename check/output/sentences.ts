@@ -22,11 +22,15 @@ export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: stri
   load: { title: 'Requests fail under more load', description: 'The rate of requests grows.' },
   start: {
     title: 'A workload may not work once it is deployed',
-    description: 'Its addresses are compared with the Services, and its probes with its ports and start time.',
+    description: 'Selectors, ports, addresses, keys and policies are compared with what they refer to.',
   },
   data: {
     title: 'Data is lost with a pod',
     description: 'A database or queue needs a persistent volume for its data.',
+  },
+  budget: {
+    title: 'A disruption budget protects no pod',
+    description: 'The selector of each budget is compared with the labels of the pods.',
   },
 };
 
@@ -52,7 +56,10 @@ export function describeConclusion(report: ComparedReport): string {
   }
   const open = findings.filter(({ accepted }) => accepted === undefined);
   const scenarios = [...new Set(results.map(({ scenario }) => scenario))];
-  const played = `${plural(results.length, 'scenario', 'scenarios')} (${scenarios.join(', ')}) on ${plural(cluster.nodes, 'node', 'nodes')} in ${plural(cluster.zones, 'zone', 'zones')}`;
+  const played =
+    results.length === 0
+      ? 'the manifests'
+      : `${plural(results.length, 'scenario', 'scenarios')} (${scenarios.join(', ')}) on ${plural(cluster.nodes, 'node', 'nodes')} in ${plural(cluster.zones, 'zone', 'zones')}`;
   const asked = questions.filter(({ accepted }) => accepted === undefined).length;
   const but = asked === 0 ? '' : `, but ${plural(asked, 'question is', 'questions are')} open`;
   const own =

@@ -78,7 +78,7 @@ class ComparedSides {
     const isQuestion = now.question !== undefined;
     const known = this.#find(now, findings) ?? (isQuestion ? this.#find(now, questions) : undefined);
     const before = known ?? this.#find(now, questions) ?? this.#find(now, results);
-    if (before === undefined) return { ...now, sinceBase: 'new' };
+    if (before === undefined) return { ...now, sinceBase: wasHidden(now, this.#base) ? 'unchanged' : 'new' };
     const guesses = isQuestion ? (['harsh'] as const) : guessNames;
     // A loss that was just too small to be reported, and now is just large enough, is not new.
     const isNew = known === undefined && guesses.some((one) => hasGrown(before, now, [one], 0));
@@ -93,9 +93,8 @@ class ComparedSides {
       some.find((one) => this.#keyAtBase(one) === key);
     return (this.#base?.findings ?? []).filter((before) => {
       const now = sameIn(this.#head.results, before);
-      return (
-        sameIn(this.#head.findings, before) === undefined && (now === undefined || hasGrown(now, before, guessNames, 0))
-      );
+      const isSmaller = now === undefined ? !wasHidden(before, this.#head) : hasGrown(now, before, guessNames, 0);
+      return sameIn(this.#head.findings, before) === undefined && isSmaller;
     });
   }
 
@@ -116,6 +115,21 @@ class ComparedSides {
   #keyAtBase({ scenario, workload }: ScenarioResult): string {
     return `${scenario}/${this.#formerNames.get(workload) ?? workload}`;
   }
+}
+
+/** Returns whether another check could not play the scenario of a finding, since something on its way did not work. */
+function wasHidden(
+  { loss, isLasting, scenario, workload, chain }: CheckFinding,
+  other: CheckReport | undefined,
+): boolean {
+  const isPlayed = scenario !== 'start' && (isLasting || loss.harsh > 0);
+  const isOnTheWay = (broken: CheckFinding) =>
+    broken.workload === workload || chain.includes(broken.chain.at(-1) ?? '');
+  return (
+    isPlayed &&
+    other?.application.workloads.some(({ name }) => name === workload) === true &&
+    other.findings.some((one) => one.scenario === 'start' && one.isLasting && isOnTheWay(one))
+  );
 }
 
 /** Returns whether a loss has become lasting, or has grown by half and by some seconds under all these guesses. */

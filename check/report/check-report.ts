@@ -4,20 +4,31 @@ import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { Application, Guesses, ManifestName } from '../../lab/application/application.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 
-/** What can happen to a workload, the most frequent first. `data` and `start` are seen without a fault. */
-export const scenarioNames = ['rollout', 'drain', 'pod', 'node', 'zone', 'slow', 'load', 'start', 'data'] as const;
+/** What can happen to a workload, the most frequent first. `start`, `data` and `budget` are seen without a fault. */
+export const scenarioNames = [
+  'rollout',
+  'drain',
+  'pod',
+  'node',
+  'zone',
+  'slow',
+  'load',
+  'start',
+  'data',
+  'budget',
+] as const;
 export type ScenarioName = (typeof scenarioNames)[number];
 
 /** The result of a check. */
 export interface CheckReport {
-  /** `not-judged`: the application fails without any fault, or visitors cannot enter; `obstacles` says why. */
+  /** `not-judged`: the application cannot be played; `obstacles` says why. */
   readonly verdict: 'nothing-found' | 'found' | 'not-judged';
   readonly application: Application;
   readonly cluster: CheckCluster;
   readonly seed: number;
   /** What fails under both guesses, the weakest point first. */
   readonly findings: readonly CheckFinding[];
-  /** What fails only under the harsh guesses. Their `question` names the guess. */
+  /** What fails only under the harsh guesses, or may be the team's choice. Their `question` says which. */
   readonly questions: readonly CheckFinding[];
   /** Every scenario that was played for a workload, also those that lost nothing. */
   readonly results: readonly ScenarioResult[];

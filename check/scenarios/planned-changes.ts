@@ -3,9 +3,11 @@
 import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
-import type { StatefulSet } from '../../protocol/objects.ts';
+import type { Deployment, StatefulSet } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
+import { disksOf } from '../setup/disks.ts';
 import { nodeNames } from '../setup/nodes.ts';
+import type { TestBed } from '../setup/test-bed.ts';
 import {
   flowsTo,
   flowsUpTo,
@@ -25,18 +27,25 @@ const drainRate = 1;
 
 const namesOf = (workloads: readonly DeployedWorkload[]) => listNames(workloads.map(({ name }) => name));
 
-/** Returns whether a workload replaces its pods when its template changes. */
-function rollsOut({ manifest, role, replicas }: DeployedWorkload): boolean {
-  const { updateStrategy } = (manifest.object as StatefulSet).spec;
-  // Teams do not deploy a single database with their releases, and its deleted pod costs the same.
-  const isSingleStore = role === 'store' && replicas === 1;
-  const isRolling = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(manifest.kind.kind);
-  return isRolling && updateStrategy?.type !== 'OnDelete' && !isSingleStore;
+/** Returns whether a workload replaces its pods when its template changes, and whether that can show anything. */
+function rollsOut(workload: DeployedWorkload, bed: TestBed): boolean {
+  const { manifest, role, replicas } = workload;
+  const { updateStrategy, strategy } = (manifest.object as StatefulSet & Deployment).spec;
+  const { kind } = manifest.kind;
+  const surges = kind === 'Deployment' && strategy?.type !== 'Recreate';
+  // Off the visitors' way, a rollout can still hang on a disk.
+  if (bed.flowsTo(workload).length === 0) return surges && disksOf(workload, bed.checked.manifests).length > 0;
+  // If the only pod of a store stops first, its rollout is the same as its eviction.
+  if (role === 'store' && replicas === 1) return surges;
+  return ['Deployment', 'StatefulSet', 'DaemonSet'].includes(kind) && updateStrategy?.type !== 'OnDelete';
 }
 
 /** A new version is deployed. */
 export const rollout: Scenario = (bed, workloads, pods) =>
-  independentGroups(bed, workloads.filter(rollsOut)).map((subjects) => {
+  independentGroups(
+    bed,
+    workloads.filter((one) => one.replicas !== 0 && rollsOut(one, bed)),
+  ).map((subjects) => {
     const restart = { spec: { template: { metadata: { annotations: { 'troupe/release': 'next' } } } } };
     const patch = Object.fromEntries(subjects.map((workload) => [referenceTo(workload), restart]));
     const withinMs = Math.max(...subjects.map((one) => replacementMs(bed, one) * (podsOf(one, pods).length + 1)));
@@ -49,13 +58,17 @@ export const rollout: Scenario = (bed, workloads, pods) =>
       subjects,
       flows: flowsTo(bed, subjects),
       rate: usualRate,
+      usesBalancer: true,
       story,
     });
   });
 
 /** One pod is deleted, as by an eviction or a preemption. */
 export const pod: Scenario = (bed, workloads) =>
-  independentGroups(bed, workloads).map((subjects) => {
+  independentGroups(
+    bed,
+    workloads.filter((one) => bed.flowsTo(one).length > 0),
+  ).map((subjects) => {
     const deletions = subjects.map(({ manifest }): Step => {
       const { kind, namespace, name } = objectNameOf(manifest);
       const workload = `${kind.toLowerCase()}/${name}`;
@@ -70,6 +83,7 @@ export const pod: Scenario = (bed, workloads) =>
       subjects,
       flows: flowsTo(bed, subjects),
       rate: usualRate,
+      usesBalancer: true,
       story,
     });
   });

@@ -7,6 +7,7 @@ import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Deployment } from '../../protocol/objects.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
+import { balancerLagMs } from '../setup/pod-balancers.ts';
 import type { Plot, TestBed } from '../setup/test-bed.ts';
 
 /** Plans the runs in which something happens to each of some workloads. `pods` are those of the ready cluster. */
@@ -26,6 +27,8 @@ export interface ScenarioRun {
   readonly rate: number;
   /** The nodes that die or are drained. */
   readonly nodes?: readonly string[];
+  /** Whether visitors come through the cloud balancer of their entry, if it has one. */
+  readonly usesBalancer?: boolean;
 }
 
 /** Requests per second. Gaps of a rollout can be shorter than a second. */
@@ -42,7 +45,10 @@ export function runOf(
   { story, ...run }: Omit<ScenarioRun, 'bed' | 'plot'> & { story: readonly Step[] },
 ): ScenarioRun {
   const { readyMs } = bed.checked;
-  const traffic = run.flows.map((flow) => ({ ...bed.trafficOf(flow, run.rate), from: formatMs(readyMs) }));
+  const traffic = run.flows.map((flow) => ({
+    ...bed.trafficOf(flow, run.rate, run.usesBalancer),
+    from: formatMs(readyMs),
+  }));
   return { ...run, bed, plot: { name, traffic, story: [{ at: formatMs(readyMs + warmUpMs) }, ...story] } };
 }
 
@@ -59,7 +65,6 @@ export function independentGroups(bed: TestBed, workloads: readonly DeployedWork
   const groups: { members: DeployedWorkload[]; onTheWay: Set<string> }[] = [];
   for (const workload of workloads) {
     const way = bed.flowsTo(workload).flatMap((flow) => chainOf(flow).flatMap((one) => one.workloads));
-    if (way.length === 0) continue;
     const isFree = ({ members, onTheWay }: (typeof groups)[number]) =>
       !onTheWay.has(workload.name) && !members.some(({ name }) => way.includes(name));
     const group = groups.find(isFree) ?? { members: [], onTheWay: new Set<string>() };
@@ -119,7 +124,8 @@ export function untilServing(bed: TestBed, workloads: readonly DeployedWorkload[
   const startMs = Math.max(...workloads.map((workload) => readyEarlyMs(bed, workload)));
   // A gRPC client that was refused waits about half as long again before it connects.
   const callers = flowsTo(bed, workloads).some(({ call }) => call?.protocol === 'grpc');
-  const settleMs = startMs * (callers ? 1.6 : 1) + (bed.guesses === 'kind' ? 6000 : 10_000);
+  const lagMs = Math.max(...workloads.map((workload) => balancerLagMs(workload, bed.checked.application)));
+  const settleMs = startMs * (callers ? 1.6 : 1) + (bed.guesses === 'kind' ? 6000 : 10_000 + lagMs);
   return [
     { after: '2s', when: { ready: workloads.map(referenceTo) }, within: formatMs(withinMs) },
     { after: formatMs(Math.ceil(settleMs / 1000) * 1000) },

@@ -83,6 +83,11 @@ export function findUnsureCall(flow: Flow): ServiceCall | undefined {
   return chainOf(flow).find(({ call }) => call?.need === 'unsure')?.call;
 }
 
+/** Returns whether visitors are known to need the Service at the end of a flow. */
+export function isNeeded(flow: Flow): boolean {
+  return !isAssumed(flow) && !isOptional(flow) && findUnsureCall(flow) === undefined;
+}
+
 /** Returns whether a call of a flow is only assumed. */
 export function isAssumed(flow: Flow): boolean {
   return chainOf(flow).some(({ call }) => call?.isAssumed === true);

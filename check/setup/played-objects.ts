@@ -18,6 +18,7 @@ import type {
   Probe,
   StatefulSet,
 } from '../../protocol/objects.ts';
+import { isShared, rivalsFor } from './disks.ts';
 
 export const zoneLabel = 'topology.kubernetes.io/zone';
 export const hostLabel = 'kubernetes.io/hostname';
@@ -53,7 +54,10 @@ export function supportingObjects(
     ...plainKinds.flatMap(ofKind),
     ...[...used('ConfigMap'), ...used('Secret')].map((one) => ({ ...one, object: withoutValues(one.object, hooks) })),
     ...(hasClaims ? storageObjects.map((object) => besides(workloads[0] as DeployedWorkload, object)) : []),
-    ...claims.map((one) => ({ ...one, object: inTheCloud(one.object as PersistentVolumeClaim) })),
+    ...claims.map((one) => ({
+      ...one,
+      object: inTheCloud(one.object as PersistentVolumeClaim, rivalsFor(one, workloads).length > 0),
+    })),
     ...manifests.filter(isOfIstio),
     ...(ofKind('NetworkPolicy').length > 0 ? entries.map((entry) => besides(entry, admittingVisitors(entry))) : []),
   ];
@@ -99,15 +103,12 @@ const storageObjects = [
   },
 ]);
 
-/** Returns whether several nodes can mount a claim. */
-export function isShared({ spec }: Pick<PersistentVolumeClaim, 'spec'>): boolean {
-  return spec?.accessModes?.some((mode) => mode.endsWith('Many')) === true;
-}
-
-function inTheCloud<Claim extends Pick<PersistentVolumeClaim, 'spec'>>(claim: Claim): Claim {
+function inTheCloud<Claim extends Pick<PersistentVolumeClaim, 'spec'>>(claim: Claim, hasRivals = false): Claim {
   const { accessModes, resources } = claim.spec ?? {};
   const kept = withField(claim, ['metadata', 'annotations'], null);
-  return { ...kept, spec: { accessModes, resources, storageClassName: isShared(claim) ? 'shared' : 'disk' } };
+  // Where pods compete for a disk, all else would depend on where they happen to land.
+  const spec = { accessModes: hasRivals ? ['ReadWriteMany'] : accessModes, resources };
+  return { ...kept, spec: { ...spec, storageClassName: hasRivals || isShared(claim) ? 'shared' : 'disk' } };
 }
 
 /** Returns the templates from which a StatefulSet makes claims. */
@@ -115,7 +116,7 @@ export function claimTemplatesOf({ manifest }: DeployedWorkload): readonly Pick<
   return (manifest.object as StatefulSet).spec.volumeClaimTemplates ?? [];
 }
 
-/** Visitors come through an ingress controller or a load balancer, which the team's policies admit. */
+/** Visitors come through an ingress controller or a load balancer, whatever the team's policies say. */
 function admittingVisitors({ manifest, pod }: DeployedWorkload): object {
   const { namespace, name } = objectNameOf(manifest);
   return {
@@ -129,7 +130,7 @@ function admittingVisitors({ manifest, pod }: DeployedWorkload): object {
 /** Returns a workload's object, which has its program already, as the cluster of a check can run it. */
 export function playedWorkload(workload: DeployedWorkload, object: KubernetesObject, zone: string): KubernetesObject {
   const { podPath, replicas, manifest } = workload;
-  const templates = claimTemplatesOf(workload).map(inTheCloud);
+  const templates = claimTemplatesOf(workload).map((claim) => inTheCloud(claim));
   let played = withField(object, podPath, playedPod(workload, zone));
   if (replicas !== undefined && manifest.kind.kind !== 'Pod')
     played = withField(played, ['spec', 'replicas'], replicas);
@@ -185,6 +186,8 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
   // Variables and arguments can hold passwords, too. Only a hook could read one, as in `sleep $DELAY`.
   const hooks = JSON.stringify(lifecycle ?? {});
   const played: Container = { ...kept, ...(env && { env: env.filter(({ name }) => hooks.includes(name)) }) };
+  // The team has put such an image on its nodes.
+  if (played.imagePullPolicy === 'Never') played.imagePullPolicy = 'IfNotPresent';
   // A port that only a flag names is open, too.
   if (container !== workload.main && (command ?? args) !== undefined)
     played.ports = [...listeningPorts(workload.pod, container)];

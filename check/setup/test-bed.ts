@@ -17,10 +17,12 @@ import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import type { TrialJob } from '../../lab/trial/trial-job.ts';
 import type { ContainerProgram, ProgramDependency } from '../../protocol/container-program.ts';
+import type { Service } from '../../protocol/objects.ts';
 import type { Change, CheckCluster } from '../report/check-report.ts';
 import { type Flow, isOptional } from './flows.ts';
 import { zoneOf } from './nodes.ts';
 import { besides, playedWorkload, supportingObjects } from './played-objects.ts';
+import { balancerAddressOf, balancerServiceOf } from './pod-balancers.ts';
 
 /** What all test beds of a check have in common. */
 export interface CheckedApplication {
@@ -69,6 +71,7 @@ export class TestBed {
     const visited = this.workloads.filter(({ name }) => entries.includes(name));
     this.objects = [
       ...supportingObjects(manifests, this.workloads, visited),
+      ...(guesses === 'harsh' ? this.#balancers() : []),
       ...this.workloads.map((workload) => this.#played(workload, costs?.get(workload.name))),
       ...this.workloads.flatMap(({ name, autoscaler }) => (costs?.has(name) && autoscaler) || []),
     ];
@@ -82,8 +85,12 @@ export class TestBed {
   }
 
   /** Returns the traffic of a flow. Each request has a new connection, so that they spread as a proxy spreads them. */
-  trafficOf({ name, entry, path }: Flow, perSecond: number): TrafficPlan {
-    const address = addressOf(entry.service, entry.port, this.checked.application, this.workloads);
+  trafficOf({ name, entry, path, parent }: Flow, perSecond: number, usesBalancer = false): TrafficPlan {
+    const { application } = this.checked;
+    const address =
+      usesBalancer && this.guesses === 'harsh' && entry.balancer !== undefined && parent === undefined
+        ? balancerAddressOf(entry, application)
+        : addressOf(entry.service, entry.port, application, this.workloads);
     const [rate, timeout] = [`${perSecond}/s`, `${visitorTimeoutMs / 1000}s`];
     return { name, to: `http://${address}${path}`, rate, steady: true, timeout, client: 'python-requests' };
   }
@@ -123,6 +130,17 @@ export class TestBed {
     return stringify(story, { ...yamlOptions, aliasDuplicateObjects: false, lineWidth: 120 });
   }
 
+  #balancers(): Manifest[] {
+    const { application } = this.checked;
+    return application.entries.flatMap((entry) => {
+      const known = application.services.find(({ name }) => name === entry.service);
+      const behind = this.workloads.find(({ name }) => known?.workloads.includes(name));
+      const own = behind?.services.find(({ object }) => object.metadata.name === known?.object.name);
+      const service = own && balancerServiceOf(entry, own.object as Service, application);
+      return behind && service ? [besides(behind, service)] : [];
+    });
+  }
+
   #played(workload: DeployedWorkload, cpuMsPerRequest = 0): Manifest {
     const program: ContainerProgram = {
       ...programOf(workload, this.guesses),
@@ -147,7 +165,11 @@ export class TestBed {
   }
 }
 
-function withChanges({ manifests, application }: CheckedApplication, changes: readonly Change[]): readonly Manifest[] {
+/** Returns the manifests of an application with some changes. */
+export function withChanges(
+  { manifests, application }: Pick<CheckedApplication, 'manifests' | 'application'>,
+  changes: readonly Change[],
+): readonly Manifest[] {
   if (changes.length === 0) return manifests;
   const changed = new Map(manifests.map((manifest) => [keyOfObject(objectNameOf(manifest)), manifest]));
   const workloads = findWorkloads(application, manifests);

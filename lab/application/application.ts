@@ -1,5 +1,6 @@
 /** What is known about an application: its workloads, the calls between them, and where visitors enter. Plain data. */
 
+import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { ClientSettings } from '../../protocol/client-settings.ts';
 
 /** An application. Each name of a workload or Service is `NAME`, or `NAMESPACE/NAME` if several namespaces have it. */
@@ -10,7 +11,27 @@ export interface Application {
   readonly calls: readonly ServiceCall[];
   /** Absent where there are none. */
   readonly wrongAddresses?: readonly WrongAddress[];
+  readonly wrongRoutes?: readonly WrongRoute[];
+  /** Whether the files have network policies of a kind that is not played, such as Cilium's. They may allow more. */
+  readonly hasOtherPolicies?: boolean;
 }
+
+/** An Ingress or a route that nearly names a Service, or names a port that the Service does not have. */
+export interface WrongRoute {
+  /** `Ingress shop` */
+  readonly route: string;
+  /** The Service that seems to be meant. */
+  readonly to: string;
+  /** The mistyped name, or else the port. */
+  readonly host?: string;
+  readonly port?: number | string;
+  /** Whether that is the port of the pods, which some controllers accept. */
+  readonly isTargetPort?: boolean;
+  readonly position: FilePosition;
+}
+
+/** A load balancer of a cloud whose targets are pods. */
+export type PodBalancer = 'aws-alb' | 'aws-nlb' | 'google-alb' | 'azure-gateway';
 
 /** An address that a workload is given, and that nearly names a Service: with a typo, or with another port. */
 export interface WrongAddress {
@@ -38,6 +59,7 @@ export interface Entry {
   readonly port: number;
   /** The requests per second at busy times, if known. */
   readonly rate?: number;
+  readonly balancer?: PodBalancer;
   readonly origin: Origin;
 }
 
@@ -52,6 +74,10 @@ export interface AppWorkload {
   readonly container: string;
   /** `store` is a database, cache or queue, to which no replica is ever added. */
   readonly role: 'server' | 'store' | 'worker' | 'telemetry' | 'load-generator';
+  /** The ScaledObject of KEDA that owns its replicas. */
+  readonly scaledObject?: { readonly name: string; readonly minReplicaCount: number };
+  /** The variable or argument that names a database in a file of its own. */
+  readonly localDatabase?: string;
   /** Whether it runs on a JVM, which starts slowly. */
   readonly isJava?: boolean;
   /** The time from the start of its container until it listens. Absent where that has to be guessed. */
@@ -79,6 +105,8 @@ export interface AppService {
   readonly object: ManifestName;
   /** The workloads that it selects. */
   readonly workloads: readonly string[];
+  /** Set where its selector matches no pod, so that this workload only seems to be meant: by a name, or by its port. */
+  readonly meantBy?: 'name' | 'port';
 }
 
 /**

@@ -31,12 +31,20 @@ function dependenciesIn(json: unknown): JsonObject[] | undefined {
   return Array.isArray(list) && (list.length > 0 || isEmptyAnswer) && list.every(isDependency) ? list : undefined;
 }
 
+/** Returns the series of an answer of Prometheus. `promtool query -o json` prints them without the envelope. */
+function seriesIn(json: unknown): JsonObject[] {
+  const list = isJsonObject(json) && isJsonObject(json.data) ? json.data.result : json;
+  return Array.isArray(list) ? list.filter(isJsonObject) : [];
+}
+
+const isSeries = (item: JsonObject) => isJsonObject(item.metric) && Array.isArray(item.value ?? item.values);
+
 /** Returns whether JSON is an answer of Prometheus or Jaeger. */
 export function isTelemetry(json: unknown): boolean {
   const isOfPrometheus =
     isJsonObject(json) &&
     ((json.status === 'error' && 'errorType' in json) || (isJsonObject(json.data) && 'resultType' in json.data));
-  return isOfPrometheus || dependenciesIn(json) !== undefined;
+  return isOfPrometheus || seriesIn(json).some(isSeries) || dependenciesIn(json) !== undefined;
 }
 
 /** Reads JSON for which `isTelemetry` holds. */
@@ -56,9 +64,9 @@ export function readTelemetry(json: unknown, file: string): Telemetry {
     }));
     return { calls, notes: [], problems: [] };
   }
-  const { data, error } = json as { data?: { result?: unknown }; error?: unknown };
+  const { error } = json as { error?: unknown };
   if (error !== undefined) return refuse(`Prometheus has answered with an error: ${String(error)}`);
-  const all = (Array.isArray(data?.result) ? data.result : []).filter(isJsonObject).map(seriesOf);
+  const all = seriesIn(json).map(seriesOf);
   if (all.length === 0) return refuse('the answer of Prometheus has no series');
   if (all.some(({ labels }) => 'verdict' in labels))
     return refuse('Hubble’s flows include replies, so they do not show who calls whom');

@@ -164,6 +164,7 @@ function shownFindingOf(finding: ComparedFinding, story: ShownStory): ShownFindi
 
 function costOf({ scenario, loss, isLasting }: ScenarioResult): string {
   const hasLoss = loss.kind > 0 || loss.harsh > 0;
+  if (isLasting && scenario === 'start') return 'broken';
   if (isLasting) return hasLoss ? 'no recovery' : 'stuck';
   if (hasLoss) return formatLoss([loss]);
   return scenario === 'data' ? 'data lost' : '';

@@ -12,7 +12,8 @@ import { addressClues, policyClues } from './manifest-clues.ts';
 import { assumedClues, assumedRule, callsClosingCycles, needOf, protocolAt, refineRoles } from './needs.ts';
 import { composeClues, type Measurements, matchCompose, measure, sumOf } from './other-clues.ts';
 import { ApplicationIndex, type IndexedService, type IndexedWorkload } from './parts.ts';
-import { isJava, type Roles, roleOf, type WorkloadRole } from './roles.ts';
+import { findLocalDatabase, isJava, type Roles, roleOf, type WorkloadRole } from './roles.ts';
+import { findPodBalancer, findRoutes, findWrongRoutes, type Route } from './routes.ts';
 import type { ApplicationSources } from './sources.ts';
 
 /** An application, and what its users must know about how it was learnt. */
@@ -24,7 +25,7 @@ export interface LearntApplication {
 
 /** Learns an application. The same sources always give the same result. */
 export function learnApplication(sources: ApplicationSources): LearntApplication {
-  const { compose = [], telemetry = [], entry = [] } = sources;
+  const { compose = [], telemetry = [], entry = [], unplayed = [] } = sources;
   const notes: string[] = [];
   const parts = new ApplicationIndex(sources.manifests);
   const team = new Corrections(sources, parts, notes);
@@ -46,17 +47,20 @@ export function learnApplication(sources: ApplicationSources): LearntApplication
   const seen = [...written, ...measured.clues, ...team.clues()];
   const clues = bestClues([...seen, ...guessedClues(parts, ownRoles, seen, variablesOf)]).filter(team.allowsCall);
 
-  const candidates = entryCandidates(parts, ownRoles, clues, { ...sources, ...measured });
+  const routes = findRoutes(parts, unplayed);
+  const wrongRoutes = findWrongRoutes(routes);
+  const candidates = entryCandidates(parts, ownRoles, clues, routes, measured);
   const entryClues = distinct(entry.length > 0 ? team.givenEntries(entry) : team.entries(candidates));
   const visited = entryClues.map(({ to }) => to);
   const roles = team.correctRoles(refineRoles(ownRoles, clues, visited, measured.consumers));
   const assumed = assumedClues(parts, roles, clues, visited).filter(team.allowsCall);
   const calls = [...clues, ...assumed].map((clue) => team.correctCall(callOf(clue, roles)));
 
-  const services = parts.services.map(({ name, service, parts }) => ({
+  const services = parts.services.map(({ name, service, parts, meantBy }) => ({
     name,
     object: objectNameOf(service),
     workloads: parts.map((part) => part.name),
+    ...(meantBy && { meantBy }),
   }));
   const workloadsOf = new Map(services.map(({ name, workloads }) => [name, workloads]));
   const starts = visited.flatMap(({ name }) => workloadsOf.get(name) ?? []);
@@ -64,16 +68,20 @@ export function learnApplication(sources: ApplicationSources): LearntApplication
   const order = new Map(parts.workloads.map(({ name }, i) => [name, i]));
   const application = {
     ...(wrongAddresses.length > 0 && { wrongAddresses }),
-    entries: entryClues.map((clue) => team.correctEntry(entryOf(clue, measured))),
+    ...(wrongRoutes.length > 0 && { wrongRoutes }),
+    ...(unplayed.some(({ object }) => object.kind.endsWith('NetworkPolicy')) && { hasOtherPolicies: true }),
+    entries: entryClues.map((clue) => team.correctEntry(entryOf(clue, routes, measured))),
     workloads: parts.workloads.map((part) =>
-      team.correctWorkload(
-        workloadOf(
+      team.correctWorkload({
+        ...workloadOf(
           part,
           roles.get(part) as WorkloadRole,
           variablesOf(part).map(([name]) => name),
           team,
         ),
-      ),
+        ...findLocalDatabase(part, parts.configuration),
+        ...findScaledObject(part, unplayed),
+      }),
     ),
     services,
     calls: calls
@@ -125,12 +133,38 @@ function callOf(clue: Clue, roles: Roles): ServiceCall {
   };
 }
 
-function entryOf(clue: EntryClue, { visits }: Measurements): Entry {
+function entryOf(clue: EntryClue, routes: readonly Route[], { visits }: Measurements): Entry {
   const { to, port } = clue;
   const own = visits.filter((visit) => visit.to.parts.some((part) => to.parts.includes(part))).map(({ call }) => call);
   // Several files may have measured the same requests.
   const rate = Math.max(0, ...[...groupBy(own, ({ file }) => file).values()].map((calls) => sumOf(calls) ?? 0));
-  return { service: to.name, port: portOf(to, port), ...(rate > 0 && { rate: rounded(rate) }), origin: originOf(clue) };
+  const balancer = findPodBalancer(to, routes);
+  return {
+    service: to.name,
+    port: portOf(to, port),
+    ...(rate > 0 && { rate: rounded(rate) }),
+    ...(balancer && { balancer }),
+    origin: originOf(clue),
+  };
+}
+
+interface ScaledObject extends KubernetesObject {
+  readonly spec?: { readonly scaleTargetRef?: { readonly name?: string }; readonly minReplicaCount?: number };
+}
+
+function findScaledObject(
+  { manifest }: IndexedWorkload,
+  unplayed: NonNullable<ApplicationSources['unplayed']>,
+): Pick<AppWorkload, 'scaledObject'> {
+  const { name, namespace } = manifest.object.metadata;
+  const found = unplayed
+    .map(({ object }) => object as ScaledObject)
+    .find(
+      ({ kind, metadata, spec }) =>
+        kind === 'ScaledObject' && metadata.namespace === namespace && spec?.scaleTargetRef?.name === name,
+    );
+  if (found === undefined) return {};
+  return { scaledObject: { name: found.metadata.name, minReplicaCount: Number(found.spec?.minReplicaCount) || 0 } };
 }
 
 function objectNameOf({ kind, metadata: { namespace = '', name } }: KubernetesObject): ManifestName {
@@ -168,7 +202,7 @@ function describeGuesses({ entries, calls, workloads }: Application, closing: Re
   const repeated = workloads.filter(({ name }) => name.includes('/'));
   const none = 'No Ingress, route, LoadBalancer or NodePort shows where visitors enter';
   return [
-    entries.length === 0 && workloads.length > 0 && `${none}. Name the Service with --entry.`,
+    entries.length === 0 && workloads.length > 0 && `${none}. If there is such a Service, name it with --entry.`,
     guessed.length > 0 &&
       `${none}, so they are assumed to enter at ${joinNames(guessed)}. Use --entry if that is wrong.`,
     repeated.length > workloads.length / 2 &&

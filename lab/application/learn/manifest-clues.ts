@@ -6,11 +6,11 @@ import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { InventoryContainer } from '../../../protocol/model-scope.ts';
 import { groupBy } from '../../../protocol/multimap.ts';
 import type { KubernetesObject, LabelSelector, NetworkPolicy } from '../../../protocol/objects.ts';
-import { editsBetween } from '../../../protocol/spelling.ts';
 import { joinNames } from '../../../protocol/text/lists.ts';
 import type { Address, NamedHost } from '../../assumptions/named-hosts.ts';
 import type { WrongAddress } from '../application.ts';
 import { type Clue, type FactOrigin, seenIn } from './clue.ts';
+import { isTypoOf } from './near-misses.ts';
 import type { ApplicationIndex, IndexedService, IndexedWorkload } from './parts.ts';
 import type { Roles } from './roles.ts';
 import { isFrontEnd, isGateway, isNotCalled, isTelemetrySetting, stemOf, storeNamed, wordsOf } from './vocabulary.ts';
@@ -92,12 +92,11 @@ export function addressClues(parts: ApplicationIndex, roles: Roles, notes: strin
   });
 }
 
-/** Returns the Service whose name is one typo away from a host. Names that differ in a number are different Services. */
-function findMistyped(host: string, { services }: ApplicationIndex): IndexedService | undefined {
+/** Returns the Service whose name is one typo away from a host. */
+export function findMistyped(host: string, { services }: ApplicationIndex): IndexedService | undefined {
   const [name = ''] = host.split('.');
   if (name.length < 6 || name.length > 63 || (host.includes('.') && !host.includes('.svc'))) return undefined;
-  const lettersOf = (text: string) => text.replace(/\d/g, '');
-  return services.find(({ service }) => editsBetween(lettersOf(name), lettersOf(service.metadata.name)) === 1);
+  return services.find(({ service }) => isTypoOf(name, service.metadata.name));
 }
 
 /** Returns the variables that name a Service without looking like an address: `CART_SERVICE=cart`, `REDIS=cache`. */

@@ -5,7 +5,7 @@ import type { ServiceCall } from '../application.ts';
 import type { Clue } from './clue.ts';
 import { type ApplicationIndex, type IndexedService, type IndexedWorkload, isOnlyMonitored } from './parts.ts';
 import type { Roles } from './roles.ts';
-import { isCommonlyOptional, isFrontEnd, isGateway, isNeededAtStart, isWorker } from './vocabulary.ts';
+import { isCommonlyOptional, isFrontEnd, isGateway, isNeededAtStart, isStandby, isWorker } from './vocabulary.ts';
 
 /** Returns the roles that only the calls show: servers that work in the background, and the stores of telemetry. */
 export function refineRoles(
@@ -104,6 +104,7 @@ export function assumedClues(
     .flatMap((part) => {
       const [to] = part.services;
       if (to === undefined || reached.has(part) || !['server', 'store'].includes(roleOf(part) ?? '')) return [];
+      if (isStandby(to.words)) return [];
       reach(to.parts, reached);
       const near = sorted.find(({ service }) => service.metadata.namespace === to.service.metadata.namespace);
       return (near ?? main).parts.map((from): Clue => ({ from, to, source: 'guess', rule: assumedRule }));

@@ -10,8 +10,10 @@ import type { KubernetesObject, Service, ServicePort } from '../../../protocol/o
 import { Inventory } from '../../assumptions/inventory.ts';
 import { Configuration } from '../../assumptions/named-hosts.ts';
 import { ServiceIndex } from '../../assumptions/service-index.ts';
+import type { AppService } from '../application.ts';
+import { findMeant, waitsForLabel } from './near-misses.ts';
 import { type MeasuredName, type SourceManifest, withoutNullFields } from './sources.ts';
-import { isForMonitoring, wordsOf } from './vocabulary.ts';
+import { isForMonitoring, isObserver, isTelemetry, wordsOf } from './vocabulary.ts';
 
 /** A workload. */
 export interface IndexedWorkload {
@@ -27,7 +29,7 @@ export interface IndexedWorkload {
 }
 
 /** A Service that selects workloads. */
-export interface IndexedService {
+export interface IndexedService extends Pick<AppService, 'meantBy'> {
   readonly name: string;
   readonly manifest: SourceManifest;
   readonly words: readonly string[];
@@ -80,10 +82,14 @@ export class ApplicationIndex {
     const byMain = new Map(this.workloads.map((part) => [part.main, part]));
     const serviceNameOf = uniqueNames(this.#index.all);
     for (const service of this.#index.all) {
-      const parts = this.#index.containersBehind(service).flatMap((container) => byMain.get(container) ?? []);
+      const behind = this.#index.containersBehind(service);
+      const { parts, ...miss } =
+        behind.length > 0
+          ? { parts: behind.flatMap((container) => byMain.get(container) ?? []) }
+          : meantParts(service, this.workloads, ({ main }) => selecting.has(main));
       if (parts.length === 0 || service.spec.type === 'ExternalName') continue;
       const named = { name: serviceNameOf(service), words: wordsIn(service), manifest: this.manifestOf(service) };
-      const target = { ...named, service, ports: portsOf(service, parts[0]), parts };
+      const target = { ...named, ...miss, service, ports: portsOf(service, parts[0]), parts };
       if (target.ports.length === 0) continue;
       this.#byService.set(service, target);
       for (const part of parts) part.services.push(target);
@@ -127,6 +133,28 @@ export class ApplicationIndex {
     }
     return undefined;
   }
+}
+
+/** Returns the workload that a Service seems to mean by a selector that matches no pod, or none. */
+function meantParts(
+  { metadata, spec: { selector = {}, ports = [] } }: Service,
+  workloads: readonly IndexedWorkload[],
+  isSelected: (part: IndexedWorkload) => boolean,
+): Pick<IndexedService, 'parts' | 'meantBy'> {
+  const near = workloads
+    .filter(({ manifest }) => manifest.object.metadata.namespace === metadata.namespace)
+    .map((part) => ({ part, name: part.manifest.object.metadata.name, labels: part.main.pod.metadata.labels ?? {} }));
+  if (Object.keys(selector).length === 0 || waitsForLabel(selector, near)) return { parts: [] };
+  const named = findMeant(metadata.name, selector, near);
+  if (named !== undefined) return { parts: [named.part], meantBy: 'name' };
+  const parts = near
+    .map(({ part }) => part)
+    .filter((part) => !isSelected(part) && ports.some((port) => isTarget(part.main, port)));
+  return parts.length === 1 ? { parts, meantBy: 'port' } : { parts: [] };
+}
+
+function isTarget({ container }: InventoryContainer, { port, targetPort }: ServicePort): boolean {
+  return container.ports?.some((one) => [one.name, one.containerPort].includes(targetPort || port)) === true;
 }
 
 /** Returns a name as other tools may write it, too: `cart-service`, `CartService` and `cart` are the same. */
@@ -186,15 +214,23 @@ function withoutPrefix(words: readonly string[], prefix: readonly string[]): rea
 /** Returns the ports of a Service. A headless one needs none, and leads to those of its pods. */
 function portsOf({ spec }: Service, part?: IndexedWorkload): ServicePort[] {
   const ofPod = (part?.main.container.ports ?? []).map(({ containerPort }) => ({ port: containerPort }));
-  const rank = ({ name = '', protocol = 'TCP', port }: ServicePort) =>
-    (protocol === 'TCP' ? 0 : 4) + (isForMonitoring(wordsOf(name)) ? 2 : 0) + (port === 443 ? 1 : 0);
+  const rank = (one: ServicePort) =>
+    ((one.protocol ?? 'TCP') === 'TCP' ? 0 : 4) +
+    (isForMonitoring(wordsOf(one.name ?? '')) || isOfObserver(one, part) ? 2 : 0) +
+    (one.port === 443 ? 1 : 0);
   return (spec.ports ?? ofPod).toSorted((a, b) => rank(a) - rank(b));
+}
+
+function isOfObserver(port: ServicePort, part: IndexedWorkload | undefined): boolean {
+  return part?.containers.some((one) => one !== part.main && isObserver(one.container) && isTarget(one, port)) === true;
 }
 
 /** Returns whether a Service is only there to be monitored. */
 export function isOnlyMonitored({ words, ports, parts }: IndexedService): boolean {
   const own = words.filter((word) => !parts[0]?.words.includes(word));
-  return isForMonitoring(own) || ports.every(({ name = '' }) => /metrics|prometheus/.test(name));
+  const isForMetrics = (port: ServicePort) =>
+    /metrics|prometheus/.test(port.name ?? '') || isOfObserver(port, parts[0]);
+  return isForMonitoring(own) || ports.every(isForMetrics);
 }
 
 function rankOf(target: IndexedService, words: readonly string[]): number {
@@ -203,13 +239,12 @@ function rankOf(target: IndexedService, words: readonly string[]): number {
 }
 
 function mainContainer(all: readonly InventoryContainer[], ports: readonly ServicePort[], name: string) {
-  const running = all.filter(({ pod, container }) => pod.spec.containers.includes(container));
+  const regular = all.filter(({ pod, container }) => pod.spec.containers.includes(container));
+  const working = regular.filter(({ container }) => !isObserver(container));
+  // Beside a product of telemetry, the other containers are its helpers.
+  const running = working.length === 0 || isTelemetry(wordsOf(name)) ? regular : working;
   const forRequests = ports.filter((port) => !isForMonitoring(wordsOf(port.name ?? '')));
-  const serving = forRequests.flatMap(({ port, targetPort = port }) =>
-    running.filter(({ container }) =>
-      container.ports?.some((one) => [one.name, one.containerPort].includes(targetPort)),
-    ),
-  );
+  const serving = forRequests.flatMap((port) => running.filter((one) => isTarget(one, port)));
   return (serving[0] ??
     running.find(({ container }) => container.name === name) ??
     running[0] ??

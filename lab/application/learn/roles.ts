@@ -1,11 +1,13 @@
 /** Tells what a workload is by its image, its ports and its name. */
 
 import { parseReference } from '../../../protocol/image-reference.ts';
+import type { Configuration } from '../../assumptions/named-hosts.ts';
 import type { AppWorkload } from '../application.ts';
 import { type IndexedWorkload, isOnlyMonitored } from './parts.ts';
 import {
   isBalancer,
   isLoadGenerator,
+  isObserver,
   isStoreProxy,
   isStoreWord,
   isTelemetry,
@@ -58,6 +60,28 @@ export function roleOf({ main, words, services }: IndexedWorkload): WorkloadRole
   const isStore = isStoreWord(words.slice(-1)) && words.at(-1) !== 'cache';
   if (isStore || storeNamed(words)) return { role: 'store', reason: 'its name', product: storeNamed(words) };
   return { role: 'server', reason: 'has a Service' };
+}
+
+/** The address or the file of SQLite or H2. */
+const databaseFile = /^sqlite3?$|sqlite3?(\+\w+)?:|jdbc:h2:(?!tcp)|\.sqlite3?$|(^|=)(file:|\.?\/)\S*\.db$/i;
+
+/** Finds the setting by which a program keeps a database in a file of its own. */
+export function findLocalDatabase(
+  { containers }: IndexedWorkload,
+  configuration: Configuration,
+): Pick<AppWorkload, 'localDatabase'> {
+  const settings = containers
+    .filter(({ isTask, container }) => !isTask && !isObserver(container))
+    .flatMap((one) => [
+      ...Object.entries(configuration.variablesOf(one)).map(([name, value]) => [`env ${name}`, value] as const),
+      ...(one.container.args ?? []).map((value) => ['its arguments', value] as const),
+    ]);
+  const found = settings.find(
+    ([name, value]) =>
+      (databaseFile.test(value) || (/sqlite/i.test(name) && !/^(false|no|0|)$/i.test(value))) &&
+      !/memory|:mem:/.test(value),
+  );
+  return found === undefined ? {} : { localDatabase: found[0] };
 }
 
 const javaImage = /jdk|jre|temurin|corretto|tomcat|wildfly|jetty|spring|keycloak/;

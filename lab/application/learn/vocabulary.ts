@@ -92,6 +92,12 @@ export const isTelemetry = anyOf(
   `${telemetryProducts} otelcollector otelagent opentelemetrycollector nodeexporter statemetrics tracingserver`,
 );
 
+/** Returns whether a container only watches the others of its pod. */
+export function isObserver({ name, image = '' }: { readonly name: string; readonly image?: string }): boolean {
+  const words = wordsOf(`${name} ${image.replace(/^.*\/|[:@].*$/g, '')}`);
+  return isTelemetry(words) || words.some((word) => /exporter$|^metrics$/.test(word));
+}
+
 /** Settings that say where telemetry goes. */
 export const isTelemetrySetting = anyOf(`${telemetryProducts} otel otlp tracing trace metrics sentry apm collector`);
 
@@ -121,6 +127,18 @@ const hasPageWord = anyOf('frontend front storefront ui webui web webapp www web
 export function isFrontEnd(words: readonly string[]): boolean {
   return hasPageWord(words) || words.some((word) => word.endsWith('page'));
 }
+
+/** Servers that answer only while the application does not. */
+export const isStandby = anyOf('maintenance error errorpage defaultbackend fallback placeholder holding sorry outage');
+
+/** Servers for the team rather than for its users. */
+export const isSideTool = anyOf(
+  'admin adminer pgadmin phpmyadmin flower mailhog mailpit maildev swagger doc storybook preview staging debug ' +
+    'redirect redirector metric exporter status',
+);
+
+/** Programs that may do their work twice if two of them run. */
+export const isSingleton = anyOf('scheduler beat celerybeat cron clock clockwork leader singleton master primary bot');
 
 /** What an application commonly does without: its callers often tolerate errors. */
 export const isCommonlyOptional = anyOf(

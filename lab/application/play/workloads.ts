@@ -2,7 +2,14 @@
 
 import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../../protocol/kubernetes/selectors/label-selectors.ts';
-import type { Container, Deployment, Pod, PodDisruptionBudget, Service } from '../../../protocol/objects.ts';
+import type {
+  Container,
+  Deployment,
+  LabelSelector,
+  Pod,
+  PodDisruptionBudget,
+  Service,
+} from '../../../protocol/objects.ts';
 import type { Application, AppWorkload, ManifestName } from '../application.ts';
 
 /** A workload with what its manifests say. */
@@ -53,7 +60,10 @@ export function findWorkloads(application: Application, manifests: readonly Mani
     if (main === undefined) return [];
     const isBeside = (other: Manifest) => objectNameOf(other).namespace === namespace;
     const autoscaler = autoscalers.find((one) => isBeside(one) && autoscalerSpecOf(one).scaleTargetRef?.name === name);
-    const replicas = autoscaler === undefined ? spec.replicas : autoscalerSpecOf(autoscaler).minReplicas;
+    const { scaledObject } = workload;
+    const least = autoscaler === undefined ? spec.replicas : autoscalerSpecOf(autoscaler).minReplicas;
+    // With visitors, KEDA keeps at least one pod.
+    const replicas = scaledObject === undefined ? least : Math.max(1, scaledObject.minReplicaCount);
     const isCovering = ({ object }: Manifest) =>
       matchesLabels(selectorFromLabelSelector((object as PodDisruptionBudget).spec?.selector), pod.metadata.labels);
     return [
@@ -74,6 +84,14 @@ export function findWorkloads(application: Application, manifests: readonly Mani
   });
 }
 
+/** Returns the selector by which a workload finds its pods; undefined for a bare pod. */
+export function ownSelectorOf({ manifest }: DeployedWorkload): LabelSelector | undefined {
+  const { selector } = (manifest.object as Deployment).spec;
+  return selector && manifest.kind.kind === 'ReplicationController'
+    ? ({ matchLabels: selector } as LabelSelector)
+    : selector;
+}
+
 /** Returns the spec of a HorizontalPodAutoscaler. */
 export function autoscalerSpecOf({ object }: Manifest): AutoscalerSpec {
   return (object as { spec?: AutoscalerSpec }).spec ?? {};
@@ -81,7 +99,7 @@ export function autoscalerSpecOf({ object }: Manifest): AutoscalerSpec {
 
 /** Returns the port of a pod to which a port of a Service leads; undefined for a name that the pod does not have. */
 export function targetPortOf(service: Service, port: number, pod: Pod): number | undefined {
-  const { targetPort = port } = service.spec.ports?.find((one) => one.port === port) ?? {};
+  const targetPort = service.spec.ports?.find((one) => one.port === port)?.targetPort || port;
   if (typeof targetPort === 'number') return targetPort;
   return pod.spec.containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === targetPort)?.containerPort;
 }

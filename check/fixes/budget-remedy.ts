@@ -1,0 +1,77 @@
+/** Gives a workload one disruption budget that covers only its pods, and allows one eviction at a time. */
+
+import { scaledValue } from '../../actors/control-plane/controller-manager/pods/scaled-value.ts';
+import type { Manifest } from '../../cluster/manifests/manifests.ts';
+import {
+  type DeployedWorkload,
+  findWorkloads,
+  objectNameOf,
+  ownSelectorOf,
+} from '../../lab/application/play/workloads.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { LabelSelector, PodDisruptionBudget } from '../../protocol/objects.ts';
+import { findStrayBudget } from '../mistakes/budgets.ts';
+import type { Change } from '../report/check-report.ts';
+import type { CheckedApplication } from '../setup/test-bed.ts';
+import { setField } from './changes.ts';
+
+/** Returns a workload's own selector, unless it matches other pods too. Two budgets for a pod block its eviction. */
+function exclusiveSelectorOf(workload: DeployedWorkload, all: readonly DeployedWorkload[]): LabelSelector | undefined {
+  const selector = ownSelectorOf(workload);
+  const isCovered = ({ name, object, pod }: DeployedWorkload) =>
+    name !== workload.name &&
+    object.namespace === workload.object.namespace &&
+    matchesLabels(selectorFromLabelSelector(selector), pod.metadata.labels);
+  return all.some(isCovered) ? undefined : selector;
+}
+
+function loosen(budget: Manifest): Change[] {
+  const title = 'a disruption budget that allows one eviction';
+  const { minAvailable, maxUnavailable } = (budget.object as PodDisruptionBudget).spec ?? {};
+  if (maxUnavailable === 1) return [];
+  const removed = minAvailable === undefined ? [] : [setField(budget, title, ['spec', 'minAvailable'], null)];
+  return [...removed, setField(budget, title, ['spec', 'maxUnavailable'], 1)];
+}
+
+/** Returns the changes that make a stray budget cover a workload. It must not block drains afterwards. */
+export function correctBudget(
+  workload: DeployedWorkload,
+  budget: Manifest,
+  all: readonly DeployedWorkload[],
+): Change[] {
+  const selector = exclusiveSelectorOf(workload, all);
+  if (selector === undefined) return [];
+  const { minAvailable = 0, maxUnavailable } = (budget.object as PodDisruptionBudget).spec ?? {};
+  const { replicas = 1 } = workload;
+  const allowed =
+    maxUnavailable === undefined
+      ? replicas - scaledValue(minAvailable, replicas, Math.ceil)
+      : scaledValue(maxUnavailable, replicas, Math.ceil);
+  const corrected = setField(budget, 'a disruption budget that selects its pods', ['spec', 'selector'], selector);
+  return [corrected, ...(allowed > 0 ? [] : loosen(budget))];
+}
+
+/** Returns the changes that loosen or correct a workload's budget, or add one. */
+export function allowOneEviction(workload: DeployedWorkload, { application, manifests }: CheckedApplication): Change[] {
+  const { budgets, manifest, object } = workload;
+  const [budget, ...others] = budgets;
+  if (budget !== undefined) return others.length > 0 ? [] : loosen(budget);
+  const all = findWorkloads(application, manifests);
+  const stray = findStrayBudget(workload, all, manifests);
+  if (stray?.isSure) return correctBudget(workload, stray.budget, all);
+  const selector = exclusiveSelectorOf(workload, all);
+  if (selector === undefined) return [];
+  const isTaken = manifests.some(
+    (one) =>
+      one.kind.kind === 'PodDisruptionBudget' &&
+      one.object.metadata.name === object.name &&
+      objectNameOf(one).namespace === object.namespace,
+  );
+  const value = {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: isTaken ? `${object.name}-pods` : object.name, namespace: object.namespace },
+    spec: { maxUnavailable: 1, selector },
+  };
+  return [{ type: 'add', title: 'a disruption budget', object, position: manifest.position, value }];
+}

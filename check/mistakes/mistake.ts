@@ -1,0 +1,38 @@
+/** A mistake is a weak point that needs no fault: something in the manifests that matches nothing, or cannot work. */
+
+import type { FilePosition, Manifest } from '../../cluster/manifests/manifests.ts';
+import type { Application } from '../../lab/application/application.ts';
+import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
+import type { Change, CheckFinding } from '../report/check-report.ts';
+import type { Flow } from '../setup/flows.ts';
+
+/** A mistake, as a finding of a workload. */
+export interface WiringMistake
+  extends Pick<CheckFinding, 'headline' | 'explanation' | 'advice' | 'question' | 'fix' | 'story'> {
+  readonly scenario: 'start' | 'budget';
+  readonly workload: DeployedWorkload;
+  readonly position: FilePosition;
+  /** With these changes, the rest of the application can be played. They are guesses, and never offered as a fix. */
+  readonly repairs?: readonly Change[];
+}
+
+/** An application as its team wrote it. */
+export interface WrittenApplication {
+  readonly manifests: readonly Manifest[];
+  readonly application: Application;
+  readonly workloads: readonly DeployedWorkload[];
+  readonly flows: readonly Flow[];
+}
+
+/** Finds the mistakes of one kind that concern a workload. */
+export type MistakeFinder = (
+  workload: DeployedWorkload,
+  written: WrittenApplication,
+) => (Omit<WiringMistake, 'scenario' | 'workload'> & Partial<Pick<WiringMistake, 'scenario'>>)[];
+
+/** Formats labels as kubectl takes them: `app=web,tier=front`. */
+export function formatLabels(labels: Readonly<Record<string, string>> = {}): string {
+  return Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(',');
+}

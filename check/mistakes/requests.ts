@@ -1,0 +1,168 @@
+/** The mistakes that keep requests from a workload: in selectors, ports, routes and network policies. */
+
+import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { isForMonitoring, wordsOf } from '../../lab/application/learn/vocabulary.ts';
+import {
+  type DeployedWorkload,
+  numbersInSettings,
+  objectNameOf,
+  ownSelectorOf,
+  targetPortOf,
+} from '../../lab/application/play/workloads.ts';
+import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { LabelSelector, NetworkPolicy, Service } from '../../protocol/objects.ts';
+import { listWords } from '../edit/fix-text.ts';
+import { setField } from '../fixes/changes.ts';
+import { isNeeded } from '../setup/flows.ts';
+import { formatLabels, type MistakeFinder, type WrittenApplication } from './mistake.ts';
+
+function servicesOf(workload: DeployedWorkload, { application }: WrittenApplication) {
+  return application.services.flatMap((known) => {
+    const manifest = workload.services.find(({ object }) => object.metadata.name === known.object.name);
+    return manifest && known.workloads[0] === workload.name
+      ? [{ known, manifest, service: manifest.object as Service }]
+      : [];
+  });
+}
+
+/** Finds a Service whose selector misses the workload that it is for. */
+export const findStraySelector: MistakeFinder = (workload, written) =>
+  servicesOf(workload, written).flatMap(({ known, manifest, service }) => {
+    if (known.meantBy === undefined) return [];
+    const { name, pod } = workload;
+    const labels = ownSelectorOf(workload)?.matchLabels ?? pod.metadata.labels;
+    return {
+      headline: `The Service ${known.name} selects no pods, so all requests to it fail.`,
+      explanation: `It selects ${formatLabels(service.spec.selector)}, which the pods of ${name} do not have.`,
+      advice: `Set its selector to ${formatLabels(labels)}.`,
+      ...(known.meantBy === 'port' && { question: `Is the Service ${known.name} meant for ${name}?` }),
+      position: manifest.locate('spec.selector'),
+      repairs: [setField(manifest, 'a selector', ['spec', 'selector'], labels)],
+    };
+  });
+
+/** Finds a port of a Service that gets requests, and leads to none of the ports of its pods. */
+export const findWrongTargetPort: MistakeFinder = (workload, written) =>
+  servicesOf(workload, written).flatMap(({ known, manifest, service }) =>
+    (service.spec.ports ?? []).flatMap(({ port, targetPort }, index) => {
+      const flows = written.flows.filter((one) => one.service === known.name && (one.call ?? one.entry).port === port);
+      const behind = written.workloads.filter(({ name }) => known.workloads.includes(name));
+      if (flows.length === 0 || behind.some((one) => mayListen(one, targetPortOf(service, port, one.pod)))) return [];
+      const { name, main, pod } = workload;
+      const target = targetPort || port;
+      const declared = (main.ports ?? []).filter((one) => !isForMonitoring(wordsOf(one.name ?? '')));
+      const numbers = declared.map(({ containerPort }) => containerPort);
+      const isInSettings = () =>
+        written.manifests.some(
+          ({ object }) =>
+            object.kind === 'ConfigMap' &&
+            JSON.stringify(pod.spec).includes(`"${object.metadata.name}"`) &&
+            JSON.stringify(object).split(/\D+/).includes(String(target)),
+        );
+      // A port need not be declared to be open. Where the Service has the declared ones too, this is a further one.
+      const isFurther = numbers.every((number) =>
+        service.spec.ports?.some((one) => targetPortOf(service, one.port, pod) === number),
+      );
+      const isSure = typeof target === 'string' || (flows.some(isNeeded) && !isFurther && !isInSettings());
+      const has =
+        numbers.length > 0 ? `It declares ${listWords(numbers.map(String))}.` : 'It declares none for requests.';
+      const meant = numbers[0] ?? main.ports?.[0]?.containerPort ?? port;
+      return {
+        headline: `Requests to ${known.name}:${port} go to the port ${target}, which ${name} does not declare.`,
+        explanation: `${has}${isSure ? ' So all these requests fail.' : ''}`,
+        advice: `Correct the targetPort${numbers.length === 1 ? ` to ${meant}` : ''}, or declare the port if ${name} listens there.`,
+        ...(!isSure && { question: `Does ${name} listen on port ${target}?` }),
+        position: manifest.locate(`spec.ports[${index}].targetPort`),
+        repairs: [setField(manifest, 'a port', ['spec', 'ports', index, 'targetPort'], meant)],
+      };
+    }),
+  );
+
+function mayListen({ pod, main }: DeployedWorkload, port: number | undefined): boolean {
+  if (port === undefined) return false;
+  const open = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap((one) => listeningPorts(pod, one));
+  return (
+    main.ports === undefined || open.some((one) => one.containerPort === port) || numbersInSettings(main).includes(port)
+  );
+}
+
+/** Finds an Ingress or a route that misses a workload's Service, or its ports. */
+export const findWrongRoute: MistakeFinder = (workload, written) =>
+  servicesOf(workload, written).flatMap(({ known, service }) =>
+    (written.application.wrongRoutes ?? [])
+      .filter(({ to }) => to === known.name)
+      .map(({ route, to, host, port, isTargetPort, position }) => {
+        if (host !== undefined)
+          return {
+            headline: `The ${route} leads to the Service ${host}, which these files do not have.`,
+            explanation: `It seems to mean ${to}.`,
+            advice: 'Correct the name. If that Service is deployed separately, accept the finding.',
+            position,
+          };
+        const ports = (service.spec.ports ?? []).map((one) => `${one.port}${one.name ? ` (${one.name})` : ''}`);
+        return {
+          headline: `The ${route} leads to the port ${port} of ${to}, which that Service does not have.`,
+          explanation: `No visitor gets in that way. The Service has ${listWords(ports) || 'no ports'}.`,
+          advice: `Name a port of the Service in the ${route}.`,
+          ...(isTargetPort && { question: 'Does your ingress controller accept the port of the pods in its place?' }),
+          position,
+        };
+      }),
+  );
+
+/** Words in the labels and namespaces of ingress controllers. */
+const controllerWords = /ingress|gateway|router|traefik|nginx|istio|envoy|contour|kong|haproxy|emissary|kube-system/;
+
+/** Finds the policies that admit no visitor to an entry. The runs admit them all the same. */
+export const findClosedEntry: MistakeFinder = (workload, { manifests, application, workloads }) => {
+  const { name, pod, object } = workload;
+  const selects = (selector: LabelSelector | undefined, one: DeployedWorkload) =>
+    matchesLabels(selectorFromLabelSelector(selector ?? {}), one.pod.metadata.labels);
+  const policies = manifests.filter((one) => {
+    if (one.kind.kind !== 'NetworkPolicy' || objectNameOf(one).namespace !== object.namespace) return false;
+    const { podSelector, policyTypes = [] } = (one.object as NetworkPolicy).spec ?? {};
+    return (policyTypes.length === 0 || policyTypes.includes('Ingress')) && selects(podSelector, workload);
+  });
+  const [first] = policies;
+  if (first === undefined) return [];
+  return application.entries.flatMap((entry) => {
+    const known = application.services.find((one) => one.name === entry.service && one.workloads.includes(name));
+    const service = workload.services.find((one) => one.object.metadata.name === known?.object.name)?.object as Service;
+    // Visitors that are only assumed may be the clients that the policies admit.
+    if (service === undefined || !['manifests', 'cluster'].includes(entry.origin.source)) return [];
+    const target = targetPortOf(service, entry.port, pod) ?? 0;
+    const portName = pod.spec.containers
+      .flatMap(({ ports = [] }) => ports)
+      .find((one) => one.containerPort === target)?.name;
+    const rules = policies
+      .flatMap((one) => (one.object as NetworkPolicy).spec?.ingress ?? [])
+      .filter(
+        ({ ports = [] }) =>
+          ports.length === 0 ||
+          ports.some(
+            ({ port = target, endPort = port }) => port === portName || (+port <= target && target <= +endPort),
+          ),
+      );
+    const peers = rules.flatMap(({ from = [] }) => from);
+    const isController = (peer: (typeof peers)[number]) =>
+      controllerWords.test(JSON.stringify(peer)) ||
+      (peer.namespaceSelector !== undefined && !/"match\w+":[[{][^\]}]/.test(JSON.stringify(peer)));
+    if (rules.some(({ from = [] }) => from.length === 0) || peers.some((one) => one.ipBlock || isController(one)))
+      return [];
+    const isOwnPod = ({ namespaceSelector, podSelector }: (typeof peers)[number]) =>
+      namespaceSelector === undefined &&
+      Object.keys(podSelector?.matchLabels ?? {}).length > 0 &&
+      workloads.some((one) => selects(podSelector, one));
+    const question = application.hasOtherPolicies
+      ? `Does a policy of another kind admit visitors to ${name}?`
+      : !peers.every(isOwnPod) && `Is your ingress controller among the pods that may reach ${name}?`;
+    const names = listWords(policies.map((one) => one.object.metadata.name));
+    return {
+      headline: `${policies.length === 1 ? `The NetworkPolicy ${names} shuts` : `The NetworkPolicies ${names} shut`} visitors out of ${name}.`,
+      explanation: `No rule is known to admit an ingress controller or a load balancer to its port ${target}.`,
+      advice: 'Add an ingress rule for them. If a policy that is deployed separately has one, accept the finding.',
+      ...(question && { question }),
+      position: first.position,
+    };
+  });
+};

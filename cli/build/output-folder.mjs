@@ -112,7 +112,7 @@ function publish(output, id, entries) {
     const path = join(output, entry);
     const folder = relative(dirname(path), buildFolder(output, id)).split(sep).join('/');
     const exported = `export * from '${folder}/${entry}.js';\n`;
-    replaceFile(`${path}.js`, `#!/usr/bin/env node\nimport '${folder}/deploy/running-build.js';\n${exported}`);
+    replaceFile(`${path}.js`, `#!/usr/bin/env node\nimport '${folder}/engine/process/running-build.js';\n${exported}`);
     if (existsSync(join(buildFolder(output, id), `${entry}.d.ts`))) replaceFile(`${path}.d.ts`, exported);
   }
   // A package has the newest build alone.

@@ -10,6 +10,7 @@ import type { WiringMistake } from '../mistakes/mistake.ts';
 import type { CheckFinding, CheckReport, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 import { isSignificant, type Loss } from '../scenarios/losses.ts';
 import { keyOf, type Losses, type PlayedScenario, playedScenarios, scenarios } from '../scenarios/scenario-player.ts';
+import { contestedDisksOf } from '../setup/disks.ts';
 import { chainOf, type Flow, findUnsureCall, isAssumed } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { describeFix, describeWeakness, type Weakness } from './sentences.ts';
@@ -150,6 +151,8 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
   }
   // Teams do not deploy a single database with their releases. Unless it hangs, its rollout is like its eviction.
   if (workload.role === 'store' && workload.replicas === 1 && !rollout?.harsh.isUnfinished) merged.add(rollout);
+  // A rollout that competes for a disk hangs, which is a finding of its own.
+  if (contestedDisksOf(workload, bed.workloads, bed.checked.manifests).length > 0) merged.add(rollout);
   // What a drain costs while a Service has pods, an eviction shows without other workloads moving beside it.
   if (drain?.harsh.wasEmpty === false && !isBlocked) merged.add(drain);
   return all

@@ -82,6 +82,8 @@ function headlineOf(weakness: Weakness): string {
   const lasting = harsh.isUnfinished ? `${requests} fail until somebody steps in` : fail;
   switch (scenario) {
     case 'rollout':
+      if (harsh.isUnfinished && disksOf(workload, bed.checked.manifests).length > 0)
+        return `A rollout of ${name} hangs whenever its new pod lands on another node.`;
       return harsh.isUnfinished ? `A rollout of ${name} never finishes.` : `Each time you deploy ${name}, ${fail}.`;
     case 'pod':
       return `If ${replicas === 1 ? 'the' : 'a'} pod of ${name} is evicted, ${lasting}.`;
@@ -218,7 +220,7 @@ function causeOfLasting({ scenario, workload, harsh, bed }: Weakness): Pick<Sent
           advice: removeDeadNodes,
         }
       : {
-          explanation: `On another node, its new pod waits for the disk ${disk.object.metadata.name}, which the old one keeps until the new one is ready.`,
+          explanation: `Its new pod waits for the disk ${disk.object.metadata.name}, which the old one keeps until the new one is ready.`,
           advice: 'Use the strategy Recreate, or a StatefulSet.',
         };
   if (harsh.message !== undefined)

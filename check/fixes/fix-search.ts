@@ -16,10 +16,10 @@ import {
   playedScenarios,
   type ScenarioPlayer,
 } from '../scenarios/scenario-player.ts';
-import { disksOf, rivalsFor } from '../setup/disks.ts';
+import { contestedDisksOf, disksOf, rivalsFor } from '../setup/disks.ts';
 import { chainOf } from '../setup/flows.ts';
 import { type CheckedApplication, TestBed } from '../setup/test-bed.ts';
-import { hasOwnDisk, keepsData } from './choices.ts';
+import { hasOwnDisk } from './choices.ts';
 import { helps, type RemedyName, remedies, remedyNames, stopFirst } from './remedies.ts';
 
 /** The changes that remove a workload's losses. */
@@ -93,7 +93,9 @@ export class FixSearch {
       ...Array.from({ length: furtherSeeds }, (_, i) => ({ seed: seed + i + 1, guesses: 'harsh' as const })),
     ];
     this.#hanging = bed.workloads.filter((one) => hangsOnDisk(one, bed, before.harsh.get(keyOf('rollout', one))));
-    for (const workload of bed.workloads) this.#admit(workload);
+    const isContested = (one: DeployedWorkload) =>
+      contestedDisksOf(one, bed.workloads, bed.checked.manifests).length > 0;
+    for (const workload of bed.workloads) if (!isContested(workload)) this.#admit(workload);
   }
 
   /** Returns the fixes by workload. */
@@ -130,7 +132,7 @@ export class FixSearch {
   #admit(workload: DeployedWorkload): void {
     // Probes and hooks would hide the gap of a single store by running two of it, each with its own data.
     const { manifests } = this.#checked;
-    if (workload.replicas === 1 && keepsData(workload, manifests)) return;
+    if (workload.role === 'store' && workload.replicas === 1) return;
     // With a disk, they would only change where the new pod happens to land.
     if (hasOwnDisk(workload, manifests) && this.#before.harsh.get(keyOf('rollout', workload))?.isUnfinished) return;
     const isTrouble = (scenario: PlayedScenario) => !isClean(this.#before.harsh.get(keyOf(scenario, workload)));

@@ -5,7 +5,7 @@ import { objectNameOf } from '../../lab/application/play/workloads.ts';
 import { listWords } from '../edit/fix-text.ts';
 import { fieldOf, setInWorkload } from '../fixes/changes.ts';
 import { type FieldPath, fieldAt } from '../report/field-values.ts';
-import { disksOf, isStandIn, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
+import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
 import { servedPortOf } from '../setup/played-objects.ts';
 import type { MistakeFinder } from './mistake.ts';
 
@@ -96,10 +96,10 @@ export const findUnnamedProbePort: MistakeFinder = (workload) =>
 
 /** Finds a claim that only one node can mount, and that pods on several nodes need. The runs let them all mount it. */
 export const findContestedDisk: MistakeFinder = (workload, { manifests, workloads, flows }) =>
-  disksOf(workload, manifests).flatMap((claim) => {
+  contestedDisksOf(workload, workloads, manifests).flatMap((claim) => {
     const rivals = rivalsFor(claim, workloads);
     const first = rivals.find(({ name }) => flows.some((flow) => flow.workloads.includes(name))) ?? rivals[0];
-    if (first !== workload || isStandIn(claim)) return [];
+    if (first !== workload) return [];
     const who = rivals.length > 1 ? listWords(rivals.map(({ name }) => name)) : `The pods of ${workload.name}`;
     const { name } = claim.object.metadata;
     return {

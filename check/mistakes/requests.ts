@@ -102,7 +102,7 @@ export const findWrongRoute: MistakeFinder = (workload, written) =>
         const ports = (service.spec.ports ?? []).map((one) => `${one.port}${one.name ? ` (${one.name})` : ''}`);
         return {
           headline: `The ${route} leads to the port ${port} of ${to}, which that Service does not have.`,
-          explanation: `No visitor gets in that way. The Service has ${listWords(ports) || 'no ports'}.`,
+          explanation: `No visitor gets in that way. Its ports are: ${ports.join(', ')}.`,
           advice: `Name a port of the Service in the ${route}.`,
           ...(isTargetPort && { question: 'Does your ingress controller accept the port of the pods in its place?' }),
           position,

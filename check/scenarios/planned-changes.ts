@@ -1,12 +1,13 @@
 /** The scenarios in which pods end in an orderly way: a rollout, a deleted pod, and drained nodes. */
 
-import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
+import { type DeployedWorkload, objectNameOf, ownSelectorOf } from '../../lab/application/play/workloads.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Deployment, StatefulSet } from '../../protocol/objects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import { disksOf } from '../setup/disks.ts';
 import { nodeNames } from '../setup/nodes.ts';
+import { hostLabel } from '../setup/played-objects.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import {
   flowsTo,
@@ -40,14 +41,22 @@ function rollsOut(workload: DeployedWorkload, bed: TestBed): boolean {
   return ['Deployment', 'StatefulSet', 'DaemonSet'].includes(kind) && updateStrategy?.type !== 'OnDelete';
 }
 
+/** Returns the patch of a rollout. Luck decides whether a new pod lands beside the old one's disk, so here it avoids that. */
+function nextRelease(workload: DeployedWorkload, { checked }: TestBed): object {
+  const metadata = { annotations: { 'troupe/release': 'next' } };
+  if (disksOf(workload, checked.manifests).length === 0) return { spec: { template: { metadata } } };
+  const podAffinityTerm = { topologyKey: hostLabel, labelSelector: ownSelectorOf(workload) };
+  const podAntiAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] };
+  return { spec: { template: { metadata, spec: { affinity: { podAntiAffinity } } } } };
+}
+
 /** A new version is deployed. */
 export const rollout: Scenario = (bed, workloads, pods) =>
   independentGroups(
     bed,
     workloads.filter((one) => one.replicas !== 0 && rollsOut(one, bed)),
   ).map((subjects) => {
-    const restart = { spec: { template: { metadata: { annotations: { 'troupe/release': 'next' } } } } };
-    const patch = Object.fromEntries(subjects.map((workload) => [referenceTo(workload), restart]));
+    const patch = Object.fromEntries(subjects.map((workload) => [referenceTo(workload), nextRelease(workload, bed)]));
     const withinMs = Math.max(...subjects.map((one) => replacementMs(bed, one) * (podsOf(one, pods).length + 1)));
     const story = [
       ...routeLag(bed),

@@ -37,8 +37,17 @@ export function rivalsFor(claim: Manifest, workloads: readonly DeployedWorkload[
   return pods > 1 && !users.some(isHeld) ? users : [];
 }
 
+/** Returns the claims of the files for which a workload's pods compete with other pods. */
+export function contestedDisksOf(
+  workload: DeployedWorkload,
+  all: readonly DeployedWorkload[],
+  manifests: readonly Manifest[],
+): Manifest[] {
+  return disksOf(workload, manifests).filter((claim) => !isStandIn(claim) && rivalsFor(claim, all).length > 0);
+}
+
 /** Returns whether the files lack an object, so that its fields are only guessed. */
-export function isStandIn(manifest: SourceManifest): boolean {
+function isStandIn(manifest: SourceManifest): boolean {
   return manifest.isStandIn === true;
 }
 

@@ -13,8 +13,8 @@ const base = read(shop);
 const address = 'deployment/api.spec.template.spec.containers.0.env.0.value';
 
 test.each<[Record<string, unknown>, string[]]>([
-  [{ 'service/stock.spec.selector.app': 'stok' }, ['the Service stock no longer selects any pod']],
-  [{ 'service/web.spec.selector.app': 'wep' }, ['the Service web no longer selects any pod']],
+  // A wrong selector is a finding of its own.
+  [{ 'service/stock.spec.selector.app': 'stok' }, []],
   [{ 'deployment/stock': null }, ['the Service stock no longer selects any pod']],
   [{ 'service/stock.metadata.name': 'store' }, ['the Service stock is gone, but api still has its address']],
   [{ 'service/stock.metadata.name': 'store', [address]: 'http://store' }, []],

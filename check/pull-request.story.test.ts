@@ -26,7 +26,7 @@ test('a loss that the base escaped by luck is unchanged, and equal runs are play
     const results = report.results.map((one) => ({ ...one, loss: { kind: 0, harsh: one.loss.harsh / 2 } }));
     return { ...report, findings: [], questions: [], results };
   };
-  const head = { ...content, cluster: { nodes: 3 }, triesFixes: true, play };
+  const head = { ...content, cluster: { nodes: 1 }, triesFixes: true, play };
   const report = await checkPullRequest(head, { commit: { ref: 'main', commit: 'a' }, content, check });
   expect([...report.findings, ...report.questions]).toContainEqual(
     expect.objectContaining({ key: 'rollout/web', sinceBase: 'unchanged' }),

@@ -13,6 +13,7 @@ const found = (...given: Parameters<typeof pod>) => reportOf([pod(...given)]);
 const asked = (kind: number, harsh: number) => found(kind, harsh, { question: '?' });
 const quiet = (kind: number, harsh: number) => reportOf([], { results: [pod(kind, harsh)] });
 const broken = reportOf([], { verdict: 'not-judged', obstacles: [{ what: 'no pods', fix: '' }] });
+const stopped = reportOf([findingOf('start/ui', 0, 0, { isLasting: true })]);
 const leftOut = { ...quiet(0, 0), leftOut: [{ name: 'ui', what: 'no pods', fix: '' }] };
 
 test.each<[string, CheckReport | undefined, CheckReport, string]>([
@@ -28,6 +29,8 @@ test.each<[string, CheckReport | undefined, CheckReport, string]>([
   ['a question that becomes a finding', asked(0, 9), found(2, 9), 'failed'],
   ['a finding that becomes a question', found(2, 9), asked(0, 9), 'passed'],
   ['an application that no longer works', found(2, 9), broken, 'failed'],
+  ['a new mistake', found(2, 9), stopped, 'failed'],
+  ['a finding that a mistake had hidden', stopped, found(2, 9), 'passed'],
   ['a part that no longer works', quiet(0, 0), leftOut, 'failed'],
   ['a part that never worked', leftOut, leftOut, 'passed'],
   ['an application that never worked', broken, broken, 'not-judged'],
@@ -50,7 +53,7 @@ test('the finding on a single pod is worse if the death of its node costs clearl
 
 test('a finding is only gone if its loss is', () => {
   const goneIn = (head: CheckReport) => compareWithBase(head, found(2, 9), main).base?.gone.length;
-  expect([goneIn(quiet(0, 0)), goneIn(quiet(2, 9)), goneIn(reportOf([]))]).toEqual([1, 0, 1]);
+  expect([goneIn(quiet(0, 0)), goneIn(quiet(2, 9)), goneIn(reportOf([])), goneIn(stopped)]).toEqual([1, 0, 1, 0]);
 });
 
 test('a renamed workload keeps its findings', () => {

@@ -3,6 +3,8 @@
 import { readLocated } from '../../cluster/manifests/manifests.ts';
 import type { Application, AppWorkload, ServiceCall } from '../../lab/application/application.ts';
 import { withField } from '../../lab/application/play/workloads.ts';
+import { read, textOf } from '../../lab/sources/testing/small-files.ts';
+import { throwMistakes } from '../../lab/story/prepared-story.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';
 import { type CheckInput, checkApplication } from '../check-application.ts';
 import type { CheckReport } from '../report/check-report.ts';
@@ -93,4 +95,35 @@ export function checkHere(
 ): Promise<CheckReport> {
   const player = new TrialPlayer();
   return checkApplication({ triesFixes: true, play: async (job, seed) => player.play(job, seed), ...input });
+}
+
+/** Returns the input of a check for parts that are learnt from their manifests. Objects of other kinds are not played. */
+export function learntShopOf(parts: readonly ShopPart[], more: readonly object[] = []): ReturnType<typeof shopOf> {
+  const text = textOf(parts.flatMap(objectsOf), ...more);
+  const { manifests, application, mistakes } = read({ 'shop.yaml': text });
+  throwMistakes(mistakes);
+  return { manifests, application };
+}
+
+/** Returns an object with a name and further fields. */
+export function objectOf(apiVersion: string, kind: string, name: string, fields: object = {}): object {
+  return { apiVersion, kind, metadata: { name }, ...fields };
+}
+
+/** The fields of a part that mounts the claim `data`. */
+export const withDisk = {
+  'pod.volumes': [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+  'container.volumeMounts': [{ name: 'data', mountPath: '/data' }],
+};
+
+/** Returns the claim `data`. */
+export function claimOf(spec: object = {}): object {
+  const usual = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  return objectOf('v1', 'PersistentVolumeClaim', 'data', { spec: { ...usual, ...spec } });
+}
+
+/** Returns an Ingress to a port of a Service. */
+export function ingressTo(name: string, port: object = { number: 80 }, annotations: object = {}): object {
+  const spec = { defaultBackend: { service: { name, port } } };
+  return objectOf('networking.k8s.io/v1', 'Ingress', name, { metadata: { name, annotations }, spec });
 }

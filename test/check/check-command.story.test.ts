@@ -12,7 +12,7 @@ const repository = new ShopRepository(web);
 afterAll(() => repository.remove());
 const read = (file: string) => readFileSync(join(repository.folder, file), 'utf8');
 const changed = (title: string) => manifestOf(weakening[title]?.(web) ?? {});
-const check = (...words: string[]) => repository.troupe('check', 'k8s', '--jobs=1', '--nodes=3', ...words);
+const check = (...words: string[]) => repository.troupe('check', 'k8s', '--jobs=1', '--nodes=1', ...words);
 
 test('a pull request that removes a readiness probe fails in all reports, and --fix puts the probe back', () => {
   const weak = `# The shop\n${changed('no readiness probe for web')}`;
@@ -33,18 +33,17 @@ test('a pull request that removes a readiness probe fails in all reports, and --
 
 test('the fixed manifests have no finding, and the application file is written', () => {
   const { status, stdout, stderr } = check('--json');
-  expect(JSON.parse(stdout)).toMatchObject({ conclusion: 'passed', findings: [], cluster: { nodes: 3 } });
+  expect(JSON.parse(stdout)).toMatchObject({ conclusion: 'passed', findings: [], cluster: { nodes: 1 } });
   expect(stderr).toContain('troupe-app.yaml');
   expect(read('troupe-app.yaml')).toContain('web');
   expect(status).toBe(0);
 });
 
-test('a Service that leads nowhere cannot be judged, and fails a pull request', () => {
+test('a Service that leads nowhere is a finding, and fails a pull request', () => {
   repository.write(manifestOf(web).replace('targetPort: 8080', 'targetPort: 8081'));
-  expect(check()).toMatchObject({ status: 3, stdout: expect.stringContaining('Could not judge') });
   expect(check('--base=main')).toMatchObject({
     status: 1,
-    stdout: expect.stringContaining('This change breaks the application'),
+    stdout: expect.stringContaining('New: Requests to web:80 go to the port 8081'),
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { addressesIn } from '../../assumptions/named-hosts.ts';
-import { callsOf, configMap, learn, workload } from '../../sources/testing/small-files.ts';
+import { callsOf, configMap, learn, read, textOf, workload } from '../../sources/testing/small-files.ts';
 
 const front = (env: Record<string, string> = {}, more = {}) => workload('shop', { type: 'LoadBalancer', env, ...more });
 const sharing = (name: string) => ({ container: { envFrom: [{ configMapRef: { name } }] } });
@@ -139,7 +139,7 @@ describe('visitors enter', () => {
     const http = [{ route: [{ destination: { host: 'b.default.svc.cluster.local' } }] }];
     expect(entriesOf(two, route('HTTPRoute', { rules: [{ backendRefs: [{ name: 'a', port: 80 }] }] }))).toEqual(['a']);
     expect(entriesOf(two, route('VirtualService', { gateways: ['public'], http }))).toEqual(['b']);
-    expect(entriesOf(two, route('VirtualService', { http }))).toEqual([]);
+    expect(entriesOf(two, route('VirtualService', { http }))).toEqual(['a', 'b']);
   });
 
   test('not at the NodePort of telemetry, but where a workload calls and is not called', () => {
@@ -148,7 +148,39 @@ describe('visitors enter', () => {
     expect(entriesOf(objects, { entry: ['b'] })).toEqual(['b']);
   });
 
-  test('nowhere if nothing shows it, and a note asks', () => {
-    expect(learn(two).notes.join()).toContain('Name the Service with --entry');
+  test('not at a server of error pages, which no other is assumed to need', () => {
+    const objects = [workload('shop-errors', { type: 'LoadBalancer' }), workload('a')];
+    expect([entriesOf(objects), callsOf(learn(objects))]).toEqual([['a'], []]);
   });
+
+  test('nowhere among workers, and a note asks', () => {
+    expect(learn([workload('a', { port: 0 })]).notes.join()).toContain('name it with --entry');
+  });
+
+  test.each([
+    ['alb', 'aws-alb'],
+    ['gce', 'google-alb'],
+    ['azure-application-gateway', 'azure-gateway'],
+    ['nginx', undefined],
+  ])('through an Ingress of the class %s, whose balancer for pods is %s', (ingressClassName, balancer) => {
+    const spec = { ingressClassName, defaultBackend: { service: { name: 'a' } } };
+    expect(learn(two, route('Ingress', spec)).application.entries.map((one) => one.balancer)).toEqual([balancer]);
+  });
+});
+
+test('a store with an exporter is a store', () => {
+  const containers = [
+    { name: 'gauges', image: 'redis_exporter', ports: [{ containerPort: 9121 }] },
+    { name: 'store', image: 'redis', ports: [{ containerPort: 6379 }] },
+  ];
+  const spec = { selector: { app: 'sessions' }, ports: [{ port: 9121 }] };
+  const gauges = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'gauges' }, spec };
+  const { application } = learn([gauges, workload('sessions', { port: 6379, pod: { containers } })]);
+  expect(application.workloads).toMatchObject([{ role: 'store', container: 'store' }]);
+});
+
+test('the series that promtool prints show calls', () => {
+  const series = [{ metric: { client: 'shop', server: 'cart' }, value: [1, '2.5'] }];
+  const files = { 'app.yaml': textOf(front(), workload('cart')), 'calls.json': JSON.stringify(series) };
+  expect(callsOf(read(files))).toEqual(['shop → cart required']);
 });

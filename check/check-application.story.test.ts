@@ -158,8 +158,8 @@ describe('an application that fails by itself has a finding', () => {
     const shop = learntShopOf([
       { name: 'ui', set: { 'container.readinessProbe': null }, service: { selector: { app: 'x' } } },
     ]);
-    const { findings } = await checkHere({ ...shop, cluster: oneNode, triesFixes: false });
-    expect(keysOf(findings)).toEqual(['start/ui', 'rollout/ui']);
+    const { findings, questions } = await checkHere({ ...shop, cluster: oneNode, triesFixes: false });
+    expect(keysOf([...findings, ...questions])).toEqual(['start/ui', 'rollout/ui']);
   });
 });
 

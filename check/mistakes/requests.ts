@@ -30,12 +30,17 @@ export const findStraySelector: MistakeFinder = (workload, written) =>
   servicesOf(workload, written).flatMap(({ known, manifest, service }) => {
     if (known.meantBy === undefined) return [];
     const { name, pod } = workload;
+    const isOnlyWayIn =
+      written.workloads.length === 1 &&
+      workload.main.ports !== undefined &&
+      written.application.entries.some((one) => one.service === known.name && one.origin.source !== 'guess');
+    const isSure = known.meantBy === 'name' || isOnlyWayIn;
     const labels = ownSelectorOf(workload)?.matchLabels ?? pod.metadata.labels;
     return {
       headline: `The Service ${known.name} selects no pods, so all requests to it fail.`,
       explanation: `It selects ${formatLabels(service.spec.selector)}, which the pods of ${name} do not have.`,
       advice: `Set its selector to ${formatLabels(labels)}.`,
-      ...(known.meantBy === 'port' && { question: `Is the Service ${known.name} meant for ${name}?` }),
+      ...(!isSure && { question: `Is the Service ${known.name} meant for ${name}?` }),
       position: manifest.locate('spec.selector'),
       repairs: [setField(manifest, 'a selector', ['spec', 'selector'], labels)],
     };

@@ -13,7 +13,7 @@ import { ServiceIndex } from '../../assumptions/service-index.ts';
 import type { AppService } from '../application.ts';
 import { findMeant, waitsForLabel } from './near-misses.ts';
 import { type MeasuredName, type SourceManifest, withoutNullFields } from './sources.ts';
-import { isForMonitoring, isObserver, isTelemetry, wordsOf } from './vocabulary.ts';
+import { isForMonitoring, isObserver, isTelemetry, isWorker, storeProducts, wordsOf } from './vocabulary.ts';
 
 /** A workload. */
 export interface IndexedWorkload {
@@ -147,9 +147,13 @@ function meantParts(
   if (Object.keys(selector).length === 0 || waitsForLabel(selector, near)) return { parts: [] };
   const named = findMeant(metadata.name, selector, near);
   if (named !== undefined) return { parts: [named.part], meantBy: 'name' };
+  // A pod without declared ports may listen on any, but hardly on that of a store.
+  const mayServe = ({ main }: IndexedWorkload, one: ServicePort) =>
+    isTarget(main, one) ||
+    (near.length === 1 && !main.container.ports && !storeProducts.some((store) => store.ports.includes(one.port)));
   const parts = near
     .map(({ part }) => part)
-    .filter((part) => !isSelected(part) && ports.some((port) => isTarget(part.main, port)));
+    .filter((part) => !isSelected(part) && !isWorker(part.words) && ports.some((port) => mayServe(part, port)));
   return parts.length === 1 ? { parts, meantBy: 'port' } : { parts: [] };
 }
 

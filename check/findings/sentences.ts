@@ -133,6 +133,13 @@ function causeOf(weakness: Weakness): Pick<Sentences, 'explanation' | 'advice'> 
       explanation: 'Requests still go to the dead pod.',
       advice: 'Let its callers use a Service that lists only ready pods.',
     };
+  if (
+    scenario === 'rollout' &&
+    harsh.wasEmpty &&
+    workload.replicas === 1 &&
+    keepsData(workload, weakness.bed.checked.manifests)
+  )
+    return { explanation: whyUnclean(weakness), advice: replicateStore };
   if (scenario === 'rollout' || !harsh.wasEmpty)
     return {
       explanation: whyUnclean(weakness),

@@ -144,9 +144,9 @@ export class FixSearch {
         .filter(([, changes]) => changes.length > 0),
     );
     const names = [...options.keys()];
-    // Only a second pod serves while the only one is evicted.
+    // Only a second pod serves while the only one is gone.
     const isHopeless = (scenario: PlayedScenario) =>
-      scenario !== 'rollout' &&
+      !(scenario === 'rollout' && options.has('strategy')) &&
       !options.has('replicas') &&
       workload.replicas === 1 &&
       this.#before.harsh.get(keyOf(scenario, workload))?.wasEmpty;

@@ -99,7 +99,8 @@ const storageObjects = [
     kind: 'StorageClass',
     metadata: { name },
     provisioner: driver,
-    volumeBindingMode: 'WaitForFirstConsumer',
+    // While a claim waits for its first pod, it draws all others to that node.
+    volumeBindingMode: name === 'disk' ? 'WaitForFirstConsumer' : 'Immediate',
   },
 ]);
 

@@ -9,14 +9,14 @@ import type { TrialJob } from '../lab/trial/trial-job.ts';
 import { findAssumptions, findNotTried } from './findings/caveats.ts';
 import { judge, judgeMistakes } from './findings/judge.ts';
 import { FixSearch, type VerifiedFix } from './fixes/fix-search.ts';
-import { findMistakes, mistakesOf } from './mistakes/find-mistakes.ts';
+import { findMistakes } from './mistakes/find-mistakes.ts';
 import type { WiringMistake } from './mistakes/mistake.ts';
 import type { CheckCluster, CheckReport, Obstacle } from './report/check-report.ts';
 import { BrokenRun, type CheckProgress, ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { flowsOf } from './setup/flows.ts';
 import { clusterFor, nodeGroupsFor } from './setup/nodes.ts';
 import { TestBed, withChanges } from './setup/test-bed.ts';
-import { findWorkingPart, isObstacle } from './working-part.ts';
+import { findWorkingPart, isObstacle, mistakesOf } from './working-part.ts';
 
 /** What is checked, and who plays the runs. */
 export interface CheckInput {

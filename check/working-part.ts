@@ -2,6 +2,7 @@
 
 import type { Trial } from '../lab/trial/run-trial.ts';
 import { type Failure, findFailingFlows, start } from './baseline.ts';
+import type { WiringMistake, WrittenApplication } from './mistakes/mistake.ts';
 import type { ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { chainOf, type Flow, isNeeded, withoutTwins } from './setup/flows.ts';
 import { type CheckedApplication, TestBed } from './setup/test-bed.ts';
@@ -56,4 +57,34 @@ export async function findWorkingPart(
   if (broken.some(isObstacle)) return { broken };
   const working = withoutTwins(avoiding((flow) => failing.has(flow)));
   return { playable: { bed: new TestBed({ ...checked, readyMs, flows: working }, 'harsh'), trial }, broken };
+}
+
+/** Returns the mistakes among the parts that visitors need, and that have failed in a run. */
+export function mistakesOf(
+  broken: readonly BrokenPart[],
+  { workloads, application }: WrittenApplication,
+): WiringMistake[] {
+  const sentenceOf = (text: string) =>
+    `${text.replace(/^(visitors|check|give|correct)\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`;
+  return broken.flatMap(({ what, fix, position, story, flow, isNeeded, isMistake, ...part }) => {
+    const workload = workloads.find((one) => one.name === part.workload);
+    if (workload === undefined || !isNeeded || !isMistake) return [];
+    const { call, service } = flow ?? {};
+    const isSpare = flow !== undefined && call === undefined && application.entries.length > 1;
+    const question =
+      (call?.origin.source === 'guess' && `Does ${call.from} call ${service}?`) ||
+      (workload.replicas === 0
+        ? isSpare && `Is ${workload.name} switched off on purpose?`
+        : call && application.hasOtherPolicies && 'Does a policy of another kind allow this call?');
+    return {
+      scenario: 'start',
+      workload,
+      headline: sentenceOf(what),
+      explanation: 'This happens without any fault, so nothing behind it was played.',
+      advice: sentenceOf(fix),
+      ...(question && { question }),
+      ...(story && { story }),
+      position: position ?? workload.manifest.position,
+    };
+  });
 }

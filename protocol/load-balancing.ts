@@ -1,6 +1,8 @@
 /** How the load balancers of clouds behave: the known kinds, and settings of one's own. */
 
+import { ownField } from './copy-object.ts';
 import { tryParseJson } from './json-object.ts';
+import type { Service } from './objects.ts';
 
 /** How a load balancer chooses targets, checks them, and treats the connections to them. */
 export interface BalancerBehaviour {
@@ -149,4 +151,40 @@ export function readBalancerSettings(given: unknown): BalancerSettings | string 
     if (!isValid(setting)) return `has a wrong ${name}: ${JSON.stringify(setting)}; write ${form}`;
   }
   return value;
+}
+
+/** The annotations of a Service that load balancers read. */
+export const balancerAnnotations = {
+  /** Settings that change those of the cluster. */
+  own: 'troupe/load-balancer',
+  awsType: 'service.beta.kubernetes.io/aws-load-balancer-type',
+  nlbTargetType: 'service.beta.kubernetes.io/aws-load-balancer-nlb-target-type',
+  albTargetType: 'alb.ingress.kubernetes.io/target-type',
+  endpointGroups: 'cloud.google.com/neg',
+} as const;
+
+/** Returns what the class of a Service stands for. */
+export function balancerClassOf({ spec }: Service): BalancerClass | undefined {
+  return ownField(balancerClasses, spec.loadBalancerClass ?? '');
+}
+
+/** Returns whether the controller of a cloud would take the pods of a Service as targets, and not the nodes. */
+export function usesPods(service: Service, kind: BalancerKind): boolean {
+  const { annotations = {} } = service.metadata;
+  if (kind === 'aws-nlb') {
+    const type = annotations[balancerAnnotations.nlbTargetType] ?? balancerClassOf(service)?.targetType;
+    return type === 'ip' || annotations[balancerAnnotations.awsType] === 'nlb-ip';
+  }
+  if (kind === 'aws-alb') return annotations[balancerAnnotations.albTargetType] === 'ip';
+  return kind === 'google-alb' && hasEndpointGroup(annotations[balancerAnnotations.endpointGroups]);
+}
+
+/** Reads the annotation for network endpoint groups: `{"ingress": true}`, or `{"exposed_ports": {"80": {}}}`. */
+function hasEndpointGroup(text = '{}'): boolean {
+  try {
+    const groups = JSON.parse(text);
+    return groups?.ingress === true || Object.keys(groups?.exposed_ports ?? {}).length > 0;
+  } catch {
+    return false;
+  }
 }

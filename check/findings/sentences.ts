@@ -4,7 +4,7 @@ import type { ServiceCall } from '../../lab/application/application.ts';
 import { lacksReadiness, startMsOf } from '../../lab/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
-import { askAboutOnePod, askAboutRecreate, type Choice, keepsData } from '../fixes/choices.ts';
+import { askAboutOnePod, askAboutRecreate, type ChoiceQuestion, keepsData } from '../fixes/choices.ts';
 import type { VerifiedFix } from '../fixes/fix-search.ts';
 import { neededWaitOf, remedies, requestedPortOf } from '../fixes/remedies.ts';
 import type { CheckFinding, Fix } from '../report/check-report.ts';
@@ -48,7 +48,7 @@ export function describeWeakness(weakness: Weakness): Sentences {
 }
 
 /** Returns the question about a weakness that the team may have chosen. */
-function choiceOf({ scenario, workload, harsh, bed }: Weakness): Choice | undefined {
+function choiceOf({ scenario, workload, harsh, bed }: Weakness): ChoiceQuestion | undefined {
   const { manifests } = bed.checked;
   if (scenario === 'slow' || scenario === 'load') return undefined;
   const isOfOnePod = workload.replicas === 1 && (harsh.wasEmpty || (scenario === 'drain' && harsh.isUnfinished));

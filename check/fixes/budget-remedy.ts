@@ -10,10 +10,10 @@ import {
 } from '../../lab/application/play/workloads.ts';
 import { matchesLabels, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { LabelSelector, PodDisruptionBudget } from '../../protocol/objects.ts';
-import { findStrayBudget } from '../mistakes/budgets.ts';
 import type { Change } from '../report/check-report.ts';
 import type { CheckedApplication } from '../setup/test-bed.ts';
 import { setField } from './changes.ts';
+import { findStrayBudget } from './stray-budgets.ts';
 
 /** Returns a workload's own selector, unless it matches other pods too. Two budgets for a pod block its eviction. */
 function exclusiveSelectorOf(workload: DeployedWorkload, all: readonly DeployedWorkload[]): LabelSelector | undefined {

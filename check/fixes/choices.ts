@@ -7,7 +7,7 @@ import type { Deployment } from '../../protocol/objects.ts';
 import { disksOf } from '../setup/disks.ts';
 
 /** A question to the team, and what to do after each answer. */
-export interface Choice {
+export interface ChoiceQuestion {
   readonly question: string;
   readonly advice: string;
 }
@@ -65,7 +65,7 @@ export function isScaledElsewhere(workload: DeployedWorkload): boolean {
 const restOfFix = 'with a readiness probe, a preStop hook and a disruption budget';
 
 /** Returns the question about a workload that has one pod and keeps no data, if that may be on purpose. */
-export function askAboutOnePod(workload: DeployedWorkload): Choice | undefined {
+export function askAboutOnePod(workload: DeployedWorkload): ChoiceQuestion | undefined {
   const { name, scaledObject } = workload;
   const reason = whyOnlyOne(workload);
   if (reason !== undefined)
@@ -86,7 +86,10 @@ export function askAboutOnePod(workload: DeployedWorkload): Choice | undefined {
 }
 
 /** Returns the question about a rollout that stops all old pods first, if the team has chosen that. */
-export function askAboutRecreate(workload: DeployedWorkload, manifests: readonly Manifest[]): Choice | undefined {
+export function askAboutRecreate(
+  workload: DeployedWorkload,
+  manifests: readonly Manifest[],
+): ChoiceQuestion | undefined {
   const { name } = workload;
   if (specOf(workload).strategy?.type !== 'Recreate') return undefined;
   if (hasOwnDisk(workload, manifests))

@@ -175,7 +175,7 @@ export function waitOf({ lifecycle }: Container): number | undefined {
 function waitingHook({ lifecycle }: Container, seconds: number): object {
   const command = lifecycle?.preStop?.exec?.command;
   if (command === undefined) return { sleep: { seconds } };
-  return { exec: { command: command.with(-1, command.at(-1)?.replace(/\d+(?=s?$)/, String(seconds)) ?? '') } };
+  return { exec: { command: command.with(-1, command.at(-1)?.replace(/(?<=^|sleep )\d+/, String(seconds)) ?? '') } };
 }
 
 function delayStop({ workload, checked }: Patient): Change[] {

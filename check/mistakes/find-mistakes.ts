@@ -1,11 +1,10 @@
-/** Finds all mistakes: those that the manifests show by themselves, and those that a run without faults has shown. */
+/** Finds the mistakes that the manifests show by themselves. */
 
 import { ownSelectorOf } from '../../lab/application/play/workloads.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
 import type { PodDisruptionBudget } from '../../protocol/objects.ts';
 import { correctBudget } from '../fixes/budget-remedy.ts';
-import type { BrokenPart } from '../working-part.ts';
-import { findStrayBudget } from './budgets.ts';
+import { findStrayBudget } from '../fixes/stray-budgets.ts';
 import type { MistakeFinder, WiringMistake, WrittenApplication } from './mistake.ts';
 import { findContestedDisk, findMissingKeys, findUnnamedProbePort } from './pods.ts';
 import { findClosedEntry, findStraySelector, findWrongRoute, findWrongTargetPort } from './requests.ts';
@@ -51,34 +50,4 @@ export function findMistakes(written: WrittenApplication): WiringMistake[] {
     .flatMap((workload) =>
       finders.flatMap((find) => find(workload, written)).map((one) => ({ scenario: 'start', ...one, workload })),
     );
-}
-
-/** Returns the mistakes among the parts that visitors need, and that have failed in a run. */
-export function mistakesOf(
-  broken: readonly BrokenPart[],
-  { workloads, application }: WrittenApplication,
-): WiringMistake[] {
-  const sentenceOf = (text: string) =>
-    `${text.replace(/^(visitors|check|give|correct)\b/, (word) => word.charAt(0).toUpperCase() + word.slice(1))}.`;
-  return broken.flatMap(({ what, fix, position, story, flow, isNeeded, isMistake, ...part }) => {
-    const workload = workloads.find((one) => one.name === part.workload);
-    if (workload === undefined || !isNeeded || !isMistake) return [];
-    const { call, service } = flow ?? {};
-    const isSpare = flow !== undefined && call === undefined && application.entries.length > 1;
-    const question =
-      (call?.origin.source === 'guess' && `Does ${call.from} call ${service}?`) ||
-      (workload.replicas === 0
-        ? isSpare && `Is ${workload.name} switched off on purpose?`
-        : call && application.hasOtherPolicies && 'Does a policy of another kind allow this call?');
-    return {
-      scenario: 'start',
-      workload,
-      headline: sentenceOf(what),
-      explanation: 'This happens without any fault, so nothing behind it was played.',
-      advice: sentenceOf(fix),
-      ...(question && { question }),
-      ...(story && { story }),
-      position: position ?? workload.manifest.position,
-    };
-  });
 }

@@ -1,9 +1,8 @@
 /** The cloud balancers that send visitors straight to pods. They follow the endpoints much later than a proxy does. */
 
-import { balancerAnnotations } from '../../actors/addons/cloud/service-lb/behaviour.ts';
 import type { Application, Entry, PodBalancer } from '../../lab/application/application.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
-import { type BalancerKind, balancerKinds } from '../../protocol/load-balancing.ts';
+import { type BalancerKind, balancerAnnotations, balancerKinds } from '../../protocol/load-balancing.ts';
 import type { Service } from '../../protocol/objects.ts';
 
 /** The model of each. There is none of Azure's gateway, which is a proxy as AWS's is. */
@@ -42,7 +41,7 @@ export function balancerServiceOf(entry: Entry, own: Service, application: Appli
     apiVersion: 'v1',
     kind: 'Service',
     metadata: {
-      name: `lb-${name}`.slice(0, 63).replace(/-+$/, ''),
+      name: `lb-${name.slice(-60)}`,
       ...(namespace && { namespace }),
       annotations: { ...annotations, [balancerAnnotations.own]: settings },
     },

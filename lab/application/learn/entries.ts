@@ -4,7 +4,7 @@ import { type Clue, type FactOrigin, seenIn } from './clue.ts';
 import type { Measurements } from './other-clues.ts';
 import { type ApplicationIndex, type IndexedService, type IndexedWorkload, isOnlyMonitored } from './parts.ts';
 import type { Roles } from './roles.ts';
-import type { Route } from './routes.ts';
+import type { RouteBackend } from './routes.ts';
 import { isFrontEnd, isGateway, isStandby, isWorker } from './vocabulary.ts';
 
 /** A sign that visitors reach a Service. */
@@ -18,7 +18,7 @@ export function entryCandidates(
   parts: ApplicationIndex,
   roles: Roles,
   clues: readonly Clue[],
-  routes: readonly Route[],
+  routes: readonly RouteBackend[],
   { visits }: Pick<Measurements, 'visits'>,
 ): EntryClue[][] {
   const roleOf = (part: IndexedWorkload | undefined) => part && roles.get(part)?.role;

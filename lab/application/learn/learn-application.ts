@@ -13,7 +13,7 @@ import { assumedClues, assumedRule, callsClosingCycles, needOf, protocolAt, refi
 import { composeClues, type Measurements, matchCompose, measure, sumOf } from './other-clues.ts';
 import { ApplicationIndex, type IndexedService, type IndexedWorkload } from './parts.ts';
 import { findLocalDatabase, isJava, type Roles, roleOf, type WorkloadRole } from './roles.ts';
-import { findPodBalancer, findRoutes, findWrongRoutes, type Route } from './routes.ts';
+import { findPodBalancer, findRoutes, findWrongRoutes, type RouteBackend } from './routes.ts';
 import type { ApplicationSources } from './sources.ts';
 
 /** An application, and what its users must know about how it was learnt. */
@@ -133,7 +133,7 @@ function callOf(clue: Clue, roles: Roles): ServiceCall {
   };
 }
 
-function entryOf(clue: EntryClue, routes: readonly Route[], { visits }: Measurements): Entry {
+function entryOf(clue: EntryClue, routes: readonly RouteBackend[], { visits }: Measurements): Entry {
   const { to, port } = clue;
   const own = visits.filter((visit) => visit.to.parts.some((part) => to.parts.includes(part))).map(({ call }) => call);
   // Several files may have measured the same requests.

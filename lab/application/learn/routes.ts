@@ -1,7 +1,7 @@
 /** The routes from outside: the Services that they name, and the cloud balancers that send straight to pods. */
 
-import { kindOf, usesPods } from '../../../actors/addons/cloud/service-lb/behaviour.ts';
 import { isJsonObject } from '../../../protocol/json-object.ts';
+import { usesPods } from '../../../protocol/load-balancing.ts';
 import { titleOf } from '../../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { PodBalancer, WrongRoute } from '../application.ts';
@@ -10,7 +10,7 @@ import type { ApplicationIndex, IndexedService } from './parts.ts';
 import type { ApplicationSources, SourceManifest } from './sources.ts';
 
 /** A backend of an Ingress or a route. */
-export interface Route extends Backend {
+export interface RouteBackend extends Backend {
   readonly manifest: Pick<SourceManifest, 'object' | 'position'>;
   /** `Ingress shop` */
   readonly title: string;
@@ -35,14 +35,16 @@ const routeKinds = [
 const backendFields = ['service', 'services', 'serviceRef', 'backendRefs', 'destination', 'to'];
 
 /** Returns the routes to the Services of an application. */
-export function findRoutes(parts: ApplicationIndex, unplayed: ApplicationSources['unplayed'] = []): Route[] {
+export function findRoutes(parts: ApplicationIndex, unplayed: ApplicationSources['unplayed'] = []): RouteBackend[] {
   return [...parts.manifests, ...unplayed].flatMap((manifest) =>
-    backendsOf(manifest.object).flatMap(({ host, port, namespace = manifest.object.metadata.namespace }): Route[] => {
-      const isMistyped = parts.resolveAny(host, namespace) === undefined;
-      const to = isMistyped ? findMistyped(host, parts) : parts.resolve(host, namespace);
-      const title = titleOf(manifest.object).replace('/', ' ');
-      return to === undefined ? [] : [{ host, port, to, manifest, title, isMistyped }];
-    }),
+    backendsOf(manifest.object).flatMap(
+      ({ host, port, namespace = manifest.object.metadata.namespace }): RouteBackend[] => {
+        const isMistyped = parts.resolveAny(host, namespace) === undefined;
+        const to = isMistyped ? findMistyped(host, parts) : parts.resolve(host, namespace);
+        const title = titleOf(manifest.object).replace('/', ' ');
+        return to === undefined ? [] : [{ host, port, to, manifest, title, isMistyped }];
+      },
+    ),
   );
 }
 
@@ -68,7 +70,7 @@ function backendsOf(object: KubernetesObject): Backend[] {
 }
 
 /** Returns the routes that miss their Service or its ports. */
-export function findWrongRoutes(routes: readonly Route[]): WrongRoute[] {
+export function findWrongRoutes(routes: readonly RouteBackend[]): WrongRoute[] {
   return routes.flatMap(({ host, port, to, title, manifest, isMistyped }) => {
     const isAmong = (values: readonly unknown[]) => values.some((one) => String(one) === String(port));
     // AWS's controller takes such a backend from an annotation.
@@ -89,7 +91,7 @@ function classOf(route: KubernetesObject): string {
 }
 
 /** Returns the cloud balancer that sends visitors straight to the pods of a Service, if there is one. */
-export function findPodBalancer(to: IndexedService, routes: readonly Route[]): PodBalancer | undefined {
+export function findPodBalancer(to: IndexedService, routes: readonly RouteBackend[]): PodBalancer | undefined {
   const { service } = to;
   const own = routes.filter((route) => route.to === to).map(({ manifest }) => manifest.object);
   const classes = own.map(classOf);
@@ -99,8 +101,7 @@ export function findPodBalancer(to: IndexedService, routes: readonly Route[]): P
       : { ...route.metadata.annotations, ...service.metadata.annotations }['alb.ingress.kubernetes.io/target-type'],
   );
   const isForOthers = classes.length > 0 && classes.every((name) => /nginx|traefik|haproxy|contour|kong/.test(name));
-  if (service.spec.type === 'LoadBalancer' && kindOf(service) === 'aws-nlb' && usesPods(service, 'aws-nlb'))
-    return 'aws-nlb';
+  if (service.spec.type === 'LoadBalancer' && usesPods(service, 'aws-nlb')) return 'aws-nlb';
   if (isForOthers) return undefined;
   // Without node ports, these controllers can only send to pods.
   const hasNoNodePort = (service.spec.type ?? 'ClusterIP') === 'ClusterIP';

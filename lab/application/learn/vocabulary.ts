@@ -94,7 +94,7 @@ export const isTelemetry = anyOf(
 
 /** Returns whether a container only watches the others of its pod. */
 export function isObserver({ name, image = '' }: { readonly name: string; readonly image?: string }): boolean {
-  const words = wordsOf(`${name} ${image.replace(/^.*\/|[:@].*$/g, '')}`);
+  const words = wordsOf(`${name} ${image.split('/').at(-1)?.split(/[:@]/, 1)[0]}`);
   return isTelemetry(words) || words.some((word) => /exporter$|^metrics$/.test(word));
 }
 

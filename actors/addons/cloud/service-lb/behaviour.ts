@@ -1,31 +1,21 @@
 /** How the load balancer of a Service behaves: by its class and annotations, and by the setting of the cluster. */
 
-import { ownField } from '../../../../protocol/copy-object.ts';
 import type { Flag } from '../../../../protocol/flags.ts';
 import {
   type BalancerBehaviour,
-  type BalancerClass,
   type BalancerKind,
   type BalancerSettings,
-  balancerClasses,
+  balancerAnnotations,
+  balancerClassOf,
   balancerKinds,
   readBalancerSettings,
+  usesPods,
 } from '../../../../protocol/load-balancing.ts';
 import type { LoadBalancer } from '../../../../protocol/messages/balancers.ts';
 import type { Service } from '../../../../protocol/objects.ts';
 import { awsCheckOf } from './aws-checks.ts';
 import { azureCheckOf } from './azure-checks.ts';
 import { BalancerError, type RequestedCheck } from './checks.ts';
-
-/** The annotations of a Service that load balancers read. */
-export const balancerAnnotations = {
-  /** Settings that change those of the cluster. */
-  own: 'troupe/load-balancer',
-  awsType: 'service.beta.kubernetes.io/aws-load-balancer-type',
-  nlbTargetType: 'service.beta.kubernetes.io/aws-load-balancer-nlb-target-type',
-  albTargetType: 'alb.ingress.kubernetes.io/target-type',
-  endpointGroups: 'cloud.google.com/neg',
-} as const;
 
 /** The part of a load balancer that its cloud decides. */
 export type ServiceBehaviour = Pick<LoadBalancer, 'isLocal' | 'behaviour' | 'usesPods' | 'probe'>;
@@ -71,7 +61,7 @@ function ownSettingsOf({ metadata }: Service): BalancerSettings | string {
 /** Returns the kind of a Service's load balancer. */
 export function kindOf(service: Service, ofCluster: BalancerSettings = {}): BalancerKind {
   const own = ownSettingsOf(service);
-  const chosen = (typeof own === 'string' ? undefined : own.like) ?? classOf(service)?.kind ?? ofCluster.like;
+  const chosen = (typeof own === 'string' ? undefined : own.like) ?? balancerClassOf(service)?.kind ?? ofCluster.like;
   if (chosen !== undefined) return chosen;
   const has = (prefix: string) =>
     Object.keys(service.metadata.annotations ?? {}).some((name) => name.startsWith(prefix));
@@ -79,15 +69,11 @@ export function kindOf(service: Service, ofCluster: BalancerSettings = {}): Bala
   return has('service.beta.kubernetes.io/azure-') || has('service.beta.kubernetes.io/port_') ? 'azure' : 'google-nlb';
 }
 
-function classOf({ spec }: Service): BalancerClass | undefined {
-  return ownField(balancerClasses, spec.loadBalancerClass ?? '');
-}
-
 /** Returns how the checks of nodes differ with `externalTrafficPolicy: Local`. */
 function localChecksOf(service: Service, kind: BalancerKind): Partial<BalancerBehaviour> {
   // aws-load-balancer-controller, pkg/service/model_builder.go.
   if (kind === 'aws-nlb') return { checkTimeoutMs: 6000, healthyAfter: 2, unhealthyAfter: 2 };
-  const named = classOf(service);
+  const named = balancerClassOf(service);
   return (named?.kind === kind && named.localChecks) || {};
 }
 
@@ -100,25 +86,4 @@ function requestedCheckOf(
 ): RequestedCheck {
   if (kind === 'aws-nlb' || kind === 'aws-alb') return awsCheckOf(service, kind, defaults, toPods);
   return kind === 'azure' ? azureCheckOf(service) : {};
-}
-
-/** Returns whether the controller of a cloud would take the pods of a Service as targets, and not the nodes. */
-export function usesPods(service: Service, kind: BalancerKind): boolean {
-  const { annotations = {} } = service.metadata;
-  if (kind === 'aws-nlb') {
-    const type = annotations[balancerAnnotations.nlbTargetType] ?? classOf(service)?.targetType;
-    return type === 'ip' || annotations[balancerAnnotations.awsType] === 'nlb-ip';
-  }
-  if (kind === 'aws-alb') return annotations[balancerAnnotations.albTargetType] === 'ip';
-  return kind === 'google-alb' && hasEndpointGroup(annotations[balancerAnnotations.endpointGroups]);
-}
-
-/** Reads the annotation for network endpoint groups: `{"ingress": true}`, or `{"exposed_ports": {"80": {}}}`. */
-function hasEndpointGroup(text = '{}'): boolean {
-  try {
-    const groups = JSON.parse(text);
-    return groups?.ingress === true || Object.keys(groups?.exposed_ports ?? {}).length > 0;
-  } catch {
-    return false;
-  }
 }

@@ -8,6 +8,7 @@ import { conditionStatus } from '../../../../protocol/kubernetes/conditions.ts';
 import { wantsBalancer } from '../../../../protocol/kubernetes/kinds/core/balanced-services.ts';
 import { isEndpointReady, serviceKeyOf } from '../../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { isDeleting, objectKey } from '../../../../protocol/kubernetes/meta.ts';
+import { usesPods } from '../../../../protocol/load-balancing.ts';
 import type { BalancerPods, PodTarget } from '../../../../protocol/messages/balancers.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
 import type { Endpoint, EndpointSlice, Pod, Service } from '../../../../protocol/objects.ts';
@@ -17,7 +18,7 @@ import { add } from '../../../client-go/work-queue.ts';
 import type { ControllerSelf, Reconciler } from '../../../control-plane/controller-manager/controller/reconciler.ts';
 import { type StageTable, stagesOf } from '../../../control-plane/controller-manager/controller/stages.ts';
 import { finishSync } from '../../../control-plane/controller-manager/controller/sync.ts';
-import { kindOf, usesPods } from './behaviour.ts';
+import { kindOf } from './behaviour.ts';
 import { balancerConfigOf } from './flags.ts';
 
 interface BalancedPodsCache {

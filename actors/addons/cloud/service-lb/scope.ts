@@ -1,13 +1,13 @@
 /** What the cloud's load balancers act on. */
 
 import type { Omission } from '../../../../protocol/assumptions.ts';
-import { balancerClasses, readBalancerSettings } from '../../../../protocol/load-balancing.ts';
+import { balancerAnnotations, balancerClasses, readBalancerSettings } from '../../../../protocol/load-balancing.ts';
 import { type ClusterInventory, classes, type DeclareScope, titleOf } from '../../../../protocol/model-scope.ts';
 import type { Service } from '../../../../protocol/objects.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import { awsCheckAnnotations } from './aws-checks.ts';
 import { azureCheckAnnotations } from './azure-checks.ts';
-import { balancerAnnotations, kindOf } from './behaviour.ts';
+import { kindOf } from './behaviour.ts';
 import { checkedPortOf } from './checks.ts';
 
 const checkAnnotations = [...Object.values(awsCheckAnnotations).flatMap(Object.values), ...azureCheckAnnotations('*')];

@@ -1,0 +1,53 @@
+/** Finds the mistakes that the manifests show by themselves. */
+
+import { ownSelectorOf } from '../../lab/application/play/workloads.ts';
+import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';
+import type { PodDisruptionBudget } from '../../protocol/objects.ts';
+import { correctBudget } from '../fixes/budget-remedy.ts';
+import { findStrayBudget } from '../fixes/stray-budgets.ts';
+import type { MistakeFinder, WiringMistake, WrittenApplication } from './mistake.ts';
+import { findContestedDisk, findMissingKeys, findUnnamedProbePort } from './pods.ts';
+import { findClosedEntry, findStraySelector, findWrongRoute, findWrongTargetPort } from './requests.ts';
+
+const findUnprotected: MistakeFinder = (workload, { workloads, manifests }) => {
+  const { budget, isSure } = findStrayBudget(workload, workloads, manifests) ?? {};
+  if (budget === undefined) return [];
+  const { metadata, spec } = budget.object as PodDisruptionBudget;
+  const [selected, own] = [spec?.selector, ownSelectorOf(workload)].map((one) =>
+    formatSelector(selectorFromLabelSelector(one)),
+  );
+  const changes = isSure ? correctBudget(workload, budget, workloads) : [];
+  const result = `The budget then covers the pods of ${workload.name}, and still allows an eviction.`;
+  return [
+    {
+      scenario: 'budget',
+      headline: `The disruption budget ${metadata.name} selects no pods, so a drain can evict all pods of ${workload.name} at once.`,
+      explanation: selected ? `It selects ${selected}, which those pods do not have.` : 'It has no selector.',
+      ...(changes.length > 0
+        ? { fix: { changes, result } }
+        : { advice: `Let it select ${own || 'these pods'}, and make sure that it then allows an eviction.` }),
+      ...(!isSure && { question: `Is the budget ${metadata.name} meant for ${workload.name}?` }),
+      position: budget.locate('spec.selector'),
+    },
+  ];
+};
+
+const finders: readonly MistakeFinder[] = [
+  findMissingKeys,
+  findUnnamedProbePort,
+  findStraySelector,
+  findWrongTargetPort,
+  findWrongRoute,
+  findClosedEntry,
+  findContestedDisk,
+  findUnprotected,
+];
+
+/** Returns the mistakes of an application. A workload without pods has none. */
+export function findMistakes(written: WrittenApplication): WiringMistake[] {
+  return written.workloads
+    .filter(({ replicas }) => replicas !== 0)
+    .flatMap((workload) =>
+      finders.flatMap((find) => find(workload, written)).map((one) => ({ scenario: 'start', ...one, workload })),
+    );
+}

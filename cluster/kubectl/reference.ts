@@ -2,7 +2,7 @@
 
 import type { NamedTarget } from '../../actors/client-go/api-calls.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
-import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
+import { groupResource, type ResourceKind, storedForm } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { KubectlError } from './kubectl-error.ts';
 
@@ -27,7 +27,11 @@ export function targetOf(reference: KubectlReference, namespace = 'default', kin
   if (typeof reference === 'string') return namedTarget(reference, namespace, kinds);
   if ('resource' in reference) return reference;
   const { metadata } = reference;
-  return makeTarget(kindOf(reference, kinds), metadata.name, metadata.namespace ?? namespace);
+  const kind = kindOf(reference, kinds);
+  const target = makeTarget(kind, metadata.name, metadata.namespace ?? namespace);
+  // Without a version, the API server expects the one in which it stores the kind.
+  const stored = kinds.custom.find((one) => groupResource(one) === target.resource) ?? storedForm(kind);
+  return stored.version === kind.version ? target : { ...target, version: kind.version };
 }
 
 /** Returns the kind of an object. @throws KubectlError */

@@ -30,9 +30,14 @@ const startTimeoutMs = 60_000;
  * dry run.
  */
 export function dryRunManifests(manifests: readonly Manifest[], options: DryRunOptions = {}): ManifestProblem[] {
+  return dryRunEach(manifests, options).flat();
+}
+
+/** Returns the problems of `dryRunManifests` as a list for each manifest. */
+export function dryRunEach(manifests: readonly Manifest[], options: DryRunOptions = {}): ManifestProblem[][] {
   if (manifests.length === 0) return [];
   const admin = startServer(options.settings ?? {});
-  return manifests.flatMap((manifest) => {
+  return manifests.map((manifest) => {
     // Helm replaces a hook of the same name, where kubectl would change it.
     if (isReleaseHook(manifest.object) && /^(jobs\.batch|pods)$/.test(manifest.resource))
       removeIfThere(admin, manifest);

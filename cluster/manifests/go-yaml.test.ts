@@ -7,6 +7,7 @@ test.each([
   ['a quoted text that goes on further left', "a:\n  b: 'x\n  y: z'\n  c: 1", [{ a: { b: 'x y: z', c: 1 } }]],
   ['a quoted text that goes on after a tab', 'a: "x\n\ty"', [{ a: 'x y' }]],
   ['brackets whose lines are not indented', 'a:\n  b: [\n  1,\n2\n  ]\n  c: 3', [{ a: { b: [1, 2], c: 3 } }]],
+  ['a block that begins below its key', 'a:\n  b:\n  |\n    x\n  c: 1', [{ a: { b: 'x\n', c: 1 } }]],
   ['a dash in brackets', 'a: [apply, -f, -]', [{ a: ['apply', '-f', '-'] }]],
   ['comments without a space', 'a: "x"#c\nb: [1]#c', [{ a: 'x', b: [1] }]],
   ['an escaped apostrophe', String.raw`a: "it\'s \\'\n"`, [{ a: "it's \\'\n" }]],

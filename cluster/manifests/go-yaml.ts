@@ -25,6 +25,12 @@ export function withPlainSeparators(text: string): string {
   return text.replace(/^---#./gm, '--- #').replace(/^---(\r?\n)\ufeff/gm, '--- $1');
 }
 
+/** Returns a text in which a `|` or `>` that is indented like its key, in the line below it, follows that key. */
+export function withBlockHeadersInPlace(text: string): string {
+  const header = /^( {0,99})([^\s#-][^\n]{0,300}:)(\r?\n\1)([|>][-+]?)$/gm;
+  return text.replace(header, (_, indent, key, gap, mark) => `${indent}${key}${' '.repeat(gap.length)}${mark}`);
+}
+
 /** Reads quotes and brackets up to their ends, however their lines are indented, and `[-]` as a list with a dash. */
 export class GoLexer extends (Lexer as unknown as new () => LexerInternals) {
   override parseQuotedScalar() {

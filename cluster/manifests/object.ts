@@ -2,10 +2,18 @@
 
 import { textBefore } from '../../protocol/cut-text.ts';
 import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
+import { conversionOf } from '../../protocol/kubernetes/conversion.ts';
 import type { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import { decodeObject } from '../../protocol/kubernetes/decoding/decode.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
-import { apiVersionOf, groupResource, type ResourceKind, resourceKinds } from '../../protocol/kubernetes/resources.ts';
-import { textOf } from '../../protocol/kubernetes/tables/fields.ts';
+import {
+  apiVersionOf,
+  findKind,
+  groupResource,
+  type ResourceKind,
+  resourceKinds,
+} from '../../protocol/kubernetes/resources.ts';
+import { fieldsOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { titleOf } from '../../protocol/model-scope.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { closestWord, editsBetween } from '../../protocol/spelling.ts';
@@ -46,9 +54,11 @@ export function flattenList(located: LocatedValue, kinds: KindLookup): LocatedVa
 
 /** Reads one object, or returns everything that is wrong with it. */
 export function readObject(
-  { value, position, locate }: LocatedValue,
+  located: LocatedValue,
   kinds: KindLookup,
 ): { manifests: Manifest[]; problems: ManifestProblem[] } {
+  const { position, locate } = located;
+  const value = inStoredVersion(located.value);
   if (!isJsonObject(value)) {
     const what = `an object must be a map, not ${kindOfValue(value)}`;
     const problem = { ...position, object: '', field: '', what, fix: 'add apiVersion, kind and metadata' };
@@ -87,6 +97,18 @@ export function readObject(
   const hasNamespace = !kind.namespaced || Boolean(written.metadata.namespace);
   const object = hasNamespace ? written : withMeta(written, { namespace: 'default' });
   return { manifests: [{ object, kind, resource: groupResource(kind), position: position, locate }], problems: [] };
+}
+
+/** Converts an object in an older version that is still served, such as `autoscaling/v1`. */
+function inStoredVersion(value: unknown): unknown {
+  if (!isJsonObject(value) || !isJsonObject(value.metadata)) return value;
+  const kind = findKind(textOf(value.apiVersion), textOf(value.kind));
+  if (kind?.storedAs === undefined) return value;
+  const { object, typeError, unknownFields } = decodeObject(value as unknown as KubernetesObject);
+  if (typeError === undefined && unknownFields.length === 0) return conversionOf(kind).toStorage(object);
+  // The dry run then names the field.
+  const { targetCPUUtilizationPercentage, ...spec } = fieldsOf(value.spec);
+  return { ...value, apiVersion: kind.storedAs, ...(value.spec !== undefined && { spec }) };
 }
 
 /** Returns whether a file is a story of Troupe, which may be in the folder of its manifests. */

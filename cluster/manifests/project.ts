@@ -56,7 +56,7 @@ export function readChart(folder: string, files: Files): Chart {
 }
 
 /** Helm takes a DNS name of up to 53 characters for a release, and nearly any text for a chart. */
-function releaseName(chart: string): string {
+export function releaseName(chart: string): string {
   const labels = chart.slice(0, 53).toLowerCase().split('.');
   const valid = labels.map((label) => /[a-z0-9](.{0,52}[a-z0-9])?/s.exec(label)?.[0].replace(/[^a-z0-9]/g, '-'));
   return valid.filter(Boolean).join('.') || 'release-name';

@@ -17,10 +17,23 @@ export function decodeTextFile(path: string, parts: Iterable<Uint8Array>): strin
   const decoder = new FileDecoder(path);
   let text = '';
   for (const part of parts) {
+    if (text === '' && beginsEncrypted(part))
+      throw new FileError(path, 'is encrypted', 'decrypt it first, as with git-crypt unlock');
     text += decoder.decode(part);
     if (text.length > lengthMax) throw new FileError(path, `is larger than ${lengthMax / 2 ** 20} MiB`, 'split it');
   }
   return text + decoder.end();
+}
+
+/** Returns whether git-crypt or Ansible Vault has encrypted a whole file. @throws FileError */
+export function isEncrypted(path: string, files = disk): boolean {
+  for (const part of files.read(path)) return beginsEncrypted(part);
+  return false;
+}
+
+function beginsEncrypted(head: Uint8Array): boolean {
+  const text = String.fromCharCode(...head.subarray(0, 15));
+  return text.startsWith('\0GITCRYPT\0') || text === '$ANSIBLE_VAULT;';
 }
 
 /** Returns the beginning of a file as text, to see what it is. */

@@ -26,7 +26,7 @@ import {
   YAMLParseError,
   type YAMLSeq,
 } from 'yaml';
-import { GoLexer, withoutHarmlessErrors, withPlainSeparators } from './go-yaml.ts';
+import { GoLexer, withBlockHeadersInPlace, withoutHarmlessErrors, withPlainSeparators } from './go-yaml.ts';
 
 type ReadingOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
@@ -48,9 +48,9 @@ export function parseDocuments(text: string, options: ReadingOptions = {}): Docu
   // The specification comes first: by its rules, a quote that is never closed is found in its own line.
   const strict = [...compose(text, new Lexer(), options)];
   if (errorCount(strict) === 0) return strict;
-  const asInGo = [...compose(text, new GoLexer(), { ...options, lineCounter: new LineCounter() })].map((one) =>
-    withoutHarmlessErrors(one, text),
-  );
+  const asInGo = [
+    ...compose(withBlockHeadersInPlace(text), new GoLexer(), { ...options, lineCounter: new LineCounter() }),
+  ].map((one) => withoutHarmlessErrors(one, text));
   return errorCount(asInGo) < errorCount(strict) ? asInGo : strict;
 }
 

@@ -1,6 +1,6 @@
 /** Follows all that a kustomization refers to before Kustomize does, since that reads and fetches whatever it is told. */
 
-import { isAbsolute, join } from 'node:path';
+import { basename, isAbsolute, join } from 'node:path';
 import { isJsonObject } from '../../../protocol/json-object.ts';
 import { listOf } from '../../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
@@ -20,10 +20,14 @@ const fileFields = [
 const listFields = ['patches', 'patchesjson6902', 'replacements', 'openapi', 'configmapgenerator', 'secretgenerator'];
 
 /** As Kustomize tells a repository or a URL from a path. */
-const remoteAddress = /^(git::)?((ssh|https?|file):|github\.com[/:]|[a-z][a-z0-9-]*@)/i;
+export const remoteAddress = /^(git::)?((ssh|https?|file):|github\.com[/:]|[a-z][a-z0-9-]*@)/i;
 
-/** Returns the addresses that Kustomize fetches for a folder. @throws FileError for a reference that is refused */
-export function remoteAddressesOf(folder: string, files: Files): string[] {
+/**
+ * Returns the addresses that Kustomize fetches for a folder. `onFile` gets the path of each file that it reads.
+ *
+ * @throws FileError for a reference that is refused
+ */
+export function remoteAddressesOf(folder: string, files: Files, onFile: (path: string) => void = () => {}): string[] {
   const addresses = new Set<string>();
   const seen = new Set<string>();
 
@@ -39,6 +43,7 @@ export function remoteAddressesOf(folder: string, files: Files): string[] {
       checkAddress(reference, file);
       addresses.add(reference);
     }
+    if (kind === 'file') onFile(path);
     return kind && path;
   };
 
@@ -57,6 +62,7 @@ export function remoteAddressesOf(folder: string, files: Files): string[] {
     seen.add(`${root}\0${owner}`);
     for (const file of kustomizeFiles.map((name) => join(path, name)).filter((one) => files.kindOf(one) === 'file'))
       for (const fields of documentsOf(readTextFile(file, files), file)) {
+        onFile(join(root, basename(file)));
         if (owner !== undefined) checkUnchanged(fields, file);
         reachFiles(fields, root, file);
         for (const reference of textsOf(fields, resourceFields)) follow(reference, root, file, owner);

@@ -41,5 +41,5 @@ function render(folder: string, files: Files, options: RenderOptions): string {
     throw new FileError(folder, `needs ${missing} installed`, fix);
   }
   if ('text' in result) return result.text;
-  throw new FileError(folder, `cannot be rendered: ${result.error}`, `try it yourself: ${command}`);
+  throw new FileError(folder, `cannot be rendered: ${result.error}`, result.fix ?? `try it yourself: ${command}`);
 }

@@ -1,11 +1,21 @@
 /** How charts and Kustomize folders are rendered. */
 
 import type { KindLookup } from '../../../protocol/kubernetes/custom-resources/kind-lookup.ts';
+import type { FilePosition } from '../problem.ts';
 
 /** For which cluster a folder is rendered, and what its tool may do. */
 export interface RenderOptions {
   /** Files with values for a chart. */
   readonly values?: readonly string[] | undefined;
+  /** Values that follow those of the files. */
+  readonly inlineValues?: readonly object[] | undefined;
+  /** The name and the namespace of a chart's release; by default the chart's name and `default`. */
+  readonly release?: string | undefined;
+  readonly namespace?: string | undefined;
+  /** What Flux or Argo CD changes in the output of a Kustomize folder. */
+  readonly overrides?: KustomizeOverrides | undefined;
+  /** With this, a folder that lacks what a pipeline would give it is rendered all the same. */
+  readonly gaps?: Gaps | undefined;
   /** The version of Kubernetes; the newest by default. */
   readonly version?: string | undefined;
   /** The custom kinds that the cluster has by then. */
@@ -16,5 +26,38 @@ export interface RenderOptions {
   readonly onNote?: ((note: string) => void) | undefined;
 }
 
-/** What a tool has printed; undefined if it is not installed. */
-export type ToolResult = { readonly text: string } | { readonly error: string } | undefined;
+/** Fields of a kustomization that is put on top of a folder. `components` are paths from that folder. */
+export interface KustomizeOverrides {
+  readonly namespace?: string;
+  readonly namePrefix?: string;
+  readonly nameSuffix?: string;
+  readonly images?: readonly object[];
+  readonly replicas?: readonly object[];
+  readonly patches?: readonly { readonly patch: string; readonly target?: unknown }[];
+  readonly components?: readonly string[];
+}
+
+/** Takes what the files of a folder leave open. */
+export interface Gaps {
+  /** Returns the word that stands in for a value, such as `.Values.host`. */
+  standIn(placeholder: string): string;
+  /** Returns the text of a file as YAML, if it is a template that can be filled in. */
+  fill(text: string, file: string): string;
+  /** Is told of a part that was left out, and that may have workloads. */
+  onUnread(part: UnreadPart): void;
+}
+
+/** A workload that could not be read, or a part that may have some. */
+export interface UnreadPart {
+  readonly name: string;
+  /** A clause: `the chart lacks its dependency redis`. */
+  readonly what: string;
+  readonly fix: string;
+  readonly position?: FilePosition;
+}
+
+/** What a tool has printed; undefined if it is not installed. `details` is the whole error. */
+export type ToolResult =
+  | { readonly text: string }
+  | { readonly error: string; readonly details?: string; readonly fix?: string }
+  | undefined;

@@ -7,14 +7,17 @@ import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
 import { FileError } from '../../../protocol/text/file-error.ts';
 import { releaseOf } from '../../../protocol/versions.ts';
 import type { Files } from '../../files/files.ts';
-import { readChart } from '../project.ts';
+import { readChart, releaseName } from '../project.ts';
 import { readTextFile } from '../text-file.ts';
 import { apiVersionsFor, withClusterCapabilities } from './capabilities.ts';
 import { copyChart, mapChartFiles } from './chart-copy.ts';
+import { renderWithGaps } from './chart-gaps.ts';
 import { referencesOfSchema } from './chart-schemas.ts';
+import { copyKustomization, rootsOf } from './kustomize-copy.ts';
 import { remoteAddressesOf } from './kustomize-references.ts';
 import type { RenderOptions, ToolResult } from './render-options.ts';
 
@@ -27,15 +30,25 @@ const timeoutMs = 120_000;
 export function runKustomize(folder: string, files: Files, options: RenderOptions): ToolResult {
   // Only a check looks at what a folder refers to. A story is trusted.
   const isTrusted = files.refusalOf === undefined;
-  if (!isTrusted) reportAddresses(folder, 'Kustomize', remoteAddressesOf(folder, files), options);
+  if (!isTrusted) {
+    for (const root of rootsOf(folder, files, options))
+      reportAddresses(folder, 'Kustomize', remoteAddressesOf(root, files), options);
+  }
   // What a remote repository refers to cannot be read beforehand. With `file`, git would run its `--upload-pack`.
   const env = {
     ...environmentOf(options),
     ...(!isTrusted && !options.isOffline && { GIT_ALLOW_PROTOCOL: 'https:http:ssh' }),
   };
-  return (
-    run('kubectl', ['kustomize', resolve(folder)], { env }) ?? run('kustomize', ['build', resolve(folder)], { env })
-  );
+  const build = (path: string) =>
+    run('kubectl', ['kustomize', path], { env }) ?? run('kustomize', ['build', path], { env });
+  const buildCopy = (how: RenderOptions) => {
+    const copy = copyKustomization(folder, files, how);
+    return inTemporaryFolder(copy.files, (cwd) => build(join(cwd, copy.folder)));
+  };
+  const result = options.overrides === undefined ? build(resolve(folder)) : buildCopy({ ...options, gaps: undefined });
+  if (result === undefined || 'text' in result || options.gaps === undefined) return result;
+  const second = buildCopy(options);
+  return second !== undefined && 'text' in second ? second : result;
 }
 
 /** Renders a chart as `helm install` would for the simulated cluster. @throws FileError for what it must not reach */
@@ -52,28 +65,44 @@ export function runHelm(folder: string, files: Files, options: RenderOptions): T
     return file;
   });
   reportAddresses(folder, 'Helm', [...addresses], options);
-  const values = (options.values ?? []).map((file, i) => ({
-    name: `values-${i}.yaml`,
-    content: readTextFile(file, files),
-  }));
-  const words = [
-    ...['template', readChart(folder, files).release, './chart', '--namespace=default'],
-    // Tests of a chart are pods that somebody runs later, and the definitions of its own kinds are in a folder apart.
-    ...['--include-crds', '--skip-tests', `--kube-version=${releaseOf(options.version)}`],
-    ...apiVersionsFor(chart, options.kinds).map((version) => `--api-versions=${version}`),
-    ...values.map(({ name }) => `--values=${name}`),
+  const { gaps, namespace = 'default', release = readChart(folder, files).release } = options;
+  const given = [
+    ...(options.values ?? []).map((file) => {
+      const text = readTextFile(file, files);
+      return gaps?.fill(text, file) ?? text;
+    }),
+    ...(options.inlineValues ?? []).map((values) => JSON.stringify(values)),
   ];
-  const cwd = mkdtempSync(join(tmpdir(), 'troupe-chart-'));
-  try {
-    for (const { name, content } of [...chart.map((one) => ({ ...one, name: join('chart', one.name) })), ...values]) {
-      mkdirSync(dirname(join(cwd, name)), { recursive: true });
-      writeFileSync(join(cwd, name), content);
-    }
-    const result = run('helm', words, { cwd, env: environmentOf(options) });
+  const apiVersions = apiVersionsFor(chart, options.kinds);
+  const render = (parts: readonly TarFile[], texts: readonly string[]): ToolResult => {
+    const values = texts.map((text, i) => ({ name: `values-${i}.yaml`, content: Buffer.from(text) }));
+    const words = [
+      ...['template', releaseName(release), './chart', `--namespace=${namespace}`],
+      // Tests of a chart are pods that somebody runs later, and the definitions of its own kinds are in a folder apart.
+      ...['--include-crds', '--skip-tests', `--kube-version=${releaseOf(options.version)}`],
+      ...apiVersions.map((version) => `--api-versions=${version}`),
+      ...values.map(({ name }) => `--values=${name}`),
+    ];
+    const all = [...parts.map((one) => ({ ...one, name: join('chart', one.name) })), ...values];
+    const result = inTemporaryFolder(all, (cwd) => run('helm', words, { cwd, env: environmentOf(options) }));
     if (result === undefined || 'text' in result) return result;
-    return { error: result.error.replace(/\bvalues-(\d+)\.yaml/g, (name, i) => options.values?.[i] ?? name) };
+    const error = result.error.replace(/\bvalues-(\d+)\.yaml/g, (name, i) => options.values?.[i] ?? name);
+    return { ...result, error };
+  };
+  if (gaps === undefined) return render(chart, given);
+  return renderWithGaps({ folder, chart, values: given, render, onNote: options.onNote }, gaps);
+}
+
+function inTemporaryFolder(contents: readonly TarFile[], task: (folder: string) => ToolResult): ToolResult {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-render-'));
+  try {
+    for (const { name, content } of contents) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), content);
+    }
+    return task(folder);
   } finally {
-    rmSync(cwd, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -123,5 +152,5 @@ function run(program: string, words: readonly string[], options: Pick<SpawnSyncO
     0,
     lines.findIndex((line) => /^error:/i.test(line)),
   );
-  return { error: lines.slice(first, first + 3).join(' ') };
+  return { error: lines.slice(first, first + 3).join(' '), details: lines.slice(first).join('\n') };
 }

@@ -1,0 +1,103 @@
+/** A copy of all that a kustomization refers to: with overrides on top, or without the parts that cannot be built here. */
+
+import { readFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import type { TarFile } from '../../../actors/programs/shell/tar-format.ts';
+import { withFields } from '../../../protocol/copy-object.ts';
+import type { JsonObject } from '../../../protocol/json-object.ts';
+import { fieldsOf, objectsOf, textOf, textsOf } from '../../../protocol/kubernetes/tables/fields.ts';
+import { FileError } from '../../../protocol/text/file-error.ts';
+import type { Files } from '../../files/files.ts';
+import { kustomizeFiles } from '../project.ts';
+import { isEncrypted, readTextFile } from '../text-file.ts';
+import { readYaml } from '../yaml-text.ts';
+import { remoteAddress, remoteAddressesOf } from './kustomize-references.ts';
+import type { RenderOptions } from './render-options.ts';
+
+/** Returns a folder and the components that are put on top of it. @throws FileError for one that is refused */
+export function rootsOf(folder: string, files: Files, { overrides }: RenderOptions): string[] {
+  const components = (overrides?.components ?? []).map((path) => join(folder, path));
+  const [refusal] = components.flatMap((path) => files.refusalOf?.(path, folder) ?? []);
+  if (refusal !== undefined) throw refusal;
+  return [folder, ...components];
+}
+
+/** Returns the files of the copy, and the folder in it that is to be built. @throws FileError */
+export function copyKustomization(
+  folder: string,
+  files: Files,
+  options: RenderOptions,
+): { files: TarFile[]; folder: string } {
+  const paths = new Set<string>();
+  const roots = rootsOf(folder, files, options);
+  for (const root of roots) remoteAddressesOf(root, files, (path) => paths.add(resolve(path)));
+  const manifests = new Set<string>();
+  const contents = new Map<string, Uint8Array>([...paths].map((path) => [path, readFileSync(path)]));
+  for (const path of options.gaps === undefined ? [] : paths) {
+    if (!kustomizeFiles.includes(basename(path))) continue;
+    const fields = buildableFields(relative('', path), files, options);
+    contents.set(path, Buffer.from(JSON.stringify(fields)));
+    const patches = objectsOf(fields.patches).map((patch) => textOf(patch.path));
+    for (const name of [...textsOf(fields.resources), ...textsOf(fields.patchesStrategicMerge), ...patches])
+      manifests.add(join(dirname(path), name));
+  }
+  for (const path of manifests) {
+    if (!paths.has(path) || kustomizeFiles.includes(basename(path))) continue;
+    contents.set(path, Buffer.from(options.gaps?.fill(readTextFile(path, files), relative('', path)) ?? ''));
+  }
+  const [base = '', ...components] = roots.map((root) => join('copy', files.realPath?.(root) ?? root));
+  const copies = [...contents].map(([path, content]) => ({ name: join('copy', path), content }));
+  if (options.overrides === undefined) return { files: copies, folder: base };
+  const top = { ...options.overrides, resources: [`../${base}`], components: components.map((one) => `../${one}`) };
+  return {
+    files: [...copies, { name: 'top/kustomization.yaml', content: Buffer.from(JSON.stringify(top)) }],
+    folder: 'top',
+  };
+}
+
+/** Returns a kustomization without what needs a key, a server, a plugin or a file that is not committed. */
+function buildableFields(file: string, files: Files, { gaps, onNote }: RenderOptions): JsonObject {
+  const fields = fieldsOf(readYaml(readTextFile(file, files), { file }).values[0]?.value);
+  const pathOf = (name: string) => (isAbsolute(name) ? name : join(dirname(file), name));
+  const isLocked = (name: string) => files.kindOf(pathOf(name)) === 'file' && isEncrypted(pathOf(name), files);
+  const isAbsent = (name: string) => files.kindOf(pathOf(name)) === undefined;
+  const leaveOut = (name: string, reason: string) => onNote?.(`Left out of ${file}, as ${reason}: ${name}.`);
+  const renderIt = `render it yourself, and pass the result: kubectl kustomize … | troupe check -`;
+
+  const resources = (list: unknown) =>
+    textsOf(list).filter((name) => {
+      const isRemote = remoteAddress.test(name) && isAbsent(name);
+      const isSecret = isLocked(name) || (isAbsent(name) && /secret|credential/i.test(name));
+      if (isSecret) leaveOut(name, 'it is encrypted or not committed');
+      else if (isRemote) {
+        const address = name.replace(/\/\/[^/@]*@/, '//');
+        const what = `${address} could not be fetched`;
+        gaps?.onUnread({ name: basename(address.split('?', 1)[0] ?? ''), what, fix: renderIt, position: { file } });
+      } else if (isAbsent(name)) throw new FileError(file, `refers to ${name}, which does not exist`, 'check the path');
+      return !isSecret && !isRemote;
+    });
+  // Without its keys, a generated object would look like one that lacks what pods need.
+  const generators = (list: unknown) =>
+    objectsOf(list).filter((generator) => {
+      const sources = textsOf([generator.env, generator.envs, generator.files].flat());
+      const lacking = sources
+        .map((one) => one.slice(one.indexOf('=') + 1))
+        .find((one) => isAbsent(one) || isLocked(one));
+      if (lacking !== undefined) leaveOut(textOf(generator.name), `${lacking} is encrypted or not committed`);
+      return lacking === undefined;
+    });
+  for (const name of textsOf(fields.generators)) leaveOut(name, 'no plugin is run');
+  for (const name of objectsOf(fields.helmCharts).map((chart) => textOf(chart.name))) {
+    const fix = renderIt.replace('…', '--enable-helm …');
+    gaps?.onUnread({ name, what: `the chart ${name} is one that Kustomize would fetch`, fix, position: { file } });
+  }
+  return withFields(fields, {
+    resources: resources([fields.resources, fields.bases].flat()),
+    components: resources(fields.components),
+    secretGenerator: generators(fields.secretGenerator),
+    configMapGenerator: generators(fields.configMapGenerator),
+    bases: undefined,
+    generators: undefined,
+    helmCharts: undefined,
+  });
+}

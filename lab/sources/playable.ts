@@ -1,8 +1,10 @@
 /** Makes manifests that can be played of the documents in a team's files, and says what it had to change. */
 
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { valueAt } from '../../cluster/manifests/field-path.ts';
 import { hookEventsOf, isUnusedHook } from '../../cluster/manifests/helm-release.ts';
 import {
+  type FilePosition,
   formatPosition,
   type LocatedValue,
   type Manifest,
@@ -10,7 +12,7 @@ import {
 } from '../../cluster/manifests/manifests.ts';
 import { flattenList, readObject } from '../../cluster/manifests/object.ts';
 import { withFields } from '../../protocol/copy-object.ts';
-import { isJsonObject } from '../../protocol/json-object.ts';
+import { isJsonObject, type JsonObject } from '../../protocol/json-object.ts';
 import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-lookup.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import { groupResource } from '../../protocol/kubernetes/resources.ts';
@@ -23,7 +25,11 @@ import { hasRightTypes, keyOf } from '../import/recording.ts';
 import { storageClassOf } from '../import/snapshot.ts';
 import { stripServerFields } from '../import/strip-server-fields.ts';
 import { templateOf } from '../import/templates.ts';
+import { withDeducedValues } from './deduced-values.ts';
 import { type Dump, identityOf, reduceDump } from './dump.ts';
+import { filledObject } from './filled-objects.ts';
+import type { PipelineGaps } from './pipeline-gaps.ts';
+import { inServedVersion, isRemovedVersion } from './removed-versions.ts';
 import { type ReadObject, withoutRollouts } from './rollouts.ts';
 
 /** A manifest that can be played. */
@@ -39,14 +45,17 @@ export interface Playable {
 }
 
 /** Reads documents, and adds to `notes`. */
-export function makePlayable(documents: readonly LocatedValue[], notes: string[]): Playable {
+export function makePlayable(documents: readonly LocatedValue[], notes: string[], gaps: PipelineGaps): Playable {
   const kinds = new KindLookup();
   for (const { value } of documents.flatMap((one) => flattenList(one, kinds))) kinds.learn(value);
   const problems: ManifestProblem[] = [];
   const hooks = new Set<string>();
   const items = documents.flatMap((document) =>
-    flattenList(document, kinds).flatMap(({ value, ...place }) => {
-      if (isUnusedHook(value)) return [];
+    flattenList(document, kinds).flatMap((item) => {
+      const place = { position: item.position, locate: item.locate };
+      if (isUnusedHook(item.value)) return [];
+      const value = isJsonObject(item.value) ? asDeployed(item.value, place.position, gaps) : item.value;
+      if (value === undefined) return [];
       const { kind, metadata } = (value ?? {}) as Partial<KubernetesObject>;
       if (hookEventsOf(value).length > 0 && (kind === 'Job' || kind === 'Pod')) {
         hooks.add(`${kind} ${metadata?.name ?? metadata?.generateName}`);
@@ -58,7 +67,7 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
           {
             ...place,
             object: withoutNullFields(value as object as KubernetesObject),
-            isListed: value !== document.value,
+            isListed: item.value !== document.value,
           },
         ];
       // Hooks of Helm and Argo CD have generated names. They are not there while the application runs.
@@ -78,7 +87,10 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
   );
   const byOrigin = groupBy(items, ({ position, object }) => dumps.has(position.file) && hasRightTypes(object));
   const dump = reduceDump(withoutRollouts(byOrigin.get(true) ?? [], notes));
-  const written = withoutRollouts(withNamespaces(byOrigin.get(false) ?? [], dump, kinds), notes);
+  const written = withoutRollouts(
+    withNamespaces(withDeducedValues(byOrigin.get(false) ?? [], gaps, notes), dump, kinds),
+    notes,
+  );
   const [manifests, unplayed]: [PlayableManifest[], ReadObject[]] = [[], []];
   for (const one of withoutRepeats(joinDump(written, dump, notes), problems)) {
     const read = readObject({ ...one, value: one.object }, kinds);
@@ -89,9 +101,42 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
   }
   const leftOut = [...groupBy(unplayed, ({ object }) => object.kind)].map(([kind, some]) => `${some.length} ${kind}`);
   if (leftOut.length > 0) notes.push(`Left out, as Troupe does not play their kinds: ${joinNames(leftOut)}.`);
-  const isTyped = problems.length === 0 && manifests.every(({ object }) => hasRightTypes(object));
-  const complete = isTyped ? withStandIns(manifests, notes) : manifests;
+  for (const one of unplayed) reportIfWorkload(one, gaps);
+  const complete = problems.length === 0 ? withStandIns(manifests, notes) : manifests;
   return { manifests: complete.toSorted((a, b) => rankOf(a) - rankOf(b)), unplayed, nodes: dump.nodes, problems };
+}
+
+/** Returns an object with stand-ins, and in a version that is served; undefined where there is none. */
+function asDeployed(written: JsonObject, { file, line }: FilePosition, gaps: PipelineGaps): JsonObject | undefined {
+  if (String(written.kind).startsWith('ENC[')) {
+    gaps.warnings.push(`${file} is encrypted as a whole, and was left out.`);
+    return undefined;
+  }
+  if (written.sops !== undefined && written.kind !== 'Secret')
+    gaps.warnings.push(`${file}:${line}: SOPS has encrypted values of this ${written.kind}, which are not known.`);
+  if (!isRemovedVersion(written)) return filledObject(written, gaps);
+  const served = inServedVersion(written);
+  const outcome = served === undefined ? 'It was left out' : `It was read as ${served.apiVersion}`;
+  gaps.warnings.push(
+    `${file}:${line}: Kubernetes no longer serves ${written.kind} in ${written.apiVersion}. ${outcome}.`,
+  );
+  return served && filledObject(served, gaps);
+}
+
+/** Tells of an object that runs servers in a way that is not played, such as a DeploymentConfig or a Service of Knative. */
+function reportIfWorkload({ object, position }: ReadObject, gaps: PipelineGaps): void {
+  const { kind, metadata } = object;
+  const hasPods =
+    Array.isArray(valueAt(object, 'spec.template.spec.containers')) && !/Job|Task|Workflow|Test/.test(kind);
+  if (!hasPods && kind !== 'HelmRelease') return;
+  gaps.onUnread({
+    name: metadata.name,
+    what: `${metadata.name} is a ${kind} of ${object.apiVersion}, which is not played`,
+    fix: hasPods
+      ? 'check a dump of the cluster, or a copy that is a Deployment'
+      : 'check its chart as a target of its own',
+    position,
+  });
 }
 
 /** Kinds that hand requests of the API to programs which do not run here. */
@@ -204,7 +249,11 @@ function withStandIns(manifests: readonly PlayableManifest[], notes: string[]): 
   const versions = manifests.map((manifest, atMs) => {
     const { object, kind } = manifest;
     const identity = { kind, namespace: object.metadata.namespace ?? '', name: object.metadata.name };
-    return { ...identity, key: keyOf(identity), atMs, object };
+    // What has a field of the wrong type still needs its namespace.
+    const { apiVersion } = object;
+    const metadata = { name: identity.name, namespace: identity.namespace };
+    const typed = hasRightTypes(object) ? object : { apiVersion, kind: kind.kind, metadata };
+    return { ...identity, key: keyOf(identity), atMs, object: typed };
   });
   // A claim that is bound to a volume of the files needs no class.
   const classes = new Set(

@@ -3,7 +3,6 @@
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import type { Files } from '../../cluster/files/files.ts';
-import { dryRunManifests } from '../../cluster/manifests/dry-run.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
@@ -14,21 +13,21 @@ import { learnApplication } from '../application/learn/learn-application.ts';
 import { templateOf } from '../import/templates.ts';
 import { readApplicationFile } from '../story/application-file.ts';
 import { mistakeOfProblem } from '../story/story-manifests.ts';
+import { PipelineGaps } from './pipeline-gaps.ts';
 import { makePlayable, withoutSecretValues } from './playable.ts';
-import { readSourceFiles } from './source-files.ts';
+import { readSourceFiles, type SourceOptions } from './source-files.ts';
+import { withoutToleratedProblems } from './tolerated-problems.ts';
 
 /** Where and how an application is read. */
-export interface ApplicationOptions {
+export interface ApplicationOptions extends Omit<SourceOptions, 'gaps'> {
   /** The disk by default. */
   readonly files?: Files | undefined;
   /** The path of `troupe-app.yaml`, which need not exist. */
   readonly applicationFile?: string | undefined;
+  /** The name of a target that this file is to keep. */
+  readonly keptTarget?: string | undefined;
   /** The Services that visitors reach, as `NAME` or `NAME:PORT`. */
   readonly entry?: readonly string[] | undefined;
-  /** Files with values for Helm charts. */
-  readonly values?: readonly string[] | undefined;
-  /** Whether a chart or an overlay that needs anything from a server is refused. */
-  readonly isOffline?: boolean | undefined;
 }
 
 /** An application as its files describe it. If there are mistakes, nothing else in it counts. */
@@ -39,6 +38,8 @@ export interface ApplicationRead {
   /** What was skipped, replaced or guessed, in whole sentences. */
   readonly notes: readonly string[];
   readonly mistakes: readonly Mistake[];
+  /** What was not read, and what stands in for the values of a pipeline. */
+  readonly gaps: PipelineGaps;
   /** The reasons of accepted findings, by `SCENARIO/WORKLOAD`. */
   readonly accepted: Readonly<Record<string, string>>;
   /** The nodes of a dump, with their zones. */
@@ -58,38 +59,55 @@ const nothing = {
 
 /** Reads manifests, dumps, Compose files and telemetry. It writes nothing. */
 export function readApplication(paths: readonly string[], options: ApplicationOptions = {}): ApplicationRead {
-  const { files = disk, applicationFile, entry = [], values = [], isOffline } = options;
-  const { documents, compose, telemetry, notes, ...read } = readSourceFiles(paths, files, { values, isOffline });
-  const { manifests, unplayed, nodes, ...playable } = makePlayable(documents, notes);
-  const problems = [...read.problems, ...playable.problems];
-  const mistakes = (problems.length > 0 ? problems : dryRunManifests(manifests)).map(mistakeOfProblem);
+  const { files = disk, applicationFile, entry = [] } = options;
+  const gaps = new PipelineGaps();
+  const { documents, compose, telemetry, notes, ...read } = readSourceFiles(paths, files, { ...options, gaps });
+  const { unplayed, nodes, ...playable } = makePlayable(documents, notes, gaps);
+  const unreadable = [...read.problems, ...playable.problems];
+  const { manifests, problems } =
+    unreadable.length > 0
+      ? { manifests: [], problems: unreadable }
+      : withoutToleratedProblems(playable.manifests, gaps);
+  const mistakes = problems.map(mistakeOfProblem);
   const hasFile = applicationFile !== undefined && files.kindOf(applicationFile) !== undefined;
   const { text, known } = (hasFile && readApplicationFile(applicationFile, files, mistakes)) || {};
-  if (mistakes.length > 0) return { ...nothing, notes, mistakes };
+  if (mistakes.length > 0) return { ...nothing, notes, mistakes, gaps };
 
   const learnt = learnApplication({ manifests, unplayed, compose, telemetry, entry, known });
   const { application } = learnt;
-  if (application.workloads.length === 0) {
+  if (application.workloads.length === 0 && gaps.unread.length > 0) {
+    for (const { what, fix, position } of gaps.unread) mistakes.push({ file: paths.join(' '), ...position, what, fix });
+  } else if (application.workloads.length === 0) {
     const what = 'has no Deployment, StatefulSet, DaemonSet or Pod';
     mistakes.push({
-      file: paths.join(' '),
+      file: (paths.length > 0 ? paths : (options.found ?? []).slice(0, 1)).join(' '),
       what,
       fix: 'pass manifests, a Kustomize folder, a Helm chart, or a dump of a cluster',
     });
   } else mistakes.push(...entry.flatMap((given) => checkEntry(given, application)));
   const accepted = { ...acceptedByAnnotations(manifests, application, mistakes), ...known?.accepted };
-  if (mistakes.length > 0) return { ...nothing, notes, mistakes };
-  const fileText = updateApplicationFile(text, application);
+  if (mistakes.length > 0) return { ...nothing, notes, mistakes, gaps };
+  const fileText = updateApplicationFile(text, application, options.keptTarget);
   return {
     manifests: manifests.map(withoutSecretValues),
     application,
-    notes: [...notes, ...learnt.notes],
+    notes: [...describeStandIns(manifests, gaps), ...notes, ...learnt.notes],
     mistakes,
+    gaps,
     accepted,
     ...(nodes && { nodes }),
     fileText,
     isFileChanged: fileText !== text,
   };
+}
+
+function describeStandIns(manifests: readonly Manifest[], { placeholders, openValues }: PipelineGaps): string[] {
+  const text = placeholders.size === 0 ? '' : JSON.stringify(manifests.map(({ object }) => object));
+  const used = [...placeholders].flatMap(([word, placeholder]) =>
+    text.includes(word) || placeholder.startsWith('.Values.') ? placeholder : [],
+  );
+  const all = [...new Set([...openValues.map(({ placeholder }) => placeholder), ...used])];
+  return all.length === 0 ? [] : [`Stand-ins, named some-…, replace what a pipeline would fill in: ${joinNames(all)}.`];
 }
 
 function checkEntry(given: string, { services, entries }: Application): Mistake[] {

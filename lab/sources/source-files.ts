@@ -13,7 +13,10 @@ import { joinNames } from '../../protocol/text/lists.ts';
 import { applicationFileName } from '../application/file/file-format.ts';
 import type { ComposeService, MeasuredCall } from '../application/learn/sources.ts';
 import { ComposeFiles, isCompose } from './compose.ts';
+import { environmentOf } from './environments.ts';
+import { manifestFileName, type PipelineGaps, type Substitutions, substitute } from './pipeline-gaps.ts';
 import { isTelemetry, readTelemetry } from './telemetry.ts';
+import { decisiveKinds } from './tolerated-problems.ts';
 
 /** What the files contain. */
 export interface SourceFiles {
@@ -27,37 +30,63 @@ export interface SourceFiles {
 
 /** Folders with the code of others, and hidden ones such as `.git` and `.troupe`. */
 const foreignFolder = /^(\..*|node_modules|vendor|testdata)$/;
+/** The hidden folders in which teams keep what they deploy. */
+const deploymentFolder =
+  /^\.(k8s|kubernetes|helm|charts?|deploy\w*|infra\w*|argo\w*|flux\w*|kustomize|manifests|ops|openshift|git(hub|lab))$/;
+
+/** Returns the names in a folder that may lead to manifests, sorted. */
+export function namesIn(folder: string, files: Files): string[] {
+  const isOwn = (name: string) => !foreignFolder.test(name) || deploymentFolder.test(name);
+  const isWorkflows = (name: string) => name === 'workflows' && basename(folder) === '.github';
+  return files
+    .list(folder)
+    .filter((name) => isOwn(name) && !isWorkflows(name))
+    .sort();
+}
+
+/** How the files of an application are read. */
+export interface SourceOptions extends RenderOptions {
+  readonly gaps: PipelineGaps;
+  /** Files and projects that are read besides the paths, as if they had been found in a folder. */
+  readonly found?: readonly string[] | undefined;
+  readonly substitutions?: Substitutions | undefined;
+}
 
 /** Reads files, folders with all their subfolders, Kustomize folders, and charts. */
-export function readSourceFiles(paths: readonly string[], files: Files, options: RenderOptions): SourceFiles {
-  const { values = [] } = options;
+export function readSourceFiles(paths: readonly string[], files: Files, options: SourceOptions): SourceFiles {
+  const { values = [], gaps, substitutions } = options;
   const read: SourceFiles = { documents: [], compose: [], telemetry: [], problems: [], notes: [] };
   const named = new Set(paths.map((path) => withoutSlash(projectFolderAt(normalize(path), files) ?? normalize(path))));
   for (const path of [...named, ...values])
     if (files.kindOf(path) === undefined) read.problems.push(...filesOf(path, '', files).problems.map(forUser));
-  const found = findFiles(
-    [...named].filter((path) => files.kindOf(path) !== undefined),
-    files,
-    read.notes,
-  );
+  const existing = [...named].filter((path) => files.kindOf(path) !== undefined);
+  const found = [...new Set([...(options.found ?? []), ...findFiles(existing, files, read.notes)])];
   const realPath = (path: string) => files.realPath?.(path) ?? path;
   const parts = new Set(found.flatMap((path) => partsOf(path, files)).map(realPath));
   const composeFiles = new ComposeFiles(files, read.problems, read.notes);
-  const skipped: string[] = [];
+  const [skipped, encrypted]: [string[], string[]] = [[], []];
   for (const path of found) {
     if (parts.has(realPath(path)) && !named.has(path)) continue;
     const isProject = files.kindOf(path) === 'folder';
     const file = isProject ? `${path} (as rendered)` : path;
     try {
-      const text = readManifestFile(path, files, { ...options, onNote: (note) => read.notes.push(note) });
-      const isUsed = readText(text, file, named.has(path) || isProject, read, composeFiles);
-      if (!isUsed && basename(path) !== applicationFileName) skipped.push(path);
+      const written = readManifestFile(path, files, { ...options, onNote: (note) => read.notes.push(note) });
+      const text = substitutions === undefined ? written : substitute(written, substitutions);
+      if (text !== written) gaps.templates.add(file);
+      const filled = isProject || !hasKind.test(text) ? text : filledOrReported(text, file, read, gaps);
+      const isUsed = filled === undefined || readText(filled, file, named.has(path) || isProject, read, composeFiles);
+      if (!isUsed && /\.(ya?ml|json)$/.test(path) && basename(path) !== applicationFileName) skipped.push(path);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      read.problems.push(problemOfFile(error, files));
+      if (!isProject && error.what === 'is encrypted') encrypted.push(path);
+      // A template of a page or a program can be in any encoding.
+      else if (isProject || named.has(path) || /\.(ya?ml|json)$/.test(path))
+        read.problems.push(problemOfFile(error, files));
     }
   }
   read.compose.push(...composeFiles.services());
+  if (encrypted.length > 0)
+    read.notes.push(`Skipped, as they are encrypted; they are assumed to have no workloads: ${joinNames(encrypted)}.`);
   if (skipped.length > 0)
     read.notes.push(`Skipped, as they contain no manifests, Compose services or telemetry: ${joinNames(skipped)}.`);
   const hasChart = found.some((path) => files.kindOf(path) === 'folder' && mainFileIn(path, files) === chartFile);
@@ -71,6 +100,27 @@ export function readSourceFiles(paths: readonly string[], files: Files, options:
       fix: 'pass the folder that has the Chart.yaml',
     });
   return read;
+}
+
+const hasKind = /^[ "{-]{0,9}kind"?:/m;
+
+/** Returns a text with stand-ins; undefined for a template that needs its own tool. */
+function filledOrReported(text: string, file: string, { notes }: SourceFiles, gaps: PipelineGaps): string | undefined {
+  try {
+    const filled = gaps.fill(text, file);
+    if (filled !== text && /[{<%-] ?(if|unless) /.test(text))
+      notes.push(`In ${file}, the branches for ${environmentOf(file) ?? 'production'} were taken.`);
+    return filled;
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    const { what, fix, line } = error;
+    const kinds = [...text.matchAll(/^kind: {0,9}["']?(\w+)/gm)].map(([, kind = '']) => kind);
+    const kind = kinds.find((one) => decisiveKinds.test(one) && one !== 'ConfigMap');
+    const position = { file, ...(line && { line }) };
+    if (kind === undefined) notes.push(`Skipped ${file}, which ${what}.`);
+    else gaps.onUnread({ name: basename(file), what: `the file of this ${kind} ${what}`, fix, position });
+    return undefined;
+  }
 }
 
 const withoutSlash = (path: string) => (path.length > 1 ? path.replace(/\/$/, '') : path);
@@ -89,14 +139,9 @@ function findFiles(paths: readonly string[], files: Files, notes: string[]): str
     if (seen.has(real)) return;
     seen.add(real);
     const isFolder = files.kindOf(path) === 'folder';
-    if (isFolder ? projectFolderAt(path, files) !== undefined : isNamed || /\.(ya?ml|json)$/.test(path))
+    if (isFolder ? projectFolderAt(path, files) !== undefined : isNamed || manifestFileName.test(path))
       found.push(path);
-    else if (isFolder)
-      for (const name of files
-        .list(path)
-        .filter((one) => !foreignFolder.test(one))
-        .sort())
-        visitPart(join(path, name), join(real, name));
+    else if (isFolder) for (const name of namesIn(path, files)) visitPart(join(path, name), join(real, name));
   };
   const visitPart = (path: string, own?: string) => {
     try {
@@ -113,9 +158,13 @@ function findFiles(paths: readonly string[], files: Files, notes: string[]): str
   for (const path of paths) visit(path, true);
   // More are added during the loop.
   for (const link of links) visitPart(link);
-  if (refused.length > 0)
-    notes.push(`Skipped, as these links lead out of the repository or in a circle: ${joinNames(refused)}.`);
+  if (refused.length > 0) notes.push(refusedLinksNote(refused));
   return found;
+}
+
+/** Returns the sentence on links that are not followed. */
+export function refusedLinksNote(links: readonly string[]): string {
+  return `Skipped, as these links lead out of the repository or in a circle: ${joinNames(links)}.`;
 }
 
 /** Returns what is not read by itself because of a project: what it includes, and a project that only others can use. */
@@ -160,8 +209,7 @@ function readText(
     /^[ "{-]*(apiVersion|kind)"?:/m.test(text) || (json !== undefined && text.includes('"apiVersion"'));
   if (!isNamed && !mayBeManifest && !/^(services|include):/m.test(text)) return false;
   const { values, problems } = readYaml(text, { file });
-  const isTemplate = text.includes('{{') && problems.length > 0;
-  if (!isNamed && (isTemplate || (!mayBeManifest && problems.length > 0))) return false;
+  if (!isNamed && !hasKind.test(text) && (!mayBeManifest || text.includes('{{')) && problems.length > 0) return false;
   const objects = values.filter(({ value }) => isMeantAsObject(value));
   // The Compose file of a test wires the services differently.
   const compose = isNamed || !/test/.test(basename(file)) ? values.filter(({ value }) => isCompose(value)) : [];

@@ -60,6 +60,7 @@ const duration: SchemaPart = {
 
 /** The schema of the file. */
 export const applicationFileSchema: SchemaPart = object({
+  target: { ...text, description: 'What `troupe check` takes of the targets in a repository.' },
   entries: map(object({ port, rate, origin: text })),
   workloads: map(
     object({

@@ -31,6 +31,8 @@ export interface KnownFact<Fact> {
 export interface KnownFacts {
   /** Its name in messages. */
   readonly file: string;
+  /** The name of the target that it is about. */
+  readonly target?: string | undefined;
   /** By Service. */
   readonly entries: ReadonlyMap<string, KnownFact<Entry>>;
   readonly workloads: ReadonlyMap<string, KnownFact<AppWorkload>>;
@@ -54,7 +56,15 @@ export function knownFactsOf(content: JsonObject, file: string): KnownFacts {
         .map((key) => [key.slice(name.length + 1), factOf<Fact>(key, lines.get(key), record.get(key))]),
     );
   const accepted = (content.accept ?? {}) as KnownFacts['accepted'];
-  return { file, entries: section('entries'), workloads: section('workloads'), calls: section('calls'), accepted };
+  const target = content.target as string | undefined;
+  return {
+    file,
+    target,
+    entries: section('entries'),
+    workloads: section('workloads'),
+    calls: section('calls'),
+    accepted,
+  };
 }
 
 /** Returns the fields of a line that the team has added, changed or removed. */

@@ -15,6 +15,7 @@ import { measureFastDay } from './quiet-day.ts';
 import { type Figures, measure, medianSeconds } from './shared/measure.ts';
 import { stepActor } from './single-actor.ts';
 import { measureTab } from './tab.ts';
+import { measureTargets } from './targets.ts';
 import { measureTraces } from './traces.ts';
 import { measureTrials, measureVariants } from './trials.ts';
 import { countServedRequests, type Size, startEmpty, startPods, startTraffic } from './whole-cluster.ts';
@@ -62,6 +63,7 @@ export const benchmarks = {
   trials: measureTrials,
   variants: measureVariants,
   check: () => measureCheck(),
+  targets: measureTargets,
   workers: measureWorkers,
   page: measurePage,
   tab: measureTab,

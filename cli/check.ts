@@ -15,7 +15,8 @@ export const command = defineCommand({
     'Simulates rollouts, drains and the loss of pods, nodes and zones on your manifests. Reports what fails for how long, and fixes that it has tried. Exit code: 0 nothing found, 1 findings, 2 bad usage, 3 could not judge or bad input.',
   examples: `EXAMPLES
 
-  troupe check manifests/                     what is the weakest point?
+  troupe check .                              finds what the repository deploys, and its weakest point
+  helmfile template | troupe check -          manifests that another tool has rendered
   troupe check manifests/ --fix               writes the fixes into the files
   troupe check manifests/ --page              shows the report in the browser
   troupe check manifests/ compose.yaml        learns more calls from a Compose file

@@ -44,7 +44,11 @@ function count(name, passed) {
 }
 
 const needContainers = ['test/hosts/*.live.test.ts', 'test/docs/machines.live.test.ts'];
-const render = ['cluster/manifests/render/*.live.test.ts', 'test/check/*.live.test.ts', 'test/pairs/*.live.test.ts'];
+const render = [
+  '{cluster/manifests/render,check/targets}/*.live.test.ts',
+  'test/check/*.live.test.ts',
+  'test/pairs/*.live.test.ts',
+];
 
 /**
  * The real programs that tests use: the command that detects each, the package that contains it, and the test files

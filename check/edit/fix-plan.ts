@@ -33,17 +33,21 @@ export interface FixContext {
   readonly application: Application;
   readonly files: Files;
   readonly sources: RenderedSources;
+  /** The files whose text is not what was played. */
+  readonly gaps?: { readonly templates: ReadonlySet<string> };
 }
 
 /** Plans the fixes of findings, whose positions are still those in rendered output. @throws FileError */
 export function planFixes(
   findings: readonly CheckFinding[],
-  { manifests, application, files, sources }: FixContext,
+  { manifests, application, files, sources, gaps }: FixContext,
 ): FixPlan {
   const changesOf = (some: readonly CheckFinding[]) =>
     distinctChanges(some.flatMap(({ fix }) => fix?.changes ?? []).map((one) => whereWritten(one, application)));
   const all = changesOf(findings);
   const refused = new Map(all.filter(({ position }) => renderedFolderOf(position)).map((one) => [changeKey(one), '']));
+  for (const one of all)
+    if (gaps?.templates.has(one.position.file)) refused.set(changeKey(one), 'it is not the text that was played');
   for (;;) {
     const fixed = findings.filter(
       (one) => one.fix && changesOf([one]).every((change) => !refused.has(changeKey(change))),

@@ -3,7 +3,7 @@
 import { pathOf } from '../../cluster/manifests/field-path.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { Change, CheckFinding, FieldChange } from '../report/check-report.ts';
-import { withField } from '../report/field-values.ts';
+import { joinValues, withField } from '../report/field-values.ts';
 import type { CaptionedYaml } from './patches.ts';
 import { formatBlock, formatFlow } from './yaml-style.ts';
 
@@ -15,6 +15,11 @@ export function describeFix({ fix, object }: CheckFinding): CaptionedYaml[] {
   const pieces = new Map<string, { caption: string; value: unknown }>();
   for (const change of fix?.changes ?? []) {
     const where = formatLine(change.position);
+    if (change.values !== undefined) {
+      const { caption = `Set these values of the chart (${where}):`, value } = pieces.get('values') ?? {};
+      pieces.set('values', { caption, value: joinValues(value, change.values.set) });
+      continue;
+    }
     if (change.type === 'add') {
       pieces.set(String(pieces.size), { caption: `Add this ${change.value.kind} (${where}):`, value: change.value });
       continue;

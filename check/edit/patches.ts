@@ -8,7 +8,7 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Change, FieldChange } from '../report/check-report.ts';
-import { fieldAt, withField } from '../report/field-values.ts';
+import { fieldAt, joinValues, withField } from '../report/field-values.ts';
 import { findObject, newObjectBeside } from '../report/object-changes.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';
 import { formatBlock } from './yaml-style.ts';
@@ -36,6 +36,13 @@ export function patchesOf(
 ): CaptionedYaml[] {
   const [first] = changes;
   if (first === undefined) return [];
+  const values = changes.flatMap((one) => one.values ?? []);
+  if (values.length > 0) {
+    const set = values.reduce((all: unknown, one) => joinValues(all, one.set), {});
+    const others = changes.filter((one) => one.values === undefined);
+    const caption = `Set these values in ${values[0]?.position.file}:`;
+    return [{ caption, yaml: formatBlock(set) }, ...patchesOf(others, manifests, sources, reason)];
+  }
   const names = [...new Map(changes.map(({ object }) => [JSON.stringify(object), object])).values()];
   const patches = names.map((name): ObjectPatch => {
     const own = changes.filter(({ object }) => deepEqual(object, name));
@@ -49,7 +56,7 @@ export function patchesOf(
   const caption =
     folder === undefined
       ? `${first.position.file} was not changed for these fixes: ${reason}. Apply these patches yourself:`
-      : `${folder} is a Helm chart, which Troupe does not edit. Make these changes in its values or templates:`;
+      : `No value of the chart ${folder} was found for these changes. Make them in its templates:`;
   const documents = patches.flatMap((patch) => {
     const position = sources.positionOf(patch.changes[0]?.position ?? first.position, patch.name);
     const { name, namespace } = patch.name;

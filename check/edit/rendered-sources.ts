@@ -6,6 +6,7 @@ import { pathOf } from '../../cluster/manifests/field-path.ts';
 import { flattenList } from '../../cluster/manifests/object.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { kustomizeFiles } from '../../cluster/manifests/project.ts';
+import type { KustomizeOverrides } from '../../cluster/manifests/render/render-options.ts';
 import { readTextFile } from '../../cluster/manifests/text-file.ts';
 import { type LocatedValue, readYaml } from '../../cluster/manifests/yaml-text.ts';
 import type { ManifestName } from '../../lab/application/application.ts';
@@ -28,8 +29,11 @@ export class RenderedSources {
   readonly #files: Files;
   readonly #values = new Map<string, readonly LocatedValue[]>();
 
-  /** `files` have what Helm printed for each chart. */
-  constructor(files: Files) {
+  readonly #overrides: KustomizeOverrides | undefined;
+
+  /** `files` have what Helm printed for each chart. `overrides` are those that were put on top of the overlay. */
+  constructor(files: Files, overrides?: KustomizeOverrides) {
+    this.#overrides = overrides;
     this.#files = files;
   }
 
@@ -38,7 +42,9 @@ export class RenderedSources {
     const moved = (one: CheckFinding): CheckFinding => {
       const changes = one.fix?.changes.map((change) => ({
         ...change,
-        position: this.positionOf(change.position, change.object, change.type === 'set' ? change.path : []),
+        position:
+          change.values?.position ??
+          this.positionOf(change.position, change.object, change.type === 'set' ? change.path : []),
       }));
       const position = this.positionOf(one.position, one.object, []);
       return { ...one, position, ...(one.fix && changes && { fix: { ...one.fix, changes } }) };
@@ -65,16 +71,17 @@ export class RenderedSources {
 
   /** Returns the kustomization of a folder; undefined if it has none. */
   kustomizationIn(folder: string): LocatedValue | undefined {
-    return kustomizeFiles.flatMap((name) => this.#valuesOf(join(folder, name)))[0];
+    return kustomizeFiles.flatMap((name) => this.valuesOf(join(folder, name)))[0];
   }
 
   /** Returns the name of an object before the kustomization of a folder added its prefix and suffix. */
   nameBelow(folder: string, name: string): string {
-    const { value } = this.kustomizationIn(folder) ?? {};
-    const [prefix, suffix] = [textOf(fieldAt(value, ['namePrefix'])), textOf(fieldAt(value, ['nameSuffix']))];
-    return name.startsWith(prefix) && name.endsWith(suffix)
-      ? name.slice(prefix.length, name.length - suffix.length)
-      : name;
+    const onTop = this.#files.rendered?.has(folder) ? this.#overrides : undefined;
+    return [onTop, this.kustomizationIn(folder)?.value].reduce((outer: string, fields) => {
+      const [prefix, suffix] = [textOf(fieldAt(fields, ['namePrefix'])), textOf(fieldAt(fields, ['nameSuffix']))];
+      const hasBoth = outer.startsWith(prefix) && outer.endsWith(suffix);
+      return hasBoth ? outer.slice(prefix.length, outer.length - suffix.length) : outer;
+    }, name);
   }
 
   /** Returns a name for a new YAML file in a folder. */
@@ -98,7 +105,7 @@ export class RenderedSources {
         kind: fieldAt(one.value, ['kind']),
         metadata: { name: fieldAt(one.value, ['metadata', 'name']) },
       });
-      const values = this.#valuesOf(path);
+      const values = this.valuesOf(path);
       const found =
         findObject(values, below, (one) => one.value) ??
         findObject(values, below, anywhere) ??
@@ -119,7 +126,7 @@ export class RenderedSources {
       .split('\n', line)
       .findLast((one) => one.startsWith('# Source: '));
     const file = join(folder, source?.slice(source.indexOf('/') + 1).trim() ?? '');
-    const lines = this.#textOf(file)
+    const lines = this.textOf(file)
       ?.split('\n')
       .map((one) => one.trim());
     if (lines === undefined) return { file: join(folder, 'Chart.yaml'), line: 1 };
@@ -133,15 +140,16 @@ export class RenderedSources {
     return { file, line: at + 1 };
   }
 
-  #valuesOf(file: string): readonly LocatedValue[] {
+  /** Returns the documents of a file; none if it cannot be read. */
+  valuesOf(file: string): readonly LocatedValue[] {
     const values =
       this.#values.get(file) ??
-      readYaml(this.#textOf(file) ?? '', { file }).values.flatMap((one) => flattenList(one, new KindLookup()));
+      readYaml(this.textOf(file) ?? '', { file }).values.flatMap((one) => flattenList(one, new KindLookup()));
     this.#values.set(file, values);
     return values;
   }
 
-  #textOf(file: string): string | undefined {
+  textOf(file: string): string | undefined {
     try {
       return readTextFile(file, this.#files);
     } catch (error) {

@@ -51,7 +51,7 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial):
     hasGuessedNeeds &&
       'A request fails when a call that it makes fails, unless troupe-app.yaml marks the call as optional.',
     offTheWay.length > 0 && `No visitor waits for ${listSome(offTheWay)}, so no faults were played there.`,
-    `The cluster has ${cluster.nodes} nodes with plenty of room, in ${cluster.zones === 1 ? 'one zone' : `${cluster.zones} zones`}. Visitors reach the entry's Service directly. Init containers succeed at once, and probes pass once a program listens.`,
+    `The cluster has ${cluster.nodes === 1 ? 'one node' : `${cluster.nodes} nodes`} with plenty of room, in ${cluster.zones === 1 ? 'one zone' : `${cluster.zones} zones`}. Visitors reach the entry's Service directly. Init containers succeed at once, and probes pass once a program listens.`,
     about(
       ({ autoscaler, scaledObject }) => autoscaler ?? scaledObject,
       (names) => `Autoscalers are at their minimum: ${names}.`,

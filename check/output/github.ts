@@ -12,6 +12,7 @@ import {
   headlineOf,
   obstacleText,
   remarksOf,
+  remarksOn,
   scenarioRules,
 } from './sentences.ts';
 
@@ -66,7 +67,7 @@ export function summaryOf(report: ComparedReport): string {
       accepted.map((one) => `${lineOf(one)} Reason: ${one.accepted}`),
     ),
     ...listBlocks('Not tried', report.notTried),
-    ...listBlocks('Assumed', report.assumptions),
+    ...listBlocks('Assumed', remarksOn(report)),
   ];
   return `${blocks.join('\n\n')}\n`;
 }

@@ -2,7 +2,7 @@
 
 import { formatJunit, type JunitCase } from '../../lab/trial/junit.ts';
 import { type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
-import { describeConclusion, findingText, headlineOf, obstacleText } from './sentences.ts';
+import { describeConclusion, findingText, headlineOf, obstacleText, remarksOn } from './sentences.ts';
 
 /** Returns the report. A finding that does not fail the check is a skipped case. `path` is what was checked. */
 export function checkJunitOf(report: ComparedReport, path: string): string {
@@ -25,5 +25,5 @@ export function checkJunitOf(report: ComparedReport, path: string): string {
   } as const;
   const baseline = { classname: 'application', name: 'can be judged', file: path, ...(!isJudged && { problem }) };
   const notTried = report.notTried.map((text) => `Not tried: ${text}`);
-  return formatJunit('troupe check', [baseline, ...cases], [...notTried, ...report.assumptions]);
+  return formatJunit('troupe check', [baseline, ...cases], [...notTried, ...remarksOn(report)]);
 }

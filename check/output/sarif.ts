@@ -3,7 +3,7 @@
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { type ComparedFinding, type ComparedReport, failingFindings } from '../report/base.ts';
 import { scenarioNames } from '../report/check-report.ts';
-import { describeConclusion, findingText, levelOf, obstacleText, scenarioRules } from './sentences.ts';
+import { describeConclusion, findingText, levelOf, obstacleText, remarksOn, scenarioRules } from './sentences.ts';
 
 /** What a SARIF log needs besides the report. */
 export interface SarifContext {
@@ -61,7 +61,7 @@ export function sarifOf(report: ComparedReport, { version, path, pathInRepositor
       message: messageOf(obstacleText(one)),
       ...(one.position && { locations: locationsOf(one.position) }),
     })),
-    ...[...report.notTried, ...report.assumptions].map((text) => ({ level: 'note', message: messageOf(text) })),
+    ...[...report.notTried, ...remarksOn(report)].map((text) => ({ level: 'note', message: messageOf(text) })),
   ];
   const isJudged = report.verdict !== 'not-judged';
   // GitHub refuses a log without results, and an empty list would say that nothing was found.

@@ -2,8 +2,8 @@
 
 import { plural } from '../../protocol/text/counts.ts';
 import { describeFix, formatLine, listWords } from '../edit/fix-text.ts';
-import { type ComparedFinding, type ComparedReport, failingFindings } from '../report/base.ts';
-import type { Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
+import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings, isPartial } from '../report/base.ts';
+import type { ListedTarget, Obstacle, ScenarioName, ScenarioResult } from '../report/check-report.ts';
 
 /** Each scenario as a rule: what a finding of it means, and what is played. */
 export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: string; readonly description: string }>> = {
@@ -35,14 +35,29 @@ export const scenarioRules: Readonly<Record<ScenarioName, { readonly title: stri
 };
 
 /** `Found 9 workloads and 9 calls between them. Visitors enter at ui.` */
-export function describeApplication({ application }: ComparedReport): string {
+export function describeApplication({ application, unread = [] }: ComparedReport): string {
   const { workloads, calls, entries } = application;
   const known = calls.filter(({ isAssumed }) => !isAssumed).length;
   const between =
     workloads.length < 2 ? '' : ` and ${known === 0 ? 'no calls' : plural(known, 'call', 'calls')} between them`;
   const names = [...new Set(entries.map(({ service }) => service))];
   const entry = names.length === 0 ? '' : ` Visitors enter at ${listWords(names, 6)}.`;
-  return `Found ${plural(workloads.length, 'workload', 'workloads')}${between}.${entry}`;
+  const missing = unread.length === 0 ? '' : ` Could not read ${listWords(namesOf(unread), 6)}, so this is not all.`;
+  return `Found ${plural(workloads.length, 'workload', 'workloads')}${between}.${entry}${missing}`;
+}
+
+const namesOf = (some: readonly { name: string }[]) => [...new Set(some.map(({ name }) => name))];
+
+/** `Checking overlays/prod, a Kustomize folder, since it is named for production.` */
+export function describeChoice(targets: readonly ListedTarget[] = []): string[] {
+  return targets
+    .filter(({ isChecked }) => isChecked)
+    .map(({ name, kind, reason }) => `Checking ${name} (${kind}), ${reason}.`);
+}
+
+/** Returns the sentences that a report lists besides its findings, for the outputs that have one list for them. */
+export function remarksOn({ targets, unread = [], warnings = [], assumptions }: ComparedReport): string[] {
+  return [...describeChoice(targets), ...unread.map(({ what }) => `Not read: ${what}.`), ...warnings, ...assumptions];
 }
 
 /** Returns the result in a sentence or two. */
@@ -50,7 +65,13 @@ export function describeConclusion(report: ComparedReport): string {
   const { verdict, findings, questions, results, cluster, base } = report;
   const name =
     base && (base.commit.startsWith(base.ref) ? base.commit.slice(0, 7) : `${base.ref} (${base.commit.slice(0, 7)})`);
-  if (verdict === 'not-judged') {
+  if (isPartial(report) && conclusionOf(report) === 'not-judged') {
+    const unread = listWords(namesOf(report.unread ?? []), 3);
+    return `Could not judge the whole application without ${unread}. The rest has no ${base ? 'new ' : ''}findings.`;
+  }
+  if (base !== undefined && report.targets?.every(({ isChecked }) => !isChecked))
+    return `No target of production differs from ${name}, so nothing was played.`;
+  if (verdict === 'not-judged' && !isPartial(report)) {
     const worked = base?.verdict === 'found' || base?.verdict === 'nothing-found';
     return worked ? `This change breaks the application, which worked at ${name}.` : 'Could not judge the application.';
   }

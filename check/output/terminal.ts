@@ -1,27 +1,40 @@
 /** Prints the report of a check for people: the weakest point in full, the rest in short. */
 
+import { groupBy } from '../../protocol/multimap.ts';
 import { type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 import { describeFix, formatLine, listChanges, listWords } from '../edit/fix-text.ts';
 import type { CaptionedYaml } from '../edit/patches.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../report/base.ts';
+import type { ListedTarget } from '../report/check-report.ts';
 import { groupFindings } from './finding-groups.ts';
-import { describeApplication, describeConclusion, detailsOf, formatLoss, headlineOf, remarksOf } from './sentences.ts';
+import {
+  describeApplication,
+  describeChoice,
+  describeConclusion,
+  detailsOf,
+  formatLoss,
+  headlineOf,
+  remarksOf,
+} from './sentences.ts';
 
 /** Longer lines are hard to read. */
 const widthMax = 120;
 /** What the short report shows at most. */
-const shown = { groups: 12, names: 8, regressions: 3, sentences: 8 } as const;
+const shown = { groups: 12, names: 8, regressions: 3, sentences: 8, targets: 6 } as const;
 
 /** Prints a report. With `showsAll`, each finding and question is in full. Returns whether details were left out. */
 export function printCheckReport(output: TextOutput, report: ComparedReport, { showsAll = false } = {}): boolean {
   const printer = new ReportPrinter(output, showsAll);
   const { red, green, yellow, bold } = output.colours;
   const { findings, questions, obstacles, base } = report;
-  printer.paragraph(describeApplication(report));
-  for (const { what, fix, position } of obstacles) {
+  if (report.application.workloads.length > 0 || obstacles.length > 0) printer.paragraph(describeApplication(report));
+  const unread = (report.unread ?? []).filter(({ accepted }) => accepted === undefined);
+  const others = obstacles.filter(({ what }) => !unread.some((one) => one.what === what));
+  for (const [fix, some] of groupBy([...unread, ...others], ({ fix }) => fix)) {
     output.print('');
-    printer.paragraph(`${position === undefined ? '' : `${formatLine(position)}: `}${what}`, 0, bold);
-    printer.paragraph(`fix: ${fix}`, 4);
+    for (const { what, position } of some)
+      printer.paragraph(`${position === undefined ? '' : `${formatLine(position)}: `}${what}`, 0, bold);
+    output.print(`    fix: ${fix}`);
   }
   const failing = failingFindings(report);
   const isCompared = base?.verdict === 'found' || base?.verdict === 'nothing-found';
@@ -45,12 +58,29 @@ export function printCheckReport(output: TextOutput, report: ComparedReport, { s
     );
   } else if (findings.length + questions.length > failing.length) printer.hasOmitted = true;
   printer.sentences('Gone:', base?.gone.map(({ headline }) => headline) ?? []);
+  printer.sentences('Warnings:', report.warnings ?? []);
   printer.sentences('Not tried:', report.notTried);
   printer.sentences('Assumed:', report.assumptions);
   output.print('');
   const paint = { passed: green, failed: red, 'not-judged': yellow }[conclusionOf(report)];
   printer.paragraph(describeConclusion(report), 0, (text) => bold(paint(text)));
   return printer.hasOmitted;
+}
+
+/** Prints the targets that are checked, and the others with their commands. */
+export function printTargets(output: TextOutput, targets: readonly ListedTarget[], { showsAll = false } = {}): void {
+  if (targets.length === 0) return;
+  for (const sentence of describeChoice(targets)) printParagraph(output, sentence, 0, output.colours.bold);
+  const others = targets.filter(({ isChecked }) => !isChecked);
+  if (others.length > 0) output.print(others.length < targets.length ? 'Other targets:' : 'Targets:');
+  const listed = showsAll || others.length <= shown.targets + 1 ? others : others.slice(0, shown.targets);
+  for (const { name, command, problem } of listed) {
+    if (problem === undefined) output.print(`  ${command}`);
+    else printParagraph(output, `${name} cannot be read: ${problem.what}.`, 2);
+    if (problem !== undefined && showsAll) output.print(`      fix: ${problem.fix}`);
+  }
+  if (listed.length < others.length) output.print(`  And ${others.length - listed.length} more; --all lists them.`);
+  output.print('');
 }
 
 /** Prints YAML below its caption. It is never wrapped, so that it can be copied. */

@@ -207,8 +207,14 @@ export function failingFindings({ findings, questions, base }: ComparedReport): 
 /** Returns how a check ends. An application that worked at the base, and no longer does, fails. */
 export function conclusionOf(report: ComparedReport): 'passed' | 'failed' | 'not-judged' {
   const { verdict, findings, base } = report;
+  if (isPartial(report)) return failingFindings(report).length > 0 ? 'failed' : 'not-judged';
   if (verdict === 'not-judged')
     return base?.verdict === 'found' || base?.verdict === 'nothing-found' ? 'failed' : verdict;
   if (base?.verdict === 'not-judged' && findings.some(({ accepted }) => accepted === undefined)) return base.verdict;
   return failingFindings(report).length > 0 ? 'failed' : 'passed';
+}
+
+/** Returns whether all that could be read was played, but not all could be read. */
+export function isPartial({ unread = [], results }: CheckReport): boolean {
+  return results.length > 0 && unread.some(({ accepted }) => accepted === undefined);
 }

@@ -35,10 +35,31 @@ export interface CheckReport {
   readonly obstacles: readonly Obstacle[];
   /** The workloads and Services that do not work, and that visitors are not known to need. Each is among the assumptions. */
   readonly leftOut?: readonly (Obstacle & { readonly name: string })[];
+  /** What the repository deploys, if the user did not name just one such thing. */
+  readonly targets?: readonly ListedTarget[];
+  /** The workloads that could not be read. Unless the team accepts that, the verdict is never `nothing-found`. */
+  readonly unread?: readonly (Obstacle & { readonly name: string; readonly accepted?: string })[];
+  /** Sentences on what an API server would refuse or ignore. */
+  readonly warnings?: readonly string[];
   /** Sentences on the scenarios that were not tried, each with what it would take. */
   readonly notTried: readonly string[];
   /** Sentences on what was assumed or not simulated. */
   readonly assumptions: readonly string[];
+}
+
+/** An overlay, a chart with its values, or a folder that a team deploys. */
+export interface ListedTarget {
+  readonly name: string;
+  /** `a Kustomize folder` */
+  readonly kind: string;
+  readonly environment?: 'production' | 'staging' | 'development';
+  /** The command that checks it. */
+  readonly command: string;
+  readonly isChecked: boolean;
+  /** Why it was chosen: `since it is named for production`. */
+  readonly reason?: string;
+  /** Why it cannot be read, if that is known. */
+  readonly problem?: Pick<Obstacle, 'what' | 'fix'>;
 }
 
 /** The cluster that the application was played on. */
@@ -104,8 +125,13 @@ export interface Fix {
 /** A change of the manifests. */
 export type Change = FieldChange | NewObject;
 
+interface ChartValues {
+  /** In a chart: the values that were seen to make this change, and where they belong. */
+  readonly values?: { readonly set: object; readonly position: FilePosition };
+}
+
 /** Sets a field of an object, and creates the maps on the way to it. `null` removes it. */
-export interface FieldChange {
+export interface FieldChange extends ChartValues {
   readonly type: 'set';
   /** `a readiness probe` */
   readonly title: string;
@@ -118,7 +144,7 @@ export interface FieldChange {
 }
 
 /** Adds an object beside another one. */
-export interface NewObject {
+export interface NewObject extends ChartValues {
   readonly type: 'add';
   readonly title: string;
   /** The object that it belongs to, and where that is. */

@@ -22,3 +22,12 @@ export function withField(outer: unknown, [step, ...rest]: FieldPath, value: unk
   if (!isRemoved) return { ...fields, [step]: inner };
   return Object.fromEntries(Object.entries(fields).filter(([key]) => key !== step));
 }
+
+/** Merges the values of a chart. A null stays, since it tells Helm to drop a default. */
+export function joinValues(first: unknown, second: unknown): unknown {
+  if (!isJsonObject(first) || !isJsonObject(second)) return second;
+  return {
+    ...first,
+    ...Object.fromEntries(Object.entries(second).map(([key, one]) => [key, joinValues(first[key], one)])),
+  };
+}

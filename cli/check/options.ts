@@ -1,5 +1,6 @@
 /** The options of `troupe check`. */
 
+import { fstatSync, readFileSync } from 'node:fs';
 import type { CheckCluster } from '../../check/report/check-report.ts';
 import { type RepositoryFiles, repositoryDisk } from '../../cluster/files/repository-disk.ts';
 import { applicationFileName } from '../../lab/application/file/file-format.ts';
@@ -18,6 +19,7 @@ export const checkArgs = {
     }),
   ),
   ...under('application', {
+    target: option('NAME', 'One of the targets that a check of the folder lists (default: that of production)'),
     entry: option('SERVICE[:PORT]', 'Where visitors enter; can be repeated (default: found in the manifests)'),
     app: option('FILE', `What is known about the application, with your corrections (default: ${applicationFileName})`),
     values: option('FILE', 'Values for a Helm chart; can be repeated'),
@@ -46,6 +48,7 @@ export const checkArgs = {
 /** The parsed options. */
 export interface CheckCommandOptions {
   readonly paths: readonly string[];
+  readonly target: string | undefined;
   readonly entry: string[];
   readonly applicationFile: string;
   readonly values: string[];
@@ -72,6 +75,8 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     throw badValue('report', 'a file that ends in .html', report, 'write --report report.html, or use --json');
   if (base === '' || base?.startsWith('-'))
     throw badValue('base', 'a git branch, tag or commit', base, 'write, for example, --base origin/main');
+  if (base !== undefined && args._.includes(standardInput))
+    throw new UsageError('--base cannot find standard input in an earlier commit', 'pass files, or omit --base');
   for (const name of ['app', 'junit', 'sarif'] as const) {
     if (args[name] === '' || args[name]?.startsWith('--'))
       throw badValue(name, 'a file', args[name], `write --${name} FILE`);
@@ -79,6 +84,7 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
   if (args.fix) refuseToChangeExamples(args._);
   return {
     paths: args._,
+    target: args.target,
     entry: repeatedValues(rawArgs, 'entry'),
     applicationFile: args.app ?? applicationFileName,
     values: repeatedValues(rawArgs, 'values'),
@@ -97,6 +103,9 @@ export function parseCheckOptions({ args, rawArgs }: CommandLine<typeof checkArg
     isOnGithub: args.github === true,
   };
 }
+
+/** The path that stands for standard input. */
+export const standardInput = '-';
 
 /** More nodes only make a check slower. */
 const nodesMax = 100;
@@ -119,9 +128,23 @@ export function filesOfCheck(options: CheckCommandOptions, paths = options.paths
   const { values, applicationFile, report, junit, sarif } = options;
   // The default is not named by the user, so it may not be a link to anywhere.
   const application = applicationFile === applicationFileName ? undefined : applicationFile;
-  return repositoryDisk([
+  const files = repositoryDisk([
     ...paths,
     ...values,
     ...[application, report, junit, sarif].filter((one) => one !== undefined),
   ]);
+  if (!paths.includes(standardInput)) return files;
+  return {
+    ...files,
+    kindOf: (path) => (path === standardInput ? 'file' : files.kindOf(path)),
+    read: (path) => (path === standardInput ? [readStandardInput()] : files.read(path)),
+  };
+}
+
+let piped: Uint8Array | undefined;
+
+/** It can be read only once. A pipe is opened by its name, since the descriptor may be set not to wait. */
+function readStandardInput(): Uint8Array {
+  piped ??= readFileSync(fstatSync(0).isFIFO() ? '/dev/stdin' : 0);
+  return piped;
 }

@@ -5,6 +5,7 @@ import { cpSync, existsSync, lstatSync, mkdirSync, mkdtempSync, realpathSync, rm
 import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { workTreeOf } from '../../cluster/files/repository-disk.ts';
+import { manifestFileName } from '../../lab/sources/pipeline-gaps.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 
 /** A repository that was unpacked or committed as files has its own configuration, which can name programs. */
@@ -127,7 +128,7 @@ export class EarlierCommit {
     // An overlay or a chart can refer to any file.
     const needsAll = files.some((file) => /^(Chart\.yaml|kustomization\.ya?ml|Kustomization)$/.test(basename(file)));
     const isLink = (i: number) => entries[i]?.startsWith('120000');
-    const needed = files.filter((file, i) => needsAll || isLink(i) || named.has(file) || /\.(ya?ml|json)$/.test(file));
+    const needed = files.filter((file, i) => needsAll || isLink(i) || named.has(file) || manifestFileName.test(file));
     run(['checkout-index', `--prefix=${copy}/`, '-z', '--stdin'], needed.map((file) => `${file}\0`).join(''));
     for (const file of files) if (basename(file) === 'Chart.yaml') this.#copyDownloads(join(file, '../charts'), copy);
   }

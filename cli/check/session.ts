@@ -2,23 +2,26 @@
 
 import { writeFileSync } from 'node:fs';
 import { type CheckInput, checkApplication } from '../../check/check-application.ts';
+import { withChartValues } from '../../check/edit/chart-values.ts';
 import { type FixPlan, planFixes } from '../../check/edit/fix-plan.ts';
 import { RenderedSources, renderedFolderOf } from '../../check/edit/rendered-sources.ts';
 import { checkPullRequest } from '../../check/pull-request.ts';
-import { type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
+import { type ComparedReport, conclusionOf, failingFindings, isPartial } from '../../check/report/base.ts';
+import { emptyReport, joinReports } from '../../check/report/joined-reports.ts';
+import { withGaps } from '../../check/report/reading-gaps.ts';
 import { clusterLike } from '../../check/setup/nodes.ts';
-import { readApplication } from '../../lab/sources/read-application.ts';
-import { throwMistakes } from '../../lab/story/prepared-story.ts';
+import type { TargetRead } from '../../check/targets/target-choice.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { stderrStatus } from '../lab/status-line.ts';
 import { explainError } from '../live/expected-errors.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
 import { printNote, printWarning } from '../shared/terminal.ts';
-import { type CheckCommandOptions, filesOfCheck } from './options.ts';
+import { chooseTargets } from './chosen-targets.ts';
+import type { CheckCommandOptions } from './options.ts';
 import type { ServedReport } from './page.ts';
 import { CheckProgressBar } from './progress.ts';
-import { readBase } from './read-base.ts';
+import { baseOf } from './read-base.ts';
 import { workFolder, writeStories } from './work-folder.ts';
 import { writeEdits } from './write-fixes.ts';
 import { printResult, reportBadInput, writeReports } from './write-outputs.ts';
@@ -51,38 +54,50 @@ async function checkAndReport(
   play: CheckInput['play'],
   page?: ServedReport,
 ): Promise<number> {
-  const { paths, applicationFile, entry, values, isOffline, base, seed } = options;
-  const files = { ...filesOfCheck(options), rendered: new Map<string, string>() };
-  const sources = new RenderedSources(files);
-  const head = readApplication(paths, { files, applicationFile, entry, values, isOffline });
-  throwMistakes(head.mistakes);
-  const cluster = Object.keys(options.cluster).length > 0 ? options.cluster : clusterLike(head.nodes ?? []);
-  const progress = new CheckProgressBar(stderrStatus);
-  const input: CheckInput = {
-    ...head,
-    seed,
-    cluster,
-    triesFixes: true,
-    play,
-    onProgress: (one) => progress.update(one),
-  };
-  const checking =
-    base === undefined ? checkApplication(input) : checkPullRequest(input, readBase(base, options, progress));
-  const found: ComparedReport = await checking.finally(() => progress.end());
-  const report = sources.relocate(found);
+  const { applicationFile, base, seed } = options;
+  const { sides, commit, targets } = chooseTargets(options);
+  const checked: CheckedTarget[] = [];
+  for (const { head, base } of sides) {
+    const progress = new CheckProgressBar(stderrStatus);
+    const cluster = Object.keys(options.cluster).length > 0 ? options.cluster : clusterLike(head.nodes ?? []);
+    const input: CheckInput = {
+      ...head,
+      seed,
+      cluster,
+      triesFixes: true,
+      play,
+      onProgress: (one) => progress.update(one),
+    };
+    const checking = commit ? checkPullRequest(input, baseOf(commit, base, progress)) : checkApplication(input);
+    const played: ComparedReport = await checking.finally(() => progress.end());
+    const { files, target } = head;
+    const sources = new RenderedSources(files, target?.source.overrides);
+    const use = {
+      values: options.values,
+      isOffline: options.isOffline,
+      ...target?.source,
+      valuesPosition: target?.valuesPosition,
+    };
+    checked.push({ head, sources, found: withGaps(withChartValues(played, files, sources, use), head) });
+  }
+  const reports = new Map(
+    checked.map(({ head, sources, found }) => [head.target?.name ?? '', sources.relocate(found)]),
+  );
+  const report = { ...(joinReports(reports) ?? emptyReport(seed, commit)), ...(targets.length > 0 && { targets }) };
+  const head = checked[0]?.head;
   // A pull request is only read.
   const wroteApplication =
-    head.isFileChanged &&
+    head?.isFileChanged === true &&
     base === undefined &&
     tryToWrite(applicationFile, () => writeFileSync(applicationFile, head.fileText));
   let stories = new Map<string, string>();
   tryToWrite(workFolder, () => {
     stories = writeStories(storiesOf(report));
   });
-  const failing = failingFindings(found);
+  const failing = checked.flatMap(({ found }) => failingFindings(found));
   let fixes: FixPlan | FileError | undefined;
   try {
-    if (options.writesFixes) fixes = planFixes(failing, { ...head, files, sources });
+    if (options.writesFixes) fixes = planAllFixes(checked);
     if (fixes !== undefined && 'edits' in fixes) writeEdits(fixes.edits);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
@@ -95,8 +110,34 @@ async function checkAndReport(
   page?.show(report, stories);
   for (const { path, what, fix } of problems) printNote(new InputError([{ file: path, what, fix }]).message);
   if (problems.length > 0) return notJudgedExitCode;
-  const isAllFixed = report.verdict !== 'not-judged' && failing.length > 0 && plan?.fixed.length === failing.length;
+  const isAllFixed =
+    report.verdict !== 'not-judged' &&
+    !isPartial(report) &&
+    failing.length > 0 &&
+    plan?.fixed.length === failing.length;
   return isAllFixed ? 0 : exitCodes[conclusionOf(report)];
+}
+
+/** A target with its report, whose positions are still those in rendered output. */
+interface CheckedTarget {
+  readonly head: TargetRead;
+  readonly sources: RenderedSources;
+  readonly found: ComparedReport;
+}
+
+/** A file that two targets share is edited for the first of them only. @throws FileError */
+function planAllFixes(checked: readonly CheckedTarget[]): FixPlan {
+  const plans: FixPlan[] = [];
+  for (const { head, sources, found } of checked) {
+    const edited = plans.flatMap(({ edits }) => edits.map(({ path }) => path));
+    const gaps = { templates: new Set([...head.gaps.templates, ...edited]) };
+    plans.push(planFixes(failingFindings(found), { ...head, sources, gaps }));
+  }
+  return {
+    edits: plans.flatMap(({ edits }) => edits),
+    fixed: plans.flatMap(({ fixed }) => fixed),
+    patches: plans.flatMap(({ patches }) => patches),
+  };
 }
 
 function storiesOf({ obstacles, findings, questions }: ComparedReport): Map<string, string> {

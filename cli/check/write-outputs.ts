@@ -9,6 +9,7 @@ import { sarifOf } from '../../check/output/sarif.ts';
 import { describeConclusion } from '../../check/output/sentences.ts';
 import { printCheckReport, printParagraph, printYaml } from '../../check/output/terminal.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
+import { emptyReport } from '../../check/report/joined-reports.ts';
 import { version } from '../../engine/process/version.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
@@ -149,20 +150,13 @@ export function writeReports(
 /** Tells programs about input that cannot be used, in the same reports. People have got its message already. */
 export function reportBadInput({ mistakes }: InputError, options: CheckCommandOptions): void {
   const report: ComparedReport = {
+    ...emptyReport(options.seed),
     verdict: 'not-judged',
-    application: { entries: [], workloads: [], services: [], calls: [] },
-    cluster: { nodes: 0, zones: 0 },
-    seed: options.seed,
-    findings: [],
-    questions: [],
-    results: [],
     obstacles: mistakes.map(({ file, line, field, what, fix = '' }) =>
       line === undefined || file.endsWith(')')
         ? { what: [file, field, what].filter(Boolean).join(': '), fix }
         : { what: [field, what].filter(Boolean).join(': '), fix, position: { file, line } },
     ),
-    notTried: [],
-    assumptions: [],
   };
   if (options.asJson) printJson(JSON.stringify(jsonOf(report)));
   for (const { path, what, fix } of writeReports(report, options)) printNote(`${path}: ${what}\n    fix: ${fix}`);

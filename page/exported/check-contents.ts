@@ -8,6 +8,7 @@ import {
   detailsOf,
   formatLoss,
   remarksOf,
+  remarksOn,
   scenarioRules,
 } from '../../check/output/sentences.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
@@ -123,7 +124,7 @@ export function checkContentsOf(report: ComparedReport, options: CheckPageOption
   const notes = Object.entries({
     'Gone since the base': base?.gone.map(({ headline }) => headline) ?? [],
     'What was not tried': report.notTried,
-    'What was assumed': report.assumptions,
+    'What was assumed': remarksOn(report),
   }).map(([title, sentences]) => ({ title, sentences }));
   return {
     name: options.name,

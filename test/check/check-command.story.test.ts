@@ -2,9 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { weakening } from '../../bench/pull-requests/pull-requests.ts';
 import { manifestOf, wellBuilt } from '../../bench/pull-requests/well-built-shop.ts';
+import type { ListedTarget } from '../../check/report/check-report.ts';
 import { ShopRepository } from './shop-repository.ts';
 
 const web = wellBuilt('web', 2);
@@ -52,4 +53,26 @@ test('bad input has the exit code 3 and a report, and bad usage has 2', () => {
   const { status, stdout } = check('--json');
   expect(JSON.parse(stdout).obstacles[0]).toMatchObject({ position: { file: 'k8s/shop.yaml', line: 1 } });
   expect([status, check('--zones=4').status]).toEqual([3, 2]);
+});
+
+test('of several targets, a pull request plays those of production that it changes; others come from standard input', () => {
+  const fleet = new ShopRepository(web);
+  onTestFinished(() => fleet.remove());
+  for (const name of ['prod-eu', 'prod-us', 'dev']) fleet.write(manifestOf(web), `k8s/${name}/shop.yaml`);
+  fleet.git('rm', 'k8s/shop.yaml');
+  fleet.git('add', '.');
+  fleet.git('commit', '--message=second');
+  const checkAll = () =>
+    JSON.parse(fleet.troupe('check', '.', '--base=main', '--json', '--jobs=1', '--nodes=1').stdout);
+  const weak = changed('no readiness probe for web');
+  fleet.write(weak, 'k8s/dev/shop.yaml');
+  expect(checkAll()).toMatchObject({ conclusion: 'passed', results: [] });
+  fleet.write(weak, 'k8s/prod-us/shop.yaml');
+  const { conclusion, targets } = checkAll();
+  expect([conclusion, targets.filter(({ isChecked }: ListedTarget) => isChecked)]).toMatchObject([
+    'failed',
+    [{ name: 'k8s/prod-us' }],
+  ]);
+  const piped = fleet.pipe(weak, 'check', '-', '--jobs=1', '--nodes=1');
+  expect([piped.status, piped.stdout]).toEqual([0, expect.stringContaining('Fix: a readiness probe (-:')]);
 });

@@ -29,12 +29,18 @@ export class ShopRepository {
   }
 
   /** Runs a command line of `troupe` in the repository. */
-  troupe(...words: string[]): { status: number | null; stdout: string; stderr: string } {
+  troupe(...words: string[]) {
+    return this.pipe('', ...words);
+  }
+
+  /** Runs a command line with a text as its standard input. */
+  pipe(input: string, ...words: string[]): { status: number | null; stdout: string; stderr: string } {
     const env = { ...process.env, NO_COLOR: '1', GITHUB_STEP_SUMMARY: join(this.folder, 'summary.md') };
     return spawnSync(process.execPath, [join(builtProgram(), 'cli/main.js'), ...words], {
       cwd: this.folder,
       encoding: 'utf8',
       env,
+      input,
     });
   }
 

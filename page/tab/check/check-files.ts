@@ -7,11 +7,13 @@ import { planFixes } from '../../../check/edit/fix-plan.ts';
 import { RenderedSources } from '../../../check/edit/rendered-sources.ts';
 import { failingFindings } from '../../../check/report/base.ts';
 import type { CheckReport } from '../../../check/report/check-report.ts';
+import { withGaps } from '../../../check/report/reading-gaps.ts';
 import { clusterLike } from '../../../check/setup/nodes.ts';
+import { TargetChoice } from '../../../check/targets/target-choice.ts';
 import { type Files, filesInMemory } from '../../../cluster/files/files.ts';
 import { ManifestError } from '../../../cluster/manifests/problem.ts';
 import { applicationFileName } from '../../../lab/application/file/file-format.ts';
-import { type ApplicationRead, readApplication } from '../../../lab/sources/read-application.ts';
+import type { ApplicationRead } from '../../../lab/sources/read-application.ts';
 import { mistakeOfProblem } from '../../../lab/story/story-manifests.ts';
 import { plural } from '../../../protocol/text/counts.ts';
 import { InputError, type Mistake } from '../../../protocol/text/input-error.ts';
@@ -29,14 +31,16 @@ export async function checkFiles(
   const applicationFile = names.find((path) => basename(path) === applicationFileName);
   const paths = [...new Set(names.map((path) => path.split('/', 1)[0] ?? path))].toSorted();
   try {
-    const read = readApplication(paths, { files, applicationFile, entry });
+    const choice = new TargetChoice(paths, { files, applicationFile, entry });
+    const read = choice.readBest();
     if (read.mistakes.length > 0) return { is: 'refused', mistakes: read.mistakes.map(forBrowser) };
-    const report = await checkApplication({
+    const played = await checkApplication({
       ...read,
       ...how,
       cluster: clusterLike(read.nodes ?? []),
       triesFixes: true,
     });
+    const report = { ...withGaps(played, read), targets: choice.list(read.target ? [read.target] : []) };
     const known = { label: `Download ${applicationFileName}`, name: applicationFileName, content: read.fileText };
     const downloads = [...fixedFilesOf(report, read, files), known];
     return { is: 'report', report: checkContentsOf(report, { name, playsStories: true }), downloads };

@@ -1,0 +1,51 @@
+/** Tells whether a chart that was rendered again has a change of a fix, and nothing that nobody asked for. */
+
+import { deepEqual } from '../../protocol/deep-equal.ts';
+import type { JsonObject } from '../../protocol/json-object.ts';
+import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
+import type { Change, NewObject } from '../report/check-report.ts';
+import { fieldAt, withField } from '../report/field-values.ts';
+import { findObject } from '../report/object-changes.ts';
+
+const keyOf = ({ kind, metadata }: JsonObject) => `${kind} ${fieldsOf(metadata).name}`;
+
+/** The annotations of pods have checksums of generated passwords. */
+const specOf = (object: unknown) => withField(fieldsOf(object).spec, ['template', 'metadata', 'annotations'], null);
+
+/** Compares the objects of two renderings. One value can be for several workloads, if `all` has its change for each. */
+export function isMade(
+  change: Change,
+  all: readonly Change[],
+  was: readonly JsonObject[],
+  now: readonly JsonObject[],
+): boolean {
+  const objectOf = ({ object }: Change) => findObject(was, object, (one) => one);
+  const own = objectOf(change);
+  const after = new Map(now.map((one) => [keyOf(one), one]));
+  const isAsExpected = (one: JsonObject) => {
+    const is = (wanted: unknown) => deepEqual(specOf(wanted), specOf(after.get(keyOf(one))));
+    if (change.type === 'add') return is(one);
+    const { path, value } = change;
+    const isAlike = (other: Change) =>
+      other.type === 'set' && deepEqual([other.path, other.value], [path, value]) && objectOf(other) === one;
+    const mayChange = one === own || all.some(isAlike);
+    return (mayChange && is(withField(one, path, value))) || (one !== own && is(one));
+  };
+  if (own === undefined || !was.every(isAsExpected)) return false;
+  const known = new Set(was.map(keyOf));
+  const added = now.filter((one) => !known.has(keyOf(one)));
+  const budgets = added.filter(({ kind }) => kind === 'PodDisruptionBudget');
+  if (added.some((one) => fieldAt(one, ['spec', 'template']) !== undefined)) return false;
+  return change.type === 'set' || budgets.some((budget) => isLike(change, budget, own));
+}
+
+/** Returns whether a budget selects the pods of a workload, and allows as many evictions as that of the fix. */
+function isLike({ value }: NewObject, budget: JsonObject, workload: JsonObject): boolean {
+  const labels = fieldsOf(fieldAt(workload, ['spec', 'template', 'metadata', 'labels']));
+  const selector = Object.entries(fieldsOf(fieldAt(budget, ['spec', 'selector', 'matchLabels'])));
+  if (selector.length === 0 || selector.some(([key, wanted]) => labels[key] !== wanted)) return false;
+  const { maxUnavailable, minAvailable } = fieldsOf(budget.spec);
+  const spare = Number(fieldAt(workload, ['spec', 'replicas'])) - Number(minAvailable);
+  const allowed = minAvailable === undefined ? maxUnavailable : maxUnavailable === undefined && spare;
+  return allowed === fieldAt(value, ['spec', 'maxUnavailable']);
+}

@@ -1,0 +1,67 @@
+/** Adds to a report what the files left open: unread workloads, warnings, and values that only a pipeline knows. */
+
+import type { OpenValue, PipelineGaps } from '../../lab/sources/pipeline-gaps.ts';
+import type { ApplicationRead } from '../../lab/sources/read-application.ts';
+import { isJsonObject } from '../../protocol/json-object.ts';
+import type { ComparedFinding, ComparedReport } from './base.ts';
+
+/** Returns a report that claims no more than the files say. Its fixes have the placeholders of the files. */
+export function withGaps(
+  report: ComparedReport,
+  { gaps, accepted }: Pick<ApplicationRead, 'gaps' | 'accepted'>,
+): ComparedReport {
+  const unread = gaps.unread.map((part) => {
+    const reason = accepted[`unread/${part.name}`];
+    return { ...part, ...(reason !== undefined && { accepted: reason }) };
+  });
+  const asked = (finding: ComparedFinding): ComparedFinding => {
+    const open = gaps.openValues.find((one) => decides(one, finding));
+    const isUnsure = unread.length > 0 && /selects no pods|do not have/.test(finding.headline);
+    const question =
+      finding.question ??
+      (open && `What does your pipeline set for ${open.placeholder}? ${describePlayed(open)}`) ??
+      (isUnsure ? `Does ${unread[0]?.name}, which could not be read, have what is missing?` : undefined);
+    const { fix } = finding;
+    const restored = fix && {
+      ...fix,
+      changes: fix.changes.map((one) => ({ ...withPlaceholders(one, gaps), position: one.position })),
+    };
+    return { ...finding, ...(question && { question }), ...(restored && { fix: restored }) };
+  };
+  const all = report.findings.map(asked);
+  const findings = all.filter(({ question }) => question === undefined);
+  const questions = [...all.filter((one) => !findings.includes(one)), ...report.questions.map(asked)];
+  const open = unread.filter((part) => part.accepted === undefined);
+  const isPartial = open.length > 0 && findings.every((one) => one.accepted !== undefined);
+  const own = findings.length > 0 ? 'found' : 'nothing-found';
+  return {
+    ...report,
+    verdict: report.verdict === 'not-judged' || isPartial ? 'not-judged' : own,
+    findings,
+    questions,
+    obstacles: [...(isPartial ? open : []), ...report.obstacles],
+    ...(unread.length > 0 && { unread }),
+    ...(gaps.warnings.length > 0 && { warnings: [...new Set(gaps.warnings)] }),
+  };
+}
+
+/** Returns whether a finding could be gone with another value. */
+function decides({ workload, field }: OpenValue, { object, scenario, fix }: ComparedFinding): boolean {
+  if (workload !== undefined && workload.name !== object.name) return false;
+  if (/[pP]ort(\.number)?$/.test(field)) return scenario === 'start';
+  if (workload === undefined) return scenario === 'drain';
+  if (!/[rR]eplica/.test(field)) return scenario !== 'data';
+  const addsPods = fix?.changes.some((one) => one.type === 'set' && /[rR]eplica/.test(one.path.join())) ?? false;
+  return addsPods || !['rollout', 'start', 'data', 'budget'].includes(scenario);
+}
+
+function describePlayed({ field, played }: OpenValue): string {
+  return played === undefined ? `This was played without ${field}.` : `This was played with ${played} for ${field}.`;
+}
+
+function withPlaceholders<Value>(value: Value, gaps: PipelineGaps): Value {
+  if (typeof value === 'string') return gaps.restore(value) as Value;
+  if (Array.isArray(value)) return value.map((item) => withPlaceholders(item, gaps)) as Value;
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withPlaceholders(inner, gaps)])) as Value;
+}

@@ -1,0 +1,88 @@
+/** The targets of Kustomize: the overlays that no other kustomization includes. */
+
+import { join } from 'node:path';
+import { kustomizeFiles } from '../../cluster/manifests/project.ts';
+import { remoteAddress } from '../../cluster/manifests/render/kustomize-references.ts';
+import { environmentOf } from '../../lab/sources/environments.ts';
+import { objectsOf, textOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
+import type { RepositoryIndex } from './repository-index.ts';
+import { type Contents, joinContents, type Target, unknownContents } from './target.ts';
+
+/** What a kustomization has, together with all that it includes. */
+interface Overlay extends Contents {
+  readonly isComponent: boolean;
+  /** A file that it needs, and that is not there. */
+  readonly lacks: string | undefined;
+}
+
+/** The kustomizations of a repository. */
+export class Overlays {
+  /** The real paths of the files and folders that kustomizations include. */
+  readonly included = new Set<string>();
+  readonly #index: RepositoryIndex;
+  readonly #overlays = new Map<string, Overlay | undefined>();
+
+  constructor(index: RepositoryIndex) {
+    this.#index = index;
+    for (const folder of index.kustomizations) this.at(folder);
+  }
+
+  /** Returns the leaves; the root alone if it is a kustomization. One without workloads is there if it is broken. */
+  targets(): Target[] {
+    const { root, kustomizations } = this.#index;
+    const leaves = kustomizations.includes(root)
+      ? [root]
+      : kustomizations.filter((folder) => !this.included.has(this.#index.realPath(folder)));
+    return leaves.flatMap((folder) => {
+      const { isComponent, lacks, ...contents } = this.at(folder) as Overlay;
+      const isEmpty = contents.workloads.length === 0 && !contents.hasPointers;
+      if (isComponent || (isEmpty && lacks === undefined)) return [];
+      const environment = environmentOf(this.#index.ownPart(folder));
+      const obstacle = { what: `it needs ${lacks}, which is not there`, fix: 'add that file' };
+      return {
+        ...contents,
+        ...{ name: folder, kind: 'a Kustomize folder', environment, source: { found: [folder] }, words: [folder] },
+        ...(isEmpty && { obstacle }),
+      };
+    });
+  }
+
+  /** Returns the kustomization of a folder; undefined if it has none, or includes itself. */
+  at(folder: string): Overlay | undefined {
+    const { files } = this.#index;
+    const real = this.#index.realPath(folder);
+    if (this.#overlays.has(real)) return this.#overlays.get(real);
+    this.#overlays.set(real, undefined);
+    const main = kustomizeFiles.map((name) => join(folder, name)).find((path) => files.kindOf(path) === 'file');
+    if (main === undefined) return undefined;
+    const [fields = {}] = this.#index.documents(main);
+    const reach = (name: string) => {
+      const path = join(folder, name);
+      const kind = files.refusalOf?.(path, folder) === undefined ? files.kindOf(path) : undefined;
+      if (kind !== undefined) this.included.add(this.#index.realPath(path));
+      return { name, path, kind };
+    };
+    const parts = textsOf([fields.resources, fields.bases, fields.components].flat()).map(reach);
+    const generators = objectsOf([fields.secretGenerator, fields.configMapGenerator].flat());
+    const others = [
+      ...objectsOf([fields.patches, fields.patchesJson6902].flat()).map(({ path }) => textOf(path)),
+      ...textsOf(generators.flatMap(({ envs, files }) => [envs, files].flat())).map((one) =>
+        one.replace(/^[^=]*=/, ''),
+      ),
+    ]
+      .filter(Boolean)
+      .map(reach);
+    textsOf(fields.patchesStrategicMerge).map(reach);
+    const contents = parts.flatMap(({ name, path, kind }): Contents | [] => {
+      if (kind === undefined) return remoteAddress.test(name) ? unknownContents : [];
+      return kind === 'file' ? this.#index.file(path) : (this.at(path) ?? []);
+    });
+    const overlay = {
+      ...joinContents([...contents, ...objectsOf(fields.helmCharts).map(() => unknownContents)]),
+      isComponent: fields.kind === 'Component',
+      lacks: [...parts, ...others].find(({ name, kind }) => kind === undefined && !remoteAddress.test(name))?.name,
+    };
+    this.#overlays.set(real, overlay);
+    return overlay;
+  }
+}

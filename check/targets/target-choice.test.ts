@@ -1,0 +1,170 @@
+/** Which targets a repository has, and which one is read. Nothing here needs Helm or Kustomize. */
+
+import { describe, expect, test } from 'vitest';
+import { filesInMemory } from '../../cluster/files/files.ts';
+import { textOf, workload } from '../../lab/sources/testing/small-files.ts';
+import { TargetChoice, type TargetOptions } from './target-choice.ts';
+
+type Texts = Record<string, string>;
+
+const choiceOf = (texts: Texts, options: Partial<TargetOptions> = {}) =>
+  new TargetChoice(['.'], { files: filesInMemory(texts), applicationFile: 'troupe-app.yaml', ...options });
+const namesOf = (texts: Texts) => choiceOf(texts).targets.map(({ name }) => name);
+const site = (name: string, shape = {}) => textOf(workload(name, { type: 'LoadBalancer', ...shape }));
+const workloadsOf = ({ application }: ReturnType<TargetChoice['readBest']>) =>
+  application.workloads.map(({ name }) => name);
+const chart = (folder: string, values = 'replicas: 1\nimage: a') => ({
+  [`${folder}/Chart.yaml`]: 'name: shop',
+  [`${folder}/values.yaml`]: values,
+  [`${folder}/templates/web.yaml`]: 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {{ .Release.Name }}',
+});
+
+describe('plain files', () => {
+  test.each<[string, Texts, string[]]>([
+    ['of one application stay together', { 'ui/a.yaml': site('ui'), 'cart/a.yaml': textOf(workload('cart')) }, []],
+    [
+      'of several environments are apart, production first',
+      { 'dev/a.yaml': site('ui'), 'preprod/a.yaml': site('ui'), 'prod-eu/a.yaml': site('ui') },
+      ['prod-eu', 'preprod', 'dev'],
+    ],
+    [
+      'are of an environment by their own names only if they have a twin',
+      { 'ui-dev.yaml': site('ui'), 'ui-prod.yaml': site('ui'), 'local-cache.yaml': textOf(workload('cache')) },
+      ['ui-prod.yaml', 'ui-dev.yaml'],
+    ],
+    ['that collide are apart', { 'aws/a.yaml': site('ui'), 'gcp/a.yaml': site('ui', { image: 'b' }) }, ['aws', 'gcp']],
+    ['with their own ways in are apart', { 'blog/a.yaml': site('blog'), 'web/a.yaml': site('web') }, ['web', 'blog']],
+    [
+      'that call each other stay together',
+      { 'a/a.yaml': site('ui', { env: { API: 'http://api.back' } }), 'b/b.yaml': site('api', { namespace: 'back' }) },
+      [],
+    ],
+    ['of examples come last', { 'examples/prod/a.yaml': site('a'), 'dev/a.yaml': site('b') }, ['dev', 'examples']],
+  ])('%s', (_, texts, names) => {
+    expect(namesOf(texts)).toEqual(names);
+  });
+
+  test('that are of no environment go with each one, as do Compose files', () => {
+    const read = choiceOf({
+      'k8s/db.yaml': textOf(workload('db')),
+      'k8s/prod/ui.yaml': site('ui'),
+      'k8s/dev/ui.yaml': site('ui', { image: 'other' }),
+      'compose.yaml': 'services:\n  ui:\n    image: a\n    depends_on: [db]\n  db:\n    image: b',
+    }).readBest();
+    expect([workloadsOf(read), read.application.calls.length]).toEqual([['ui', 'db'], 1]);
+  });
+});
+
+test('overlays are targets, but not their bases; a broken one without workloads is only listed', () => {
+  const choice = choiceOf({
+    'base/kustomization.yaml': 'resources: [a.yaml]',
+    'base/a.yaml': site('ui'),
+    'staging/kustomization.yaml': 'resources: [../base]\npatches: [{ patch: "" }]',
+    'live/kustomization.yaml': 'resources: [../base]',
+    'seed/kustomization.yaml': 'secretGenerator: [{ envs: [absent.env] }]',
+  });
+  expect(choice.list([]).map(({ command, problem }) => problem?.what ?? command)).toEqual([
+    'troupe check live',
+    'it needs absent.env, which is not there',
+    'troupe check staging',
+  ]);
+});
+
+test('values belong to the chart that knows their keys, wherever they are', () => {
+  expect(
+    namesOf({
+      ...chart('charts/shop'),
+      ...chart('charts/mail', 'smtp: {}'),
+      '.github/environments/values.prod.yaml': 'replicas: 3',
+      'charts/mail/values-dev.yaml': 'smtp: { host: a }',
+      'config/production.yaml': 'database: a\nreplicas: 2\npool: 3',
+    }),
+  ).toEqual([
+    'charts/shop with .github/environments/values.prod.yaml',
+    'charts/mail',
+    'charts/shop',
+    'charts/mail with charts/mail/values-dev.yaml',
+  ]);
+});
+
+test('the charts of a Helmfile are not played with their defaults', () => {
+  const helmfile = 'environments:\n  production: {}\nreleases:\n  - chart: ../shop';
+  const { mistakes } = choiceOf({ ...chart('shop'), 'ops/helmfile.yaml': helmfile }).readBest();
+  expect(mistakes[0]?.fix).toContain(
+    'helmfile --file ops/helmfile.yaml --environment production template | troupe check -',
+  );
+});
+
+describe('a pointer', () => {
+  const flux = (spec: object) =>
+    textOf({ apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', metadata: { name: 'shop' }, spec });
+  const argo = (source: object) =>
+    textOf({ apiVersion: 'argoproj.io/v1alpha1', kind: 'Application', metadata: { name: 'shop' }, spec: { source } });
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is a variable of Flux.
+  const scaled = site('ui').replace('"spec":{', '"spec":{"replicas":${pods:=1},');
+
+  test('of Flux is followed with its variables, also those of a ConfigMap', () => {
+    const postBuild = { substituteFrom: [{ kind: 'ConfigMap', name: 'vars' }] };
+    const read = choiceOf({
+      'app/a.yaml': scaled,
+      'prod/shop.yaml': flux({ path: './app', postBuild }),
+      'prod/vars.yaml': textOf({
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name: 'vars' },
+        data: { pods: '3' },
+      }),
+    }).readBest();
+    expect(read.manifests.at(-1)?.object).toMatchObject({ spec: { replicas: 3 } });
+    expect([read.target?.environment, read.gaps.openValues]).toEqual(['production', []]);
+  });
+
+  test('of Argo CD brings its values in their order, and replaces the chart', () => {
+    const helm = { valueFiles: ['../eu.yaml'], values: 'a: 1', parameters: [{ name: 'web.pods', value: '3' }] };
+    expect(
+      choiceOf({ ...chart('chart'), 'eu.yaml': '', 'app.yaml': argo({ path: 'chart', helm }) }).targets,
+    ).toMatchObject([
+      { source: { found: ['chart'], values: ['eu.yaml'], inlineValues: [{ a: 1 }, { web: { pods: 3 } }] } },
+    ]);
+  });
+
+  test.each(['../outside', '/etc'])('does not lead to %s', (path) => {
+    const choice = choiceOf({ 'a.yaml': argo({ path }), '../outside/a.yaml': site('a'), '/etc/a.yaml': site('a') });
+    expect(choice.readBest().mistakes).toMatchObject([{ what: `${path} is not in this repository` }]);
+  });
+
+  test('to a chart of a server gets a command in which no name is an option', () => {
+    const source = { chart: '--post-renderer=sh', repoURL: 'https://example.com', targetRevision: '1.0.0' };
+    expect(choiceOf({ 'a.yaml': argo(source) }).readBest().mistakes[0]?.fix).toContain(
+      'helm template --repo=https://example.com --version=1.0.0 -- shop --post-renderer=sh |',
+    );
+  });
+
+  test('to its own folder ends', () => {
+    expect(namesOf({ 'a/flux.yaml': flux({ path: './a' }), 'a/ui.yaml': site('ui') })).toEqual(['shop']);
+  });
+});
+
+describe('the choice', () => {
+  const texts = { 'prod/a.yaml': site('ui'), 'dev/a.yaml': site('ui') + textOf(workload('debug')) };
+
+  test('is kept in the application file, where the team can change it', () => {
+    const { fileText } = choiceOf(texts).readBest();
+    expect(fileText).toContain('\ntarget: prod\n');
+    expect(choiceOf({ ...texts, 'troupe-app.yaml': fileText }).readBest().isFileChanged).toBe(false);
+    const changed = { ...texts, 'troupe-app.yaml': fileText.replace('target: prod', 'target: dev') };
+    expect(workloadsOf(choiceOf(changed).readBest())).toEqual(['ui', 'debug']);
+  });
+
+  test('of another target for one check leaves that file alone', () => {
+    const stored = { ...texts, 'troupe-app.yaml': choiceOf(texts).readBest().fileText };
+    const read = choiceOf(stored, { target: 'dev/' }).readBest();
+    expect([workloadsOf(read), read.isFileChanged]).toEqual([['ui', 'debug'], false]);
+    expect(() => choiceOf(stored, { target: 'prd' }).readBest()).toThrow('did you mean "prod"?');
+  });
+
+  test('falls to another environment only with production among what was not read', () => {
+    const read = choiceOf({ ...texts, 'prod/a.yaml': site('ui', { container: { ports: 'x' } }) }).readBest();
+    expect([read.target?.name, read.gaps.unread[0]?.name]).toEqual(['dev', 'prod']);
+  });
+});

@@ -156,3 +156,19 @@ test('servers of a kind that is not played are unread', () => {
   const other = deployment({ version: 'apps.openshift.io/v1' }).replace('Deployment', 'DeploymentConfig');
   expect(read({ 'a.yaml': other, 'b.yaml': textOf(workload('db')) }).gaps.unread).toMatchObject([{ name: 'shop' }]);
 });
+
+test('a pod that runs once, and the gateway and control plane of a mesh, are not the application', () => {
+  const spec = { restartPolicy: 'Never', containers: [{ name: 'a', image: 'a' }] };
+  const defaultBackend = { service: { name: 'shop', port: { number: 80 } } };
+  const { application } = read({
+    'a.yaml': textOf(
+      workload('shop'),
+      workload('edge', { image: 'istio/proxyv2:1', type: 'LoadBalancer' }),
+      workload('istiod', { image: 'istio/pilot:1' }),
+      { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'migrate' }, spec },
+      { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name: 'a' }, spec: { defaultBackend } },
+    ),
+  });
+  expect(application.workloads.map(({ role }) => role)).toEqual(['server', 'server', 'telemetry']);
+  expect(application.entries.map(({ service }) => service)).toEqual(['shop']);
+});

@@ -61,6 +61,11 @@ export function makePlayable(documents: readonly LocatedValue[], notes: string[]
         hooks.add(`${kind} ${metadata?.name ?? metadata?.generateName}`);
         return [];
       }
+      const isTask = kind === 'Pod' && /^(Never|OnFailure)$/.test(String(valueAt(value, 'spec.restartPolicy')));
+      if (isTask && metadata?.uid === undefined) {
+        notes.push(`The Pod ${metadata?.name ?? metadata?.generateName} runs once, like a Job, and was left out.`);
+        return [];
+      }
       const isNamed = isJsonObject(value) && isJsonObject(value.metadata) && typeof value.metadata.name === 'string';
       if (isNamed && typeof value.kind === 'string' && typeof value.apiVersion === 'string')
         return [

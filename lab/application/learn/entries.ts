@@ -28,7 +28,7 @@ export function entryCandidates(
     parts.services
       .filter(({ service }) => service.spec.type === type)
       // An ingress controller only leads to the Services that its routes name.
-      .filter(({ parts: [part] }) => routed.length === 0 || part?.main.program.ingressController === undefined)
+      .filter(({ parts: [part] }) => routed.length === 0 || !isRouter(part))
       .map((to) => ({ to, ...seenIn(to.manifest, `type ${type}`, 'spec.type') }));
   const guess = (found: readonly IndexedService[], rule: string) =>
     found.map((to): EntryClue => ({ to, source: 'guess', rule }));
@@ -66,4 +66,9 @@ export function entryCandidates(
 function isAside({ to, port }: EntryClue): boolean {
   const { name = '' } = to.ports.find((one) => port !== undefined && [one.port, one.name].includes(port)) ?? {};
   return isStandby(to.words) || /metrics|prometheus/.test(name);
+}
+
+/** Returns whether a workload is an ingress controller, or the gateway of a mesh. */
+function isRouter(part: IndexedWorkload | undefined): boolean {
+  return part?.main.program.ingressController !== undefined || /\/proxyv2\b/.test(part?.main.container.image ?? '');
 }

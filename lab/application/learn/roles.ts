@@ -40,7 +40,9 @@ export function roleOf({ main, words, services }: IndexedWorkload): WorkloadRole
   ];
   const served = services.find((service) => !isOnlyMonitored(service));
   const isExporter = image.at(-1) === 'exporter' && (!served || ports.some((port) => port >= 9100 && port < 10_000));
-  if (isTelemetry(image) || isExporter) return { role: 'telemetry', reason: byImage };
+  // The proxies of a mesh go on without its control plane.
+  const isOfMesh = path.slice(-2).join('/') === 'istio/pilot';
+  if (isTelemetry(image) || isExporter || isOfMesh) return { role: 'telemetry', reason: byImage };
   const named = storeNamed(image);
   if (named !== undefined && served !== undefined) return { role: 'store', reason: byImage, product: named };
   if (isTelemetry(words)) return { role: 'telemetry', reason: 'its name' };

@@ -164,7 +164,7 @@ describe('the choice', () => {
   });
 
   test('falls to another environment only with production among what was not read', () => {
-    const read = choiceOf({ ...texts, 'prod/a.yaml': site('ui', { container: { ports: 'x' } }) }).readBest();
+    const read = choiceOf({ ...texts, 'prod/a.yaml': site('ui-prod', { container: { ports: 'x' } }) }).readBest();
     expect([read.target?.name, read.gaps.unread[0]?.name]).toEqual(['dev', 'prod']);
   });
 });

@@ -121,9 +121,9 @@ export class TargetChoice {
       const read = this.read(target);
       if (read.mistakes.length > 0) continue;
       const [{ file, what, fix = '' }] = first.mistakes as [Mistake];
-      // Another environment of the same application says little about this one.
+      // Another environment says little about this one.
       const isSame = target.workloads.some((name) => name !== '?' && best.workloads.includes(name));
-      if (isSame && tierOf(target) > tierOf(best))
+      if (tierOf(target) > tierOf(best) && (isSame || target.environment !== undefined))
         read.gaps.unread.unshift({ name: best.name, what: `${best.name} cannot be read: ${file}: ${what}`, fix });
       return read;
     }

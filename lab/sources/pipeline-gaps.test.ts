@@ -172,3 +172,11 @@ test('a pod that runs once, and the gateway and control plane of a mesh, are not
   expect(application.workloads.map(({ role }) => role)).toEqual(['server', 'server', 'telemetry']);
   expect(application.entries.map(({ service }) => service)).toEqual(['shop']);
 });
+
+test('two templates of Jobs may have the same name', () => {
+  const job = (image: string) => {
+    const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'a', image }] } };
+    return textOf({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: '__NAME__' }, spec: { template } });
+  };
+  expect(read({ 'a.yaml': deployment({}), 'b.tmpl': job('b'), 'c.tmpl': job('c') }).mistakes).toEqual([]);
+});

@@ -31,6 +31,7 @@ import { filledObject } from './filled-objects.ts';
 import type { PipelineGaps } from './pipeline-gaps.ts';
 import { inServedVersion, isRemovedVersion } from './removed-versions.ts';
 import { type ReadObject, withoutRollouts } from './rollouts.ts';
+import { decisiveKinds } from './tolerated-problems.ts';
 
 /** A manifest that can be played. */
 export type PlayableManifest = Manifest & SourceManifest;
@@ -217,8 +218,10 @@ function withoutRepeats(objects: readonly ReadObject[], problems: ManifestProble
     const lasting = all.filter(({ object }) => hookEventsOf(object).length === 0);
     const [first, ...others] = lasting.length > 0 ? lasting : all.slice(-1);
     const { object, position } = first as ReadObject;
+    // Several templates of Jobs, or of one Secret, often have the same name.
+    const isDecisive = decisiveKinds.test(object.kind) && object.kind !== 'Namespace';
     const other = others.find(
-      (one) => object.kind !== 'Namespace' && JSON.stringify(one.object) !== JSON.stringify(object),
+      (one) => isDecisive && JSON.stringify(one.object) !== JSON.stringify(object),
     );
     const pair = `${position.file} ${other?.position.file}`;
     if (other !== undefined && !reported.has(pair)) {

@@ -41,7 +41,7 @@ export function roleOf({ main, words, services }: IndexedWorkload): WorkloadRole
   const served = services.find((service) => !isOnlyMonitored(service));
   const isExporter = image.at(-1) === 'exporter' && (!served || ports.some((port) => port >= 9100 && port < 10_000));
   // The proxies of a mesh go on without its control plane.
-  const isOfMesh = path.slice(-2).join('/') === 'istio/pilot';
+  const isOfMesh = /^istio[\w-]*\/pilot$/.test(path.slice(-2).join('/'));
   if (isTelemetry(image) || isExporter || isOfMesh) return { role: 'telemetry', reason: byImage };
   const named = storeNamed(image);
   if (named !== undefined && served !== undefined) return { role: 'store', reason: byImage, product: named };

@@ -19,7 +19,7 @@ import { FileError } from '../../protocol/text/file-error.ts';
 import type { Change, CheckFinding, CheckReport, FieldChange } from '../report/check-report.ts';
 import { type FieldPath, fieldAt, joinValues, withField } from '../report/field-values.ts';
 import { changeKey, findObject } from '../report/object-changes.ts';
-import { isMade } from './made-changes.ts';
+import { hasBudget, isMade } from './made-changes.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';
 
 /** How a chart was rendered, and where the team keeps its own values if that is not a values file. */
@@ -91,6 +91,8 @@ class ValueSearch {
   find(change: Change, before: JsonObject): JsonObject | undefined {
     return getOrCreate(this.#found, changeKey(change), () => {
       const was = this.#render(before);
+      // The chart makes its own budget once it has the other values.
+      if (change.type === 'add' && hasBudget(change, was ?? [])) return {};
       const candidates = change.type === 'set' ? this.#forField(change) : this.#forObject(change);
       return [...new Map(candidates.map((one) => [JSON.stringify(one), one])).values()]
         .slice(0, rendersMax.change)

@@ -39,13 +39,22 @@ export function isMade(
   return change.type === 'set' || budgets.some((budget) => isLike(change, budget, own));
 }
 
-/** Returns whether a budget selects the pods of a workload, and allows as many evictions as that of the fix. */
-function isLike({ value }: NewObject, budget: JsonObject, workload: JsonObject): boolean {
+/** Returns whether some objects have a budget for the workload of a change. A second one would block its evictions. */
+export function hasBudget({ object }: Change, all: readonly JsonObject[]): boolean {
+  const workload = findObject(all, object, (one) => one);
+  return all.some((one) => one.kind === 'PodDisruptionBudget' && selects(one, workload));
+}
+
+function selects(budget: JsonObject, workload: unknown): boolean {
   const labels = fieldsOf(fieldAt(workload, ['spec', 'template', 'metadata', 'labels']));
   const selector = Object.entries(fieldsOf(fieldAt(budget, ['spec', 'selector', 'matchLabels'])));
-  if (selector.length === 0 || selector.some(([key, wanted]) => labels[key] !== wanted)) return false;
+  return selector.length > 0 && selector.every(([key, wanted]) => labels[key] === wanted);
+}
+
+/** Returns whether a budget selects the pods of a workload, and allows as many evictions as that of the fix. */
+function isLike({ value }: NewObject, budget: JsonObject, workload: JsonObject): boolean {
   const { maxUnavailable, minAvailable } = fieldsOf(budget.spec);
   const spare = Number(fieldAt(workload, ['spec', 'replicas'])) - Number(minAvailable);
   const allowed = minAvailable === undefined ? maxUnavailable : maxUnavailable === undefined && spare;
-  return allowed === fieldAt(value, ['spec', 'maxUnavailable']);
+  return selects(budget, workload) && allowed === fieldAt(value, ['spec', 'maxUnavailable']);
 }

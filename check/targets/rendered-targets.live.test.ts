@@ -92,14 +92,17 @@ test('an overlay is rendered with the patches of Flux, and without a Secret that
   expect(notes).toContainEqual(expect.stringContaining('.env is encrypted or not committed'));
 });
 
-test('a fix names the values that make it, and no value that only sounds right', () => {
+test.each([
+  ['{ enabled: false }', { pdb: { enabled: true, maxUnavailable: 1 } }],
+  ['{ enabled: true, maxUnavailable: 1 }', {}],
+])('a fix names the values that make it, and none that only sounds right, with the budget %s', (pdb, forBudget) => {
   const budget = `{{- if and .Values.pdb.enabled (gt (int .Values.web.count) 1) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: ui }
 spec: { maxUnavailable: {{ .Values.pdb.maxUnavailable }}, selector: { matchLabels: { app: ui } } }
 {{- end }}`;
-  const values = 'web: { count: 1 }\ntag: a\npdb: { enabled: false }\nlifecycle: {}';
+  const values = `web: { count: 1 }\ntag: a\npdb: ${pdb}\nlifecycle: {}`;
   const { files, target, at } = readBest(chart(values, { 'chart/templates/pdb.yaml': budget }));
   const set = (path: string, value: unknown) => changeOf('ui', '', path, value, `${at('chart')} (as rendered)`);
   const added = {
@@ -120,6 +123,6 @@ spec: { maxUnavailable: {{ .Values.pdb.maxUnavailable }}, selector: { matchLabel
     { web: { count: 2 } },
     { updateStrategy: { rollingUpdate: { maxUnavailable: 0 } } },
     undefined,
-    { pdb: { enabled: true, maxUnavailable: 1 } },
+    forBudget,
   ]);
 });

@@ -220,9 +220,7 @@ function withoutRepeats(objects: readonly ReadObject[], problems: ManifestProble
     const { object, position } = first as ReadObject;
     // Several templates of Jobs, or of one Secret, often have the same name.
     const isDecisive = decisiveKinds.test(object.kind) && object.kind !== 'Namespace';
-    const other = others.find(
-      (one) => isDecisive && JSON.stringify(one.object) !== JSON.stringify(object),
-    );
+    const other = others.find((one) => isDecisive && JSON.stringify(one.object) !== JSON.stringify(object));
     const pair = `${position.file} ${other?.position.file}`;
     if (other !== undefined && !reported.has(pair)) {
       reported.add(pair);

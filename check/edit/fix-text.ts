@@ -21,7 +21,10 @@ export function describeFix({ fix, object }: CheckFinding): CaptionedYaml[] {
       continue;
     }
     if (change.type === 'add') {
-      pieces.set(String(pieces.size), { caption: `Add this ${change.value.kind} (${where}):`, value: change.value });
+      // Files without a namespace are played in `default`, and deployed to any.
+      const isPlaced = change.value.metadata.namespace !== 'default';
+      const value = isPlaced ? change.value : withField(change.value, ['metadata', 'namespace'], null);
+      pieces.set(String(pieces.size), { caption: `Add this ${change.value.kind} (${where}):`, value });
       continue;
     }
     const { part, depth } = partOf(change);

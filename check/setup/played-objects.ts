@@ -192,6 +192,10 @@ function playedContainer(workload: DeployedWorkload, container: Container): Cont
   // A port that only a flag names is open, too.
   if (container !== workload.main && (command ?? args) !== undefined)
     played.ports = [...listeningPorts(workload.pod, container)];
+  // Containers share their ports, so one that only repeats a port of the main container does not listen there.
+  const isOwn = (port: number | undefined) => !workload.main.ports?.some((one) => one.containerPort === port);
+  if (container !== workload.main && played.ports !== undefined)
+    played.ports = played.ports.filter(({ containerPort }) => isOwn(containerPort));
   // Without its arguments and variables, a stock server would lack its settings and its password.
   const isConfigured = (command ?? args ?? env ?? container.envFrom) !== undefined;
   // An init container would start the server of its image.

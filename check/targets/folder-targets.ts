@@ -8,7 +8,7 @@ import { joinContents, type Target } from './target.ts';
 
 /** Folders with manifests that the team does not deploy. */
 export const sampleFolder =
-  /(^|\/)(examples?|samples?|docs?|tests?|specs?|fixtures?|e2e|hack|archived?|old|deprecated|contrib)(\/|$)/i;
+  /(^|\/)(examples?|samples?|docs?|tests?|specs?|fixtures?|e2e|hack|archived?|old|deprecated|contrib|[^/]{1,99}\.disabled)(\/|$)/i;
 
 /** Some files, and the path that tells them from the others. */
 interface FileGroup {

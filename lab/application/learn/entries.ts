@@ -51,6 +51,7 @@ export function entryCandidates(
     ),
     guess(servicesOf(tops.filter((part) => callers.has(part))), 'it calls others; nothing calls it'),
     guess(servicesOf(tops), 'a server that nothing calls'),
+    guess(servicesOf(parts.workloads.filter(({ words }) => isFrontEnd(words))), 'its name'),
   ];
   const toServers = lists.map((list) => list.filter(({ to }) => isServer(to)));
   const stores = parts.mainServices.filter(({ parts: [part] }) => roleOf(part) === 'store');

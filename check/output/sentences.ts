@@ -69,8 +69,11 @@ export function describeConclusion(report: ComparedReport): string {
     const unread = listWords(namesOf(report.unread ?? []), 3);
     return `Could not judge the whole application without ${unread}. The rest has no ${base ? 'new ' : ''}findings.`;
   }
-  if (base !== undefined && report.targets?.every(({ isChecked }) => !isChecked))
-    return `No target of production differs from ${name}, so nothing was played.`;
+  if (base !== undefined && report.targets?.every(({ isChecked }) => !isChecked)) {
+    const broken = namesOf(report.targets.filter(({ problem }) => problem !== undefined));
+    const but = broken.length === 0 ? '' : ` Could not read and compare ${listWords(broken, 3)}.`;
+    return `No target of production differs from ${name}, so nothing was played.${but}`;
+  }
   if (verdict === 'not-judged' && !isPartial(report)) {
     const worked = base?.verdict === 'found' || base?.verdict === 'nothing-found';
     return worked ? `This change breaks the application, which worked at ${name}.` : 'Could not judge the application.';

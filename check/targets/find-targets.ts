@@ -61,15 +61,18 @@ export function findTargets(index: RepositoryIndex, search: TargetSearch): Targe
       followed.add(key);
       const isProject = index.files.kindOf(path) === 'folder';
       if (!isProject && !index.file(path).hasPointers) return [];
+      const fetched: string[] = [];
       try {
         const text = readManifestFile(path, index.files, {
           ...source,
           isOffline: search.isOffline,
           gaps: new PipelineGaps(),
+          onNote: (note) => void (note.includes(' fetches ') && fetched.push(note)),
         });
         const filled = source.substitutions === undefined ? text : substitute(text, source.substitutions);
         const objects = objectsOf(readYaml(filled, { file: path }).values.map(({ value }) => value));
-        return pointers.targetsOf({ objects, path, environment, valuesFile: source.values?.at(-1) });
+        const listed = pointers.targetsOf({ objects, path, environment, valuesFile: source.values?.at(-1) });
+        return listed.map((one) => ({ ...one, warnings: [...fetched, ...(one.warnings ?? [])] }));
       } catch (error) {
         if (!(error instanceof FileError)) throw error;
         return [{ ...target, hasPointers: false, obstacle: { what: `${error.path} ${error.what}`, fix: error.fix } }];

@@ -105,7 +105,9 @@ export class RepositoryIndex {
   }
 
   file(path: string): SeenFile {
-    return getOrCreate(this.#seen, path, () => lookAt(path, readable(() => readTextFile(path, this.files)) ?? ''));
+    return getOrCreate(this.#seen, path, () =>
+      lookAt(path, readable(() => readTextFile(path, this.files).replaceAll('\r\n', '\n')) ?? ''),
+    );
   }
 
   /** Parses the documents of a file. */

@@ -70,6 +70,15 @@ test('overlays are targets, but not their bases; a broken one without workloads 
   ]);
 });
 
+test('an overlay of production whose workload is gone is still compared with a base', () => {
+  const { ofProduction } = choiceOf({
+    'eu-prod/kustomization.yaml': 'resources: [gone.yaml]',
+    'us-prod/a.yaml': site('ui'),
+    'dev/a.yaml': site('ui'),
+  });
+  expect(ofProduction.map(({ name }) => name)).toEqual(['us-prod', 'eu-prod']);
+});
+
 test('values belong to the chart that knows their keys, wherever they are', () => {
   expect(
     namesOf({

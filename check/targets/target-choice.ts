@@ -79,13 +79,14 @@ export class TargetChoice {
     this.targets = found.map((one) => ({ ...one, name: renamed(one.name) }));
   }
 
-  /** Returns the targets of production; if no name says that, those that are nearest to it. */
+  /** Returns the targets of production that are in the repository; if no name says that, those that are nearest to it. */
   get ofProduction(): Target[] {
     const real = this.targets.filter(
-      (one) => this.#index && !isSample(one, this.#index) && !one.obstacle && !one.hasPointers,
+      (one) => this.#index && !isSample(one, this.#index) && one.source.found.length > 0 && !one.hasPointers,
     );
-    const best = Math.min(...real.map(tierOf));
-    return this.targets.filter((one) => (real.includes(one) && tierOf(one) === best) || one.name === this.#stored);
+    // One that is broken is among them, since a pull request may have broken it.
+    const best = Math.min(...real.filter((one) => !one.obstacle).map(tierOf));
+    return this.targets.filter((one) => (real.includes(one) && tierOf(one) <= best) || one.name === this.#stored);
   }
 
   /** Returns the target that the user or the application file names. @throws InputError for a name that none has */

@@ -78,7 +78,10 @@ export function readSourceFiles(paths: readonly string[], files: Files, options:
       if (!isUsed && /\.(ya?ml|json)$/.test(path) && basename(path) !== applicationFileName) skipped.push(path);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      if (!isProject && error.what === 'is encrypted') encrypted.push(path);
+      const isEncrypted = !isProject && error.what === 'is encrypted';
+      if (isEncrypted && /deployment|statefulset/i.test(basename(path)))
+        gaps.onUnread({ name: basename(path), what: 'the file is encrypted', fix: error.fix, position: { file } });
+      else if (isEncrypted) encrypted.push(path);
       // A template of a page or a program can be in any encoding.
       else if (isProject || named.has(path) || /\.(ya?ml|json)$/.test(path))
         read.problems.push(problemOfFile(error, files));

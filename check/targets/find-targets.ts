@@ -54,7 +54,7 @@ export function findTargets(index: RepositoryIndex, search: TargetSearch): Targe
 
   const followed = new Set<string>();
   const follow = (target: Target): Target[] =>
-    target.source.found.flatMap((path) => {
+    target.source.found.flatMap((path): Target[] => {
       const { environment, source } = target;
       const key = JSON.stringify([path, { ...source, found: undefined, release: undefined }]);
       if (followed.has(key)) return [];

@@ -8,7 +8,7 @@ import { joinContents, type Target } from './target.ts';
 
 /** Folders with manifests that the team does not deploy. */
 export const sampleFolder =
-  /(^|\/)(examples?|samples?|docs?|tests?|specs?|fixtures?|e2e|hack|archived?|old|deprecated|contrib|[^/]{1,99}\.disabled)(\/|$)/i;
+  /(^|\/)(examples?|samples?|docs?|tutorials?|training|tests?|specs?|fixtures?|e2e|hack|archived?|old|deprecated|contrib|[^/]{1,99}\.disabled)(\/|$)/i;
 
 /** Some files, and the path that tells them from the others. */
 interface FileGroup {
@@ -22,7 +22,9 @@ export function folderTargets(files: readonly SeenFile[], index: RepositoryIndex
   const groups = byEnvironment(files, index)
     .flatMap((group) => withoutCollisions(group))
     .flatMap(byApplication);
-  return groups.flatMap(({ files, name, environment }) => {
+  // An application that lies beside several variants of another one is found with each of them.
+  const distinct = new Map(groups.map((group) => [group.files.map(({ path }) => path).join('\0'), group]));
+  return [...distinct.values()].flatMap(({ files, name, environment }) => {
     const contents = joinContents(files);
     if (contents.workloads.length === 0) return [];
     const found = files.map(({ path }) => path);
@@ -189,6 +191,10 @@ function byApplication(group: FileGroup): FileGroup[] {
     const unclaimed = folders.filter(
       (one) => !users.has(one) && one.namespace === own[0]?.namespace && one.path.startsWith(name),
     );
-    return { ...group, name, files: [...all, ...unclaimed].flatMap(({ files }) => files) };
+    // Files that collide with others have their name already.
+    const given = group.name ?? '';
+    const isOwn =
+      given.length > name.length && own.some(({ files }) => files.some(({ path }) => path.startsWith(given)));
+    return { ...group, name: isOwn ? given : name, files: [...all, ...unclaimed].flatMap(({ files }) => files) };
   });
 }

@@ -40,7 +40,8 @@ jobs:
       - if: matrix.part == 'conformance' || matrix.part == 'other-specs'
         uses: azure/setup-kubectl@v4
         with: { version: v1.36.1 }
-      - run: git config --global --add safe.directory "$PWD" && .ci/run all ${{ matrix.part }}
+      - run: git config --global --add safe.directory "$PWD" && .ci/run all "$PART"
+        env: { PART: "${{ matrix.part }}" }
       - if: always()
         uses: actions/upload-artifact@v7
         with: { name: "figures-${{ matrix.part }}", path: test/check-all/figures.json }

@@ -24,7 +24,7 @@ interface BuildOptions {
   readonly entries: readonly string[];
   readonly build: Build;
 }
-const module = join(import.meta.dirname, '..', 'build', 'output-folder.mjs');
+const module = join(import.meta.dirname, '..', 'cli', 'build', 'output-folder.mjs');
 const { newestBuild } = (await import(module)) as { newestBuild(options: BuildOptions): Promise<string> };
 
 let root = '';

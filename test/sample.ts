@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 const sizes = {
   // The story tier, in CPU seconds.
   'pages of experiments': 5, // 7
-  'other pages in virtual time': 2, // 35
+  'other pages in virtual time': 1, // 35
   experiments: 4, // 3
   'stories of the reference': 2, // 3
   outages: 2, // 10
@@ -19,7 +19,7 @@ const sizes = {
   'fields of a program': 3, // 1.5
   'largest values': 8, // 1
   'many objects': 1, // 5
-  'long story files': 3, // 25
+  'long story files': 2, // 25
   'longest story files': 1, // 70
   // The live tier, in seconds of one of its two workers.
   'live pages': 2, // 35

@@ -2,7 +2,7 @@
 
 import { basename, dirname, relative } from 'node:path';
 import { type Environment, environmentOf, environmentOfWord, wordsOf } from '../../lab/sources/environments.ts';
-import { addToSet, groupBy } from '../../protocol/multimap.ts';
+import { addToSet, appendTo, groupBy } from '../../protocol/multimap.ts';
 import type { RepositoryIndex, SeenFile } from './repository-index.ts';
 import { joinContents, type Target } from './target.ts';
 
@@ -24,13 +24,13 @@ export function folderTargets(files: readonly SeenFile[], index: RepositoryIndex
     .flatMap(byApplication);
   // An application that lies beside several variants of another one is found with each of them.
   const distinct = new Map(groups.map((group) => [group.files.map(({ path }) => path).join('\0'), group]));
+  const withInnerTargets = new Set(groups.flatMap(({ name }) => (name === undefined ? [] : index.foldersAbove(name))));
   return [...distinct.values()].flatMap(({ files, name, environment }) => {
     const contents = joinContents(files);
     if (contents.workloads.length === 0) return [];
     const found = files.map(({ path }) => path);
     const folder = commonFolder(found);
-    const isWholeFolder =
-      (name ?? folder) === folder && folder !== index.root && !groups.some(isAnotherIn(files, folder));
+    const isWholeFolder = (name ?? folder) === folder && folder !== index.root && !withInnerTargets.has(folder);
     return {
       ...contents,
       ...{ name: name ?? folder, kind: 'manifests', hasPointers: false, source: { found } },
@@ -39,9 +39,6 @@ export function folderTargets(files: readonly SeenFile[], index: RepositoryIndex
     };
   });
 }
-
-const isAnotherIn = (own: readonly SeenFile[], folder: string) => (other: FileGroup) =>
-  other.files !== own && other.name !== undefined && other.name.startsWith(`${folder}/`);
 
 function commonFolder(paths: readonly string[]): string {
   let folder = dirname(paths[0] ?? '.');
@@ -71,6 +68,8 @@ function byEnvironment(files: readonly SeenFile[], index: RepositoryIndex): File
   const variants = groupBy(files, variantOf);
   const shared = variants.get('') ?? [];
   variants.delete('');
+  const sharedBelow = new Map<string, SeenFile[]>();
+  for (const one of shared) for (const folder of index.foldersAbove(one.path)) appendTo(sharedBelow, folder, one);
   const inProduction = new Set<SeenFile>();
   const groups = [...variants].map(([key, own]): FileGroup => {
     const [words = '', scope = '', folder] = key.split('\0');
@@ -78,7 +77,7 @@ function byEnvironment(files: readonly SeenFile[], index: RepositoryIndex): File
     const environment = environmentOf(words);
     const [paths, keys] = [new Set(own.map(({ path }) => index.realPath(path))), new Set(own.flatMap(keysOf))];
     const linked = own.some(({ path }) => dirname(index.realPath(path)) === index.realPath(scope) && folder);
-    const beside = shared.filter(({ path }) => index.foldersAbove(path).includes(scope));
+    const beside = sharedBelow.get(scope) ?? [];
     const added = beside.filter(
       (one) => !linked && !paths.has(index.realPath(one.path)) && !keysOf(one).some((key) => keys.has(key)),
     );

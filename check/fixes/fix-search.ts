@@ -212,7 +212,7 @@ export class FixSearch {
     );
   }
 
-  /** Plays the chosen remedies, and those for a rollout by themselves. Returns the cases whose choice has failed. */
+  /** Plays the chosen remedies together, and those for a rollout alone. Returns the cases whose choice has failed. */
   async #verify(): Promise<Set<Case>> {
     if (this.#cases.size === 0) return new Set();
     const hasPart = (one: Case) => one.cured.has('rollout') && one.forRollout.size < one.chosen.size;

@@ -1,4 +1,4 @@
-/** Finds the mistakes that the manifests show by themselves. */
+/** Finds the mistakes that are visible in the manifests, without a run. */
 
 import { ownSelectorOf } from '../../lab/application/play/workloads.ts';
 import { formatSelector, selectorFromLabelSelector } from '../../protocol/kubernetes/selectors/label-selectors.ts';

@@ -5,7 +5,7 @@ import { describe, type TestContext, test, vi } from 'vitest';
 import { connectNats } from '../../engine/nats/nats-client.ts';
 import { until } from '../../engine/nats/testing/hosts.ts';
 import { hasNatsServer, serverNamed, startServerCluster, waitUntilHealthy } from '../../engine/nats/testing/server.ts';
-import { keepSending, numbersIn, recordedHosts, upTo } from '../../trace/hosts/testing/recorded-hosts.ts';
+import { keepSending, numbersIn, recordedHosts, upTo } from './testing/recorded-hosts.ts';
 import { traceStreamName } from './trace-stream.ts';
 
 const stream = traceStreamName('c');

@@ -13,9 +13,9 @@ import { TestHost, until } from '../../engine/nats/testing/hosts.ts';
 import { hasNatsServer, NatsServer } from '../../engine/nats/testing/server.ts';
 import type { MessageSent, TraceRecord } from '../../protocol/trace/records.ts';
 import { traceSubject } from '../../trace/hosts/recording-protocol.ts';
-import { keepSending, numbersIn, readAll, recordedHosts, upTo } from '../../trace/hosts/testing/recorded-hosts.ts';
 import { hostsHeader } from '../../trace/testing/hosts-header.ts';
 import { fetchRecording } from './stored-recording.ts';
+import { keepSending, numbersIn, readAll, recordedHosts, upTo } from './testing/recorded-hosts.ts';
 import { openTraceStream, traceStreamName } from './trace-stream.ts';
 
 describe.skipIf(!hasNatsServer)('recording across hosts', () => {

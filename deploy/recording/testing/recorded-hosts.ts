@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NatsConnection } from 'nats';
 import { expect } from 'vitest';
-import { HostRecorder, type HostRecorderOptions } from '../../../deploy/recording/host-recorder.ts';
-import { RecordingSession, type SessionOptions } from '../../../deploy/recording/recording-session.ts';
 import { type Clock, systemClock } from '../../../engine/event-loop/clock.ts';
 import { TestHost, until } from '../../../engine/nats/testing/hosts.ts';
 import type { TraceLevel, TraceRecord } from '../../../protocol/trace/records.ts';
-import { hostsHeader } from '../../testing/hosts-header.ts';
-import { TraceReader } from '../../trace-reader.ts';
+import { hostsHeader } from '../../../trace/testing/hosts-header.ts';
+import { TraceReader } from '../../../trace/trace-reader.ts';
+import { HostRecorder, type HostRecorderOptions } from '../host-recorder.ts';
+import { RecordingSession, type SessionOptions } from '../recording-session.ts';
 
 /** The real time, with shorter pauses: a session polls and retries sooner, and its deadlines stay as they are. */
 const eagerClock: Clock = { ...systemClock, wait: (ms, call) => systemClock.wait(ms / 5, call) };

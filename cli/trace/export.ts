@@ -4,6 +4,7 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { exportPage } from '../../page/exported/trace-export.ts';
 import { showAddons } from '../../page/statecharts/shown-addons.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
+import { ActorNames } from '../../replay/actor-names.ts';
 import { formats as dataFormats, exportTrace } from '../../replay/export/export.ts';
 import type { ExportSelection } from '../../replay/export/export-selection.ts';
 import { ExportError, type ExportFormat } from '../../replay/export/format.ts';
@@ -95,10 +96,11 @@ ${names.map((name) => `  ${name.padEnd(widest)}  ${formats[name].about}`).join('
 });
 
 function exportSelection(reader: TraceReader, args: SelectionArgs, rawArgs: readonly string[]): ExportSelection {
+  const base = { beginMs: reader.beginMs, header: reader.header, names: ActorNames.of(reader) };
   return {
-    ...parseRecordQuery(args, rawArgs, reader),
-    cause: args.cause === undefined ? undefined : parseCauseId('cause', args.cause, reader),
-    why: args.why === undefined ? undefined : parseCauseId('why', args.why, reader),
+    ...parseRecordQuery(args, rawArgs, base),
+    cause: args.cause === undefined ? undefined : parseCauseId('cause', args.cause, base),
+    why: args.why === undefined ? undefined : parseCauseId('why', args.why, base),
   };
 }
 

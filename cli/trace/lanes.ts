@@ -1,7 +1,6 @@
 /** The columns of a sequence diagram: which addresses belong to each, and how wide they are. */
 
 import { matchesSubject } from '../../protocol/subjects.ts';
-import { subjectPatterns } from '../shared/subject-patterns.ts';
 
 /** A column, for all addresses that match one of its patterns. */
 export interface Lane {
@@ -34,15 +33,14 @@ function nodeAgentPatterns(name: string): string[] {
 
 /**
  * Parses columns: `NAME=PATTERN`, a pattern alone, or the name of a component. Without any, returns all components.
- * Patterns can leave out the name of the cluster.
  */
-export function parseLanes(texts: readonly string[], cluster: string | undefined): readonly Lane[] {
+export function parseLanes(texts: readonly string[], patternsOf: (subject: string) => string[]): readonly Lane[] {
   if (texts.length === 0) return componentLanes;
   return texts.map((text) => {
     const lane = componentLanes.find(({ name }) => name === text);
     if (lane !== undefined) return lane;
     const [, name = text, pattern = text] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-    return { name, patterns: subjectPatterns(cluster, pattern) };
+    return { name, patterns: patternsOf(pattern) };
   });
 }
 

@@ -22,6 +22,8 @@ export interface ListingOutputOptions {
   readonly isUncut?: boolean;
   /** Text that is highlighted wherever it occurs. */
   readonly marked?: RegExp;
+  /** Changes each piece of a line before it is printed. */
+  readonly rewrite?: (text: string) => string;
 }
 
 /** Writes a listing to standard output, in large chunks. */
@@ -31,23 +33,26 @@ export class ListingOutput {
   readonly columns: number;
   readonly #isCut: boolean;
   readonly #marked: RegExp | undefined;
+  readonly #rewrite: (text: string) => string;
   readonly #colours: ReturnType<typeof pc.createColors>;
   #waiting: string[] = [];
   #characters = 0;
 
-  constructor({ isUncut = false, marked }: ListingOutputOptions = {}) {
+  constructor({ isUncut = false, marked, rewrite = (text) => text }: ListingOutputOptions = {}) {
     const { isTTY = false, columns } = process.stdout;
     this.isTerminal = isTTY;
     // A terminal of unknown width reports 0.
     this.columns = columns || 120;
     this.#isCut = isTTY && !isUncut;
     this.#marked = marked;
+    this.#rewrite = rewrite;
     this.#colours = pc.createColors(hasColours(process.stdout));
   }
 
   print(line: Line): void {
+    const show = (text: string) => showControls(this.#rewrite(text));
     const shown = line.map(
-      (piece): StyledText => (typeof piece === 'string' ? showControls(piece) : [piece[0], showControls(piece[1])]),
+      (piece): StyledText => (typeof piece === 'string' ? show(piece) : [piece[0], show(piece[1])]),
     );
     const pieces = this.#isCut ? cutToWidth(shown, this.columns) : shown;
     const text = pieces.map((piece) => this.#paint(piece)).join('');

@@ -4,6 +4,7 @@ import { escapeJsonControls } from '../../protocol/text/control-characters.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { asJson } from '../../protocol/trace/as-json.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
+import { ActorNames } from '../../replay/actor-names.ts';
 import { CausedEvents, type CauseId, causeChainOf } from '../../trace/causality.ts';
 import { leftOutSummary } from '../../trace/left-out.ts';
 import { messageOf, RecordFilter } from '../../trace/record-filter.ts';
@@ -21,7 +22,7 @@ import { Lanes, parseLanes } from './lanes.ts';
 import { ListingOutput, plainText } from './listing-output.ts';
 import { recordData } from './record-line.ts';
 import { type Search, SearchView } from './search.ts';
-import { parseCauseId, parseRecordQuery, type SelectionArgs } from './selection.ts';
+import { parseCauseId, parseRecordQuery, parseSubject, type SelectionArgs, type TraceBase } from './selection.ts';
 import { shortValue } from './short-value.ts';
 import { followedSource, type RecordSource } from './source.ts';
 import { CauseTree } from './views/cause-tree.ts';
@@ -89,23 +90,27 @@ async function printListing(
   const { args, search } = request;
   const { header, beginMs } = source;
   const form = { beginMs, showsHost: header?.source === 'hosts' };
+  const names = reader === undefined ? new ActorNames() : ActorNames.of(reader);
+  const base = { header, beginMs, names };
   const paper = new ListingOutput({
+    // JSON is for programs, and has the addresses as they were recorded.
+    ...(args.json !== true && args.body !== true && { rewrite: names.withNames }),
     isUncut: args.body === true || search !== undefined,
     ...(search && { marked: search.pattern }),
   });
-  const consequences =
-    args.cause === undefined ? undefined : new CausedEvents(parseCauseId('cause', args.cause, source));
-  const view = search?.isCounted ? { add: () => {} } : createView(request, paper, form, source, consequences);
+  const consequences = args.cause === undefined ? undefined : new CausedEvents(parseCauseId('cause', args.cause, base));
+  const view = search?.isCounted ? { add: () => {} } : createView(request, paper, form, base, consequences);
   const detailOf = ({ record }: ListingEntry) =>
     (args.body ? asJson : shortValue)(recordBody(record, args.all === true));
   const searched = {
     lineOf: (entry: ListingEntry, detail: string) => plainText(entryLine(entry, detail, form)),
+    withNames: names.withNames,
     bodyOf: ({ record }: ListingEntry) => asJson(recordBody(record, args.all === true)),
   };
   const grep = search && new SearchView(search, searched, view, () => paper.print([['dim', '--']]));
   const shown: ListingView = grep ?? view;
   let isEmpty = true;
-  for await (const entries of selectEntries(path, source, request, consequences, reader)) {
+  for await (const entries of selectEntries(path, source, base, request, consequences, reader)) {
     isEmpty &&= entries.length === 0;
     for (const entry of entries) shown.add(entry, args.json && search === undefined ? '' : detailOf(entry));
     if (args.follow) shown.flush?.();
@@ -131,13 +136,14 @@ function recordBody(record: TraceRecord, isAll: boolean): unknown {
 async function* selectEntries(
   path: string,
   source: RecordSource,
+  base: TraceBase,
   { args, rawArgs }: ListingRequest,
   consequences?: CausedEvents,
   reader?: TraceReader,
 ) {
-  const filter = new RecordFilter(parseRecordQuery(args, rawArgs, source));
+  const filter = new RecordFilter(parseRecordQuery(args, rawArgs, base));
   if (args.why !== undefined && reader !== undefined) {
-    const steps = causeEntries(reader, parseCauseId('why', args.why, source));
+    const steps = causeEntries(reader, parseCauseId('why', args.why, base));
     yield steps.filter(({ record }) => filter.accepts(record));
     return;
   }
@@ -151,6 +157,7 @@ async function* selectEntries(
   });
   // The consequences of a message can be anywhere in the trace, so all blocks are read.
   for await (const records of source.batches(consequences === undefined ? filter.range : {})) {
+    if (reader === undefined) for (const record of records) base.names.addFrom(record);
     yield records.flatMap((record) => (isMeant(record) && entries.entryOf(record)) || []);
   }
   if (consequences?.isEmpty) throw unknownCauseError(path, consequences.root);
@@ -179,14 +186,19 @@ function createView(
   { args, rawArgs }: ListingRequest,
   paper: ListingOutput,
   form: LineFormat,
-  { header }: RecordSource,
+  base: TraceBase,
   consequences: CausedEvents | undefined,
 ): ListingView {
   if (args.json) return jsonView(paper);
   if (args.tree) return new CauseTree(paper, form, (id) => consequences?.causeOf(id));
   if (args.columns !== true && args.column === undefined) return lines(paper, form);
   const chosen = repeatedValues(rawArgs, 'column');
-  return new SequenceDiagram(paper, form, new Lanes(parseLanes(chosen, header?.cluster?.name)), chosen.length > 0);
+  return new SequenceDiagram(
+    paper,
+    form,
+    new Lanes(parseLanes(chosen, (subject) => parseSubject(subject, base))),
+    chosen.length > 0,
+  );
 }
 
 function checkOptions({ json, tree, columns, column, cause, why, follow }: ListingArgs): void {

@@ -8,6 +8,7 @@ import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import type { ActorReplayer, OutputDifference } from '../../replay/actor/actor-replayer.ts';
 import { TraceReplay } from '../../replay/actor/replay.ts';
+import { ActorNames } from '../../replay/actor-names.ts';
 import { describeRerun, describeVersions } from '../../replay/rerun/other-troupe.ts';
 import { headerOf } from '../../replay/rerun/recorded-run.ts';
 import { closestAddress, hasWords, withAddonTokens } from '../../replay/walk/addresses.ts';
@@ -15,12 +16,12 @@ import type { TraceHeader } from '../../trace/format/header.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
 import { defineCommand, flag, option, positional } from '../shared/cli-command.ts';
 import { formatColumns } from '../shared/columns.ts';
-import { subjectPatterns } from '../shared/subject-patterns.ts';
 import { printLine } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLinesUntil } from './damage.ts';
 import { printField } from './field-lines.ts';
 import { formatRecordLine } from './record-line.ts';
+import { parseSubject } from './selection.ts';
 import { parseDurationOption } from './units.ts';
 
 /** The command. */
@@ -36,7 +37,7 @@ export const command = defineCommand({
 `,
   args: {
     trace: positional('A trace of level messages or full'),
-    actor: option('ACTOR', 'Only actors with these words in their address, or that match this subject'),
+    actor: option('ACTOR', 'Only actors with these words in their address, or of this subject or pod/NAME'),
     continue: flag('Continues after a difference, and lists all differences'),
     until: option('TIME', 'Only up to this time into the trace, such as 90s or 2m'),
     ...addonArgs,
@@ -66,7 +67,7 @@ class DifferenceFound extends Error {
 
 function replayActors(reader: TraceReader, header: TraceHeader, args: ReplayArgs): number {
   const beginMs = header.epochMs;
-  const isWanted = actorSelector(header, args.actor && withAddonTokens(header, args.actor));
+  const isWanted = actorSelector(header, ActorNames.of(reader), args.actor && withAddonTokens(header, args.actor));
   if (args.actor !== undefined && ![...reader.index.actors.keys()].some(isWanted))
     throw noActorError(reader, args.actor);
   const untilMs = args.until === undefined ? Number.POSITIVE_INFINITY : parseDurationOption('until', args.until);
@@ -108,10 +109,11 @@ function verdictOf(differences: number, players: readonly ActorReplayer[], isWho
   return isWhole ? 'SAME' : 'INCOMPLETE   no difference in the available records';
 }
 
-/** Returns a filter for addresses: a subject with `*` or `>`, or words of an address such as `node-1.kubelet`. */
-function actorSelector({ cluster }: TraceHeader, actor = '>'): (address: string) => boolean {
-  if (!/[*>]/.test(actor)) return (address) => hasWords(address, actor);
-  const patterns = subjectPatterns(cluster?.name, actor);
+/** Returns a filter for addresses: a subject with `*` or `>`, `pod/NAME`, or words of an address such as `node-1.kubelet`. */
+function actorSelector(header: TraceHeader, names: ActorNames, actor = '>'): (address: string) => boolean {
+  const words = names.withUids(actor);
+  if (!/[*>/]/.test(actor)) return (address) => hasWords(address, words);
+  const patterns = parseSubject(actor, { header, names });
   return (address) => patterns.some((pattern) => matchesSubject(pattern, address));
 }
 

@@ -73,6 +73,8 @@ function parsePattern(text: string, { isText, ignoresCase }: { isText: boolean; 
 /** Returns the texts of an entry that are searched: its line, and its complete data. */
 export interface SearchableEntry {
   lineOf(entry: ListingEntry, detail: string): string;
+  /** Returns a line as it is printed. Both the names and the UIDs of pods are found. */
+  withNames(line: string): string;
   bodyOf(entry: ListingEntry): string;
 }
 
@@ -136,7 +138,8 @@ export class SearchView implements ListingView {
   /** Returns what to show of a matching entry: its detail, or an excerpt if only the complete data match. */
   #find(entry: ListingEntry, detail: string): string | undefined {
     const { pattern } = this.#search;
-    if (this.#searched.lineOf(entry, detail).search(pattern) >= 0) return detail;
+    const line = this.#searched.lineOf(entry, detail);
+    if (line.search(pattern) >= 0 || this.#searched.withNames(line).search(pattern) >= 0) return detail;
     const body = this.#searched.bodyOf(entry);
     const at = body.search(pattern);
     if (at < 0) return undefined;

@@ -3,6 +3,7 @@
 import { findByAnyName, resourceKinds } from '../../protocol/kubernetes/resources.ts';
 import { closestWord } from '../../protocol/spelling.ts';
 import { escapeToken } from '../../protocol/subjects.ts';
+import { type ActorNames, UnknownNameError } from '../../replay/actor-names.ts';
 import type { CauseId } from '../../trace/causality.ts';
 import type { TraceHeader } from '../../trace/format/header.ts';
 import type { ObjectQuery } from '../../trace/object-mentions.ts';
@@ -15,7 +16,7 @@ import { parseDurationOption } from './units.ts';
 
 /** The options. */
 export const selectionArgs = under('filter', {
-  subject: option('PATTERN', 'Only records of these addresses, such as node.n1.>; may be repeated'),
+  subject: option('PATTERN', 'Only records of pod/web, service/web, node/n1 or these addresses; may be repeated'),
   type: option('TYPE', "Only messages of this type, such as 'pod.*'; may be repeated"),
   object: option('KIND/NAME', 'Only messages about an API object: pod/web, pods/default/web, deploy/x, node'),
   namespace: option('NAME', 'The namespace of --object (default: any)', { alias: 'n' }),
@@ -28,29 +29,36 @@ export const selectionArgs = under('filter', {
 /** The values of these options. */
 export type SelectionArgs = { readonly [Name in keyof typeof selectionArgs]?: string | undefined };
 
-/** The begin time and header of a trace, for relative times and short addresses. */
+/** What relative times, short addresses and the names of pods refer to. */
 export interface TraceBase {
   /** The time at which the trace begins, in ms since the Unix epoch. */
   readonly beginMs: number;
   readonly header: TraceHeader | undefined;
+  readonly names: ActorNames;
 }
 
 /** Returns the query for records; `rawArgs` has the repeated options. @throws UsageError */
-export function parseRecordQuery(
-  args: SelectionArgs,
-  rawArgs: readonly string[],
-  { beginMs, header }: TraceBase,
-): RecordQuery {
+export function parseRecordQuery(args: SelectionArgs, rawArgs: readonly string[], base: TraceBase): RecordQuery {
+  const { beginMs } = base;
   if (args.namespace !== undefined && args.object === undefined) {
     throw new UsageError('--namespace needs --object', 'add --object KIND/NAME');
   }
   return {
     ...(args.start !== undefined && { fromMs: parseMoment('start', args.start, beginMs) }),
     ...(args.until !== undefined && { toMs: parseMoment('until', args.until, beginMs) }),
-    subjects: repeatedValues(rawArgs, 'subject').flatMap((subject) => subjectPatterns(header?.cluster?.name, subject)),
+    subjects: repeatedValues(rawArgs, 'subject').flatMap((subject) => parseSubject(subject, base)),
     types: repeatedValues(rawArgs, 'type'),
     ...(args.object !== undefined && { object: parseObjectQuery(args.object, args.namespace) }),
   };
+}
+
+/** Returns the patterns for a subject, or for the name of a pod, Service or node. @throws UsageError */
+export function parseSubject(text: string, { header, names }: Omit<TraceBase, 'beginMs'>): string[] {
+  try {
+    return names.subjectsOf(text).flatMap((subject) => subjectPatterns(header?.cluster?.name, subject));
+  } catch (error) {
+    throw error instanceof UnknownNameError ? new UsageError(error.message, error.fix) : error;
+  }
 }
 
 /** Parses a time after the beginning, or a date with a time. @throws UsageError */
@@ -94,8 +102,8 @@ function parseKind(name: string): ObjectQuery['kind'] {
 }
 
 /** Parses a message id as printed in a listing. The name of the cluster can be left out. @throws UsageError */
-export function parseCauseId(option: string, text: string, { header }: TraceBase): CauseId {
-  const [, from, seq] = /^(.+)#(\d+)$/.exec(text) ?? [];
+export function parseCauseId(option: string, text: string, { header, names }: TraceBase): CauseId {
+  const [, from, seq] = /^(.+)#(\d+)$/.exec(names.withUids(text)) ?? [];
   if (from === undefined) {
     throw badValue(option, 'a message id', text, 'copy one from the listing, such as c.master.apiserver.0#12');
   }

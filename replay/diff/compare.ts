@@ -16,6 +16,7 @@ import { pairObjects } from './object-pairs.ts';
 import { RunReader } from './run-reader.ts';
 import { differingSetUps, type SetUpDifference } from './set-up-differences.ts';
 import { diffTimelines, type TimelineDifference } from './timeline-differences.ts';
+import { type TrafficDifference, trafficOfBoth } from './traffic-totals.ts';
 
 /** The first point where two runs diverge, and why. */
 export interface FirstDifference extends Omit<Divergence, 'causes'> {
@@ -37,6 +38,8 @@ export interface TraceDifference {
   readonly happened: readonly TimelineDifference[];
   readonly actors: readonly ActorDifference[];
   readonly objects: readonly ObjectDifference[];
+  /** Empty where the runs are the same. */
+  readonly traffic: readonly TrafficDifference[];
   /** How long each run lasted, in ms; below it, how many messages each had. */
   readonly lastedMs: readonly [number, number];
   readonly messages: readonly [number, number];
@@ -63,6 +66,10 @@ export function compareTraces(a: TraceReader, b: TraceReader, { toMs }: { toMs?:
     happened: diffTimelines(first.timeline.entries, second.timeline.entries),
     actors: differingActors(first.actors, second.actors, objects),
     objects: differingObjects(objects),
+    traffic:
+      sameUntilMs === undefined
+        ? []
+        : trafficOfBoth(a, b, new Set([...first.generators, ...second.generators]), toMs ?? Number.POSITIVE_INFINITY),
     lastedMs: [first.lastMs, second.lastMs],
     messages: [first.messages, second.messages],
   };

@@ -26,6 +26,8 @@ export class RunReader {
   readonly actors = new ActorTally();
   readonly timeline: RunTimeline;
   readonly objects = new ObjectHistory((now, before, atMs) => this.timeline.handleChange(now, before, atMs));
+  /** The addresses of its traffic generators. */
+  readonly generators = new Set<string>();
   readonly beginMs: number;
   /** The next record; undefined at the end. */
   next: TraceRecord | undefined;
@@ -65,6 +67,7 @@ export class RunReader {
     this.#events.learn(record);
     this.actors.add(record);
     this.timeline.handleRecord(record, this.lastMs);
+    if (record.what === 'actor.spawned' && record.kind === 'traffic') this.generators.add(record.address);
     if (record.what === 'message.sent') {
       this.messages++;
       this.objects.handleMessage(record.message, this.lastMs);

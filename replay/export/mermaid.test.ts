@@ -84,7 +84,15 @@ test('a message over other actors has an arrow for each part of its way; one tha
   };
   const message = { ...ends, seq: 1, causeFrom: '', causeSeq: 0, sentAt: 1, request: 0, stream: 0, place: 0, role: 0 };
   const place = { atMs: 1, clockMs: 1, host: '', message, receiver: ends.to };
-  const context = { name: '', header: undefined, zeroMs: 0, fromMs: 0, toMs: 2, subjects: ['c.node.>'], warn() {} };
+  const context = {
+    name: '',
+    header: undefined,
+    zeroMs: 0,
+    fromMs: 0,
+    toMs: 2,
+    subjects: ['c.node.*.network'],
+    warn() {},
+  };
   const draw = (record: MessageDelivered | MessageDropped) =>
     [...mermaid.write([record], context)].join('').match(/p\d\S+p\d/g);
   expect(draw({ ...place, what: 'message.delivered', isUnordered: false })).toEqual(['p0-)p1', 'p1-)p2', 'p2-)p3']);

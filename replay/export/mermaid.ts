@@ -1,8 +1,8 @@
 /**
  * The Mermaid export of a trace: a sequence diagram of a part of the run.
  *
- * One participant stands for all replicas of a component on all nodes. Actors that `--subject` selects are shown one by
- * one.
+ * Each pod is a participant, and one stands for all replicas of a component on all nodes. Actors that `--subject`
+ * selects are shown one by one. The hops of packets are drawn only if it selects networks or pause containers.
  */
 
 import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
@@ -14,6 +14,7 @@ import { showControls } from '../../protocol/text/control-characters.ts';
 import type { FaultRecorded, MessageDelivered, MessageDropped } from '../../protocol/trace/records.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';
+import { isTransport, joinHops } from './packet-journeys.ts';
 import { topicOf } from './topics.ts';
 
 /** An arrow. Equal arrows in a row are drawn as one, with their count. */
@@ -44,7 +45,7 @@ export const mermaid: ExportFormat = {
   isDrawn: true,
   *write(records, context) {
     const diagram = new Diagram(context);
-    for (const record of records) {
+    for (const record of diagram.showsHops ? records : joinHops(records)) {
       diagram.pods.addFrom(record);
       if (record.what === 'fault.told' && record.clockMs >= context.fromMs) diagram.addFault(record);
       else if (record.what === 'message.delivered' || record.what === 'message.dropped') diagram.addMessage(record);
@@ -55,6 +56,7 @@ export const mermaid: ExportFormat = {
 
 class Diagram {
   readonly pods = new PodNames();
+  readonly showsHops: boolean;
   readonly #context: ExportContext;
   readonly #steps: (Arrow | Note)[] = [];
   /** The participants by label, each with the actors that it stands for. */
@@ -64,11 +66,14 @@ class Diagram {
 
   constructor(context: ExportContext) {
     this.#context = context;
+    this.showsHops = context.subjects.some(isTransport);
   }
 
   addFault({ fault, clockMs }: FaultRecorded): void {
     this.#addPause(clockMs);
-    this.#steps.push({ note: fault });
+    this.#steps.push({
+      note: fault.replace(/\.pod\.([\w-]+)/g, (_, uid: string) => `.pod.${this.pods.get(uid)?.name ?? uid}`),
+    });
   }
 
   /** Adds a message, with an arrow for each part of its way. @throws ExportError where there are too many */
@@ -76,16 +81,16 @@ class Diagram {
     const { message, receiver } = record;
     if (message.role === SYSTEM) return;
     // Nobody knows on which part a message was lost.
-    const via = record.what === 'message.dropped' ? [] : (message.options?.via ?? []);
+    const via = record.what === 'message.dropped' || !this.showsHops ? [] : (message.options?.via ?? []);
     const places = [message.from, ...via, receiver].map((address) => this.#participant(address));
     for (const [i, to] of places.slice(1).entries()) this.#addArrow(record, places[i] as number, to);
   }
 
   #addArrow(record: MessageDelivered | MessageDropped, from: number, to: number): void {
-    if (from === to) return;
     const { message, receiver, clockMs } = record;
     const { role, type, body, request } = message;
     const isLost = record.what === 'message.dropped';
+    if (from === to && !isLost) return;
     const kind = isLost ? 'lost' : role === REQUEST ? 'request' : role === REPLY ? 'reply' : 'message';
     const topic = topicOf(body);
     const text = `${type}${topic === '' ? '' : ` ${topic}`}${isLost ? ` (${record.why})` : ''}`;
@@ -136,10 +141,14 @@ class Diagram {
   #participant(address: string): number {
     const isChosen = this.#context.subjects.some((subject) => matchesSubject(subject, address));
     const { group, name } = trackGroupOf(address, this.pods);
-    const label = isChosen ? (name === '' ? group : `${group} ${name}`) : resourceOf(address, this.pods).service;
+    const resource = resourceOf(address, this.pods);
+    const { 'k8s.pod.name': pod, 'k8s.namespace.name': namespace, 'k8s.pod.uid': uid } = resource.attributes;
+    const podLabel =
+      this.showsHops || namespace === undefined ? undefined : namespace === 'default' ? pod : `${namespace}/${pod}`;
+    const label = podLabel ?? (isChosen ? (name === '' ? group : `${group} ${name}`) : resource.service);
     const participant = this.#participants.get(label) ?? { number: this.#participants.size, actors: new Set() };
     this.#participants.set(label, participant);
-    participant.actors.add(isChosen ? address : resourceOf(address, this.pods).address);
+    participant.actors.add(podLabel !== undefined ? (uid as string) : isChosen ? address : resource.address);
     return participant.number;
   }
 

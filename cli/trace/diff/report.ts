@@ -15,6 +15,7 @@ import type { FirstDifference, TraceDifference } from '../../../replay/diff/comp
 import { messageSubject } from '../../../replay/diff/message-subject.ts';
 import { isSameMoment, type ObjectDifference } from '../../../replay/diff/object-differences.ts';
 import type { TimelineDifference } from '../../../replay/diff/timeline-differences.ts';
+import type { RequestCounts } from '../../../replay/diff/traffic-totals.ts';
 import type { FieldDifference } from '../../../replay/rerun/field-difference.ts';
 import { messageOf } from '../../../trace/record-filter.ts';
 import { formatColumns } from '../../shared/columns.ts';
@@ -37,12 +38,20 @@ const minWeight = 3;
 
 /** Prints all differences in sections. A section without differences is left out. */
 export function printDifferences(difference: TraceDifference, output: DiffOutput): void {
-  const { setUp, first, happened, actors, objects, lastedMs, messages } = difference;
+  const { setUp, first, happened, actors, objects, traffic, lastedMs, messages } = difference;
   const { names, print, colours } = output;
   const heads = names.map((name) => name.toUpperCase());
   printTable(output, [
     ['SET-UP', ...heads],
     ...setUp.map(({ what, values }) => [what, ...values.map((value) => formatShortValue(value, limits.text))]),
+  ]);
+  const failedOf = (counts: RequestCounts | undefined) =>
+    counts === undefined
+      ? '-'
+      : `${counts.failed.toLocaleString('en-US')} of ${(counts.failed + counts.served).toLocaleString('en-US')}`;
+  printTable(output, [
+    ['FAILED REQUESTS', ...heads],
+    ...traffic.map(({ name, counts }) => [name, ...counts.map(failedOf)]),
   ]);
   if (first !== undefined) printFirstDifference(first, output);
   const timelineRows = selectMostImportant(happened, limits.happened).map(happenedRow);

@@ -3,6 +3,7 @@
 import { ownField } from '../../../protocol/copy-object.ts';
 import { closestWord } from '../../../protocol/spelling.ts';
 import { matchesSubject } from '../../../protocol/subjects.ts';
+import { ActorNames } from '../../../replay/actor-names.ts';
 import { findActorIn } from '../../../replay/walk/addresses.ts';
 import { goalWords, walkUntil } from '../../../replay/walk/goal.ts';
 import { livingAt } from '../../../replay/walk/living-actors.ts';
@@ -15,6 +16,7 @@ import { subjectPatterns } from '../../shared/subject-patterns.ts';
 import { formatRecordTime } from '../record-line.ts';
 import { printActor } from './print-actor.ts';
 import { printCauseChain, printEffects } from './print-causes.ts';
+import { printLogs } from './print-logs.ts';
 import { printObjects } from './print-objects.ts';
 import { printReceived, printStep } from './print-step.ts';
 
@@ -24,6 +26,8 @@ interface Command {
   readonly does: string;
   /** Whether its lines must not be cut to the width of a terminal. */
   readonly isWhole?: true;
+  /** Whether it prints users' data, in which nothing is taken for an address. */
+  readonly isVerbatim?: true;
   run(cursor: TraceCursor, words: readonly string[]): string[];
 }
 
@@ -63,14 +67,22 @@ const commands: Readonly<Record<string, Command>> = {
   },
   actors: {
     usage: 'actors [SUBJECT]',
-    does: 'lists the running actors, or those that match a subject: node.*.kubelet',
+    does: 'lists the running actors, or those that match a subject: node.*.kubelet, pod/web-a',
     run: listLivingActors,
   },
   get: {
     usage: 'get RESOURCE [NAME] [-n NAMESPACE | -A] [-o wide|yaml|json|name]',
     does: 'lists the objects in etcd, like kubectl get',
     isWhole: true,
+    isVerbatim: true,
     run: printObjects,
+  },
+  logs: {
+    usage: 'logs POD [-c CONTAINER] [-n NAMESPACE] [--previous] [--tail N]',
+    does: 'shows the log of a container, also of one that has ended',
+    isWhole: true,
+    isVerbatim: true,
+    run: printLogs,
   },
   why: {
     usage: 'why [ACTOR | MESSAGE]',
@@ -100,8 +112,14 @@ export function runWalkCommand(cursor: TraceCursor, line: string): CommandOutput
   const [name = '', ...words] = splitWords(line);
   if (name === '') return { lines: [], isUncut: true };
   const found = commandNames.filter((one) => one.startsWith(name));
-  const command = ownField(commands, name) ?? (found.length === 1 ? commands[found[0] as string] : undefined);
-  if (command !== undefined) return { lines: command.run(cursor, words), isUncut: command.isWhole === true };
+  // `l` has always meant `list`.
+  const command =
+    ownField(commands, name) ?? (found.length === 1 || name === 'l' ? commands[found[0] as string] : undefined);
+  if (command !== undefined) {
+    const lines = command.run(cursor, words);
+    const { withNames } = ActorNames.of(cursor.records.reader);
+    return { lines: command.isVerbatim ? lines : lines.map(withNames), isUncut: command.isWhole === true };
+  }
   const close = found.length > 1 ? found.join(' or ') : closestWord(name, commandNames);
   throw new WalkError(
     `there is no command "${name}"`,
@@ -169,13 +187,14 @@ function readMove(
 }
 
 function listLivingActors(cursor: TraceCursor, [subject]: readonly string[]): string[] {
-  const patterns = subjectPatterns(cursor.header.cluster?.name, subject);
+  const names = ActorNames.of(cursor.records.reader);
+  const patterns = names.subjectsOf(subject ?? '').flatMap((one) => subjectPatterns(cursor.header.cluster?.name, one));
   const living = livingAt(cursor).filter(({ address }) => patterns.some((pattern) => matchesSubject(pattern, address)));
   if (living.length === 0)
     throw new WalkError(`no actor is running under ${subject} now`, 'actors lists the running ones');
   const rows = living.map(({ address, kind, incarnation, sinceMs }) => {
     const since = sinceMs === undefined ? 'before' : formatRecordTime({ clockMs: sinceMs }, cursor.beginMs).trimStart();
-    return [address, kind, incarnation === undefined ? '-' : String(incarnation), since];
+    return [names.withNames(address), kind, incarnation === undefined ? '-' : String(incarnation), since];
   });
   const lines = formatColumns([['ADDRESS', 'KIND', 'LIFE', 'SINCE'], ...rows]);
   if (lossesBefore(cursor).length === 0) return lines;

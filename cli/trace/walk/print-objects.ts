@@ -1,7 +1,7 @@
 /** The command `get` of a walk: prints what `kubectl get` would have printed at that moment. */
 
-import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
+import { kindsOf } from '../../../lab/story/story-kinds.ts';
 import { getTable } from '../../../lab/story/tables/get.ts';
 import { formatTable } from '../../../lab/story/tables/table.ts';
 import { findByAnyName, groupResource, storedKinds } from '../../../protocol/kubernetes/resources.ts';
@@ -10,6 +10,7 @@ import { closestWord } from '../../../protocol/spelling.ts';
 import { storedObjects } from '../../../replay/walk/stored-objects.ts';
 import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
+import { parseWalkOptions } from './options.ts';
 
 const options = {
   namespace: { type: 'string', short: 'n' },
@@ -19,14 +20,14 @@ const options = {
 
 /** Returns lines about the objects that the words after `get` select: `pods -A`, `pod web -o yaml`. */
 export function printObjects(cursor: TraceCursor, words: readonly string[]): string[] {
-  const { values, positionals } = parseWords(words);
+  const { values, positionals } = parseWalkOptions(words, options, 'get pods -n shop -o yaml');
   const [names = '', ...objectNames] = positionals;
   const { 'all-namespaces': isAll = false, namespace = 'default', output = '' } = values;
   if (!['', 'wide', 'yaml', 'json', 'name'].includes(output)) {
     throw new WalkError(`-o ${output} is not supported`, 'write -o wide, yaml, json or name');
   }
   return names.split(',').flatMap((name, i) => {
-    const { resource, namespaced } = resourceOf(name);
+    const { resource, namespaced } = resourceOf(cursor, name);
     const found = storedObjects(cursor, resource, namespaced && !isAll ? namespace : '');
     const objects =
       objectNames.length === 0 ? found : found.filter(({ metadata }) => objectNames.includes(metadata.name));
@@ -40,25 +41,28 @@ export function printObjects(cursor: TraceCursor, words: readonly string[]): str
   });
 }
 
-function parseWords(words: readonly string[]) {
-  try {
-    return parseArgs({ args: [...words], options, allowPositionals: true });
-  } catch (error) {
-    throw new WalkError((error as Error).message.split('. ')[0] as string, 'write it as get pods -n shop -o yaml');
-  }
-}
-
-function resourceOf(name: string): { resource: string; namespaced: boolean } {
-  const kind = findByAnyName(name);
+function resourceOf(cursor: TraceCursor, name: string): { resource: string; namespaced: boolean } {
+  const kinds = kindsOf(findByAnyName(name) === undefined ? definitionsAt(cursor) : []);
+  const kind = kinds.findByName(name);
   if (kind !== undefined) return { resource: groupResource(kind), namespaced: kind.namespaced };
-  // A custom resource is named by its plural and group.
+  // Before and after its definition, a custom resource is named by its plural and group.
   if (name.includes('.')) return { resource: name, namespaced: true };
   const close = closestWord(
     name,
-    storedKinds.map(({ resource }) => resource),
+    [...storedKinds, ...kinds.custom].map(({ resource }) => resource),
   );
-  const fix = close === undefined ? 'write get pods, or get things.example.com' : `did you mean "${close}"?`;
+  const fix = close === undefined ? 'write get pods; get crds lists the custom resources' : `did you mean "${close}"?`;
   throw new WalkError(name === '' ? 'get needs the name of a resource' : `there is no resource "${name}"`, fix);
+}
+
+/** Without an etcd there are none, so that a typo is still named as one. */
+function definitionsAt(cursor: TraceCursor): KubernetesObject[] {
+  try {
+    return storedObjects(cursor, 'customresourcedefinitions.apiextensions.k8s.io');
+  } catch (error) {
+    if (error instanceof WalkError) return [];
+    throw error;
+  }
 }
 
 function formatObjects(objects: readonly KubernetesObject[], output: 'json' | 'yaml'): string[] {

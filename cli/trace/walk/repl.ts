@@ -1,6 +1,7 @@
 /** Reads and runs the commands of a walk: with a prompt on a terminal, and without one from a pipe. */
 
 import { createInterface } from 'node:readline/promises';
+import { ActorNames, UnknownNameError } from '../../../replay/actor-names.ts';
 import { isOwnTrace, recorderOf } from '../../../replay/rerun/other-troupe.ts';
 import type { TraceCursor } from '../../../replay/walk/trace-cursor.ts';
 import { WalkError } from '../../../replay/walk/walk-error.ts';
@@ -48,14 +49,14 @@ async function runLine(cursor: TraceCursor, line: string): Promise<boolean> {
     return true;
   } catch (error) {
     const { message, fix } = explainWalkError(error, cursor);
-    printNote(`${message}\n    fix: ${fix}`);
+    printNote(ActorNames.of(cursor.records.reader).withNames(`${message}\n    fix: ${fix}`));
     return false;
   }
 }
 
 /** Returns an expected error. The data of another version may have any shape. @throws any other error */
-function explainWalkError(error: unknown, { header }: TraceCursor): WalkError {
-  if (error instanceof WalkError) return error;
+function explainWalkError(error: unknown, { header }: TraceCursor): WalkError | UnknownNameError {
+  if (error instanceof WalkError || error instanceof UnknownNameError) return error;
   if (!(error instanceof TypeError) || isOwnTrace(header)) throw error;
   return new WalkError(`this version cannot show that: ${error.message}`, `use Troupe ${recorderOf(header)}`);
 }
@@ -64,6 +65,9 @@ function explainWalkError(error: unknown, { header }: TraceCursor): WalkError {
 function completionsOf({ records }: TraceCursor, line: string): string[] {
   const words = line.split(' ');
   const last = words.at(-1) ?? '';
-  const candidates = words.length === 1 ? commandNames : [...records.reader.index.actors.keys()];
+  const candidates =
+    words.length === 1
+      ? commandNames
+      : [...records.reader.index.actors.keys()].map(ActorNames.of(records.reader).withNames);
   return candidates.filter((one) => one.startsWith(last));
 }

@@ -2,6 +2,7 @@
 
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { ActorNames } from '../../../replay/actor-names.ts';
 import type { RecordedRun } from '../../../replay/rerun/recorded-run.ts';
 import { lossChange, type RunChange, settingChange, stepChange } from '../../../replay/whatif/change.ts';
 import { definedObjects, nodeNames } from '../../../replay/whatif/names.ts';
@@ -74,9 +75,9 @@ export function parseChangeAt({ fault, set }: WhatIfOptions, run: RecordedRun, a
 /** Returns the loss of a message, at the time at which it was sent. @throws UsageError, InputError */
 function parseMessageLoss(id: string, { header, path }: RecordedRun, recorded: string): TimedChange {
   const words = `--drop-message ${id}`;
-  const lost = parseCauseId('drop-message', id, { header, beginMs: header.epochMs });
   const reader = new TraceReader(recorded);
   try {
+    const lost = parseCauseId('drop-message', id, { header, beginMs: header.epochMs, names: ActorNames.of(reader) });
     const record = causeChainOf(reader, lost).records.at(-1);
     const message = record && messageOf(record);
     if (message !== undefined) return { atMs: message.sentAt - header.epochMs, change: lossChange(words, lost) };

@@ -25,21 +25,24 @@ export function explainResult(
   holds: boolean,
   costs: CostTracker,
 ): string {
-  return new Explanation(program, costs).why(program.root, variables, holds);
+  return new Explanation(program, costs, !holds).why(program.root, variables, holds);
 }
 
 class Explanation {
   readonly #program: CheckedExpression;
   readonly #meter: CostTracker;
+  /** A failure names the fields beside their values. */
+  readonly #namesFields: boolean;
 
-  constructor(program: CheckedExpression, costs: CostTracker) {
+  constructor(program: CheckedExpression, costs: CostTracker, namesFields: boolean) {
+    this.#namesFields = namesFields;
     this.#program = program;
     this.#meter = costs;
   }
 
   why(one: Expression, scope: Variables, holds: boolean): string {
     if (one.kind === 'fold') return this.#whyFold(one, scope);
-    if (one.kind !== 'call') return holds ? 'it is true' : 'it is false';
+    if (one.kind !== 'call') return this.#whyField(one, holds);
     const [first, second] = one.args;
     if (one.name === '!_' && first !== undefined) return this.why(first, scope, !holds);
     if (one.name === '_&&_' || one.name === '_||_') {
@@ -52,12 +55,25 @@ class Explanation {
     return holds ? 'it is true' : 'it is false';
   }
 
+  #whyField(one: Expression, holds: boolean): string {
+    const isTest = one.kind === 'select' && one.isTest;
+    const field = this.#namesFields ? pathOf(one) : undefined;
+    return field !== undefined && isTest ? `${field} is ${holds ? 'set' : 'not set'}` : `${field ?? 'it'} is ${holds}`;
+  }
+
+  /** Formats one side of a comparison. */
+  #side(one: Expression, scope: Variables): string {
+    const value = formatValue(this.#valueOf(one, scope));
+    const field = this.#namesFields ? pathOf(one) : undefined;
+    return field === undefined ? value : `${field} (${value})`;
+  }
+
   #valueOf(root: Expression, scope: Variables): Value {
     return evaluate({ ...this.#program, root }, scope, this.#meter);
   }
 
   #whyCompared({ name }: Call, first: Expression, second: Expression, scope: Variables, holds: boolean): string {
-    const words = `${formatValue(this.#valueOf(first, scope))} ${name.slice(1, -1)} ${formatValue(this.#valueOf(second, scope))}`;
+    const words = `${this.#side(first, scope)} ${name.slice(1, -1)} ${this.#side(second, scope)}`;
     const counted = [first, second].flatMap((side) => this.#countedIn(side, scope));
     const names = counted.length === 0 ? '' : ` (${listTitles(counted)})`;
     return `${words}${holds ? '' : ' is false'}${names}`;
@@ -84,6 +100,13 @@ class Explanation {
     if (deciding.length > 1) return `${decidingValue ? 'true' : 'not true'} for ${listTitles(deciding)}`;
     return `${titleOf(first)}: ${this.why(one.body, { ...scope, [one.variable]: first }, decidingValue)}`;
   }
+}
+
+/** Returns a name with its fields as it was written: `p.status.phase`; undefined for other expressions. */
+function pathOf(one: Expression): string | undefined {
+  if (one.kind === 'name') return one.name;
+  const operand = one.kind === 'select' ? pathOf(one.operand) : undefined;
+  return one.kind === 'select' && operand !== undefined ? `${operand}.${one.field}` : undefined;
 }
 
 function listTitles(values: readonly Value[]): string {

@@ -14,7 +14,12 @@ async function build(folder) {
   // Loaded only when there is something to build.
   const { buildInto } = await import('./cli/build/bundle.mjs').catch((error) => {
     if (error.code !== 'ERR_MODULE_NOT_FOUND' || !error.message.startsWith('Cannot find package')) throw error;
-    process.stderr.write('Troupe cannot be built: its dependencies are not installed\n    fix: run npm ci first\n');
+    // With --global, npm does not install the dependencies of a git URL before it builds the package.
+    const fix =
+      process.env.npm_config_global === 'true'
+        ? 'run npm pack with the same git URL, then npm install --global with the .tgz file that it writes'
+        : 'run npm ci first';
+    process.stderr.write(`Troupe cannot be built: its dependencies are not installed\n    fix: ${fix}\n`);
     process.exit(1);
   });
   await buildInto(folder, entries);

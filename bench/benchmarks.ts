@@ -8,6 +8,7 @@ import { measureEventQueue } from './event-queue.ts';
 import { measureRequests, measureStart, measureWatches } from './https/rows.ts';
 import { measureWorkers } from './lab-workers.ts';
 import { measureHosts } from './nats/hosts.ts';
+import { measureIdleHosts } from './nats/idle-hosts.ts';
 import { measureWire } from './nats/rows.ts';
 import { measurePage } from './page.ts';
 import { measurePingPong } from './ping-pong.ts';
@@ -58,6 +59,7 @@ export const benchmarks = {
   start: measureStart,
   wire: measureWire,
   hosts: measureHosts,
+  'idle-hosts': measureIdleHosts,
   traces: measureTraces,
   'fast-forward': measureFastDay,
   trials: measureTrials,

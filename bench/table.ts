@@ -60,6 +60,11 @@ export const furtherLines: readonly TableLine<RowName>[] = [
   ['two hosts with 500 nodes each, from the first process until all are Ready', 'hosts', '{readySeconds} s'],
   ['two idle hosts with 1,000 nodes each', 'hosts', '{cores} cores, of which NATS takes {natsCores}'],
   [
+    "an idle host's messages besides those of its actors: among 4 hosts, and among 32",
+    'idle-hosts',
+    '{ofFour} and {ofThirtyTwo} a minute',
+  ],
+  [
     "statechart transitions: compiled tables, and XState's interpreter",
     'stepper',
     '{compiledPerSecond} and {xstatePerSecond} a second',

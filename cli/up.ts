@@ -8,6 +8,7 @@ import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
+import { defaultHostName } from './hosts/host-name.ts';
 import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from './hosts/host-options.ts';
 import type { HostOptions } from './hosts/host-session.ts';
 import { partArg, partOfNodes } from './hosts/node-part.ts';
@@ -95,7 +96,7 @@ export const command = defineCommand({
     }),
     ...under('NATS', {
       ...natsArgs,
-      name: option('NAME', "The name of this host (default: the machine's name)"),
+      name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
       part: partArg,
       role: option(
         'ROLES',
@@ -163,7 +164,7 @@ export const command = defineCommand({
       if (args.json === true) printJson(JSON.stringify(cluster));
     };
     const isHost = isOnNats(args) && story === undefined;
-    const first = isHost ? firstHostOptions(options, args, repeatedValues(rawArgs, 'role')) : undefined;
+    const first = isHost ? await firstHostOptions(options, args, repeatedValues(rawArgs, 'role')) : undefined;
     const logOptions = {
       fields: { host: first?.host ?? hostname() },
       secrets: secretsOf(args),
@@ -237,11 +238,11 @@ async function runFirstHost(
 }
 
 /** Returns the options of the first host of a cluster on NATS. @throws UsageError for what hosts cannot do */
-function firstHostOptions(
+async function firstHostOptions(
   options: UpOptions,
   args: NatsArgs & { name?: string | undefined; part?: string | undefined },
   roles: readonly string[],
-): HostOptions {
+): Promise<HostOptions> {
   const { speed } = options;
   if (speed === 'max')
     throw new UsageError(
@@ -256,7 +257,7 @@ function firstHostOptions(
     const fix = 'record the hosts with troupe trace record --level full, then use troupe trace export --format xstate';
     throw new UsageError('--inspect cannot be used with NATS: it would show only the actors of this host', fix);
   }
-  const host = args.name ?? hostname();
+  const host = args.name ?? (await defaultHostName(args));
   const nats = parseNatsOptions(args, `troupe up ${host}`);
   const { requested, ...first } = decideFirstHost(options, roles);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];

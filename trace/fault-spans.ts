@@ -14,8 +14,10 @@ export interface FaultSpan {
 
 /** A fault with what is needed to inject it again. */
 export interface FaultOrigin extends FaultSpan {
-  /** Its `FaultSpec`. Stories, and releases up to 0.2, record none. */
+  /** Its `FaultSpec`. Releases up to 0.2 record none; nor do stories, except on live clusters after 0.3. */
   readonly spec?: unknown;
+  /** Whether a story has named it. All hosts may then have recorded their parts of it as well. */
+  readonly isOfStory?: boolean;
   /** The engine's input, for a fault that nobody has named. */
   readonly input?: RecordedInput;
 }
@@ -93,7 +95,10 @@ export class FaultSpans {
 
   /** Handles the name of a lasting fault. Several hosts may each record it. */
   #nameFault(what: string, { id, is, fault }: FaultBoundary, atMs: number, unnamed: Span[]): void {
+    // The IDs of a story begin with the name; those of commands have no spaces.
+    const isOfStory = id.includes(' ');
     for (const span of unnamed.splice(0)) {
+      if (isOfStory && fault !== undefined && isCrashOrRestart(span)) continue;
       this.#spans.delete(span);
       for (const [key, open] of this.#open) if (open === span) this.#open.delete(key);
     }
@@ -108,7 +113,7 @@ export class FaultSpans {
           spec: fault,
         });
     } else if (open === undefined || (is === 'begin' && open.toMs !== undefined))
-      this.#begin(id, { what, fromMs: atMs, toMs: is === 'once' ? atMs : undefined, spec: fault });
+      this.#begin(id, { what, fromMs: atMs, toMs: is === 'once' ? atMs : undefined, spec: fault, isOfStory });
   }
 
   #handleFault(what: string, input: RecordedInput, atMs: number, unnamed: Span[]): void {
@@ -140,6 +145,11 @@ export class FaultSpans {
     this.#spans.add(span);
     if (id !== undefined) this.#open.set(id, span);
   }
+}
+
+/** Returns whether a fault is an input that ends or starts processes. A story gives those no name. */
+export function isCrashOrRestart({ input }: FaultOrigin): boolean {
+  return input !== undefined && ['crash', 'restart', 'powerOff', 'powerOn'].includes(nameOf(input.deed));
 }
 
 function nameOf(input: EngineInput): string {

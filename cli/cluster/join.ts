@@ -1,11 +1,11 @@
 /** `troupe cluster join`: joins a cluster on NATS, and runs nodes, replicas of its control plane, or both. */
 
-import { hostname } from 'node:os';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
 import { findCluster } from '../hosts/find-cluster.ts';
+import { defaultHostName } from '../hosts/host-name.ts';
 import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from '../hosts/host-options.ts';
 import { HostSession } from '../hosts/host-session.ts';
 import { parseNodeGroup } from '../hosts/node-group.ts';
@@ -43,7 +43,7 @@ export const command = defineCommand({
   args: {
     ...under('host', {
       cluster: option('NAME', 'The name of the cluster, if NATS has several'),
-      name: option('NAME', "The name of this host (default: the machine's name)"),
+      name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
       role: option(
         'ROLES',
         'The control-plane components to run here: etcd, apiserver, scheduler, controller-manager, dns, metrics-server, the name of an add-on, or control-plane for one of each; =N selects a replica; may be repeated',
@@ -72,7 +72,7 @@ export const command = defineCommand({
     ...under('output', { quiet: quietArg, ...recordingArgs, ...flightArgs, ...logArgs, ...metricsArgs }),
   },
   async run({ args, rawArgs }) {
-    const name = args.name ?? hostname();
+    const name = args.name ?? (await defaultHostName(args));
     const nats = parseNatsOptions(args, `troupe host ${name}`);
     const modules = [...new Set(repeatedValues(rawArgs, 'addon').map((path) => readAddonModule(path)))];
     const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(','), modules));

@@ -1,8 +1,8 @@
 /** `troupe generate systemd`: writes the files with which systemd runs `troupe up` or `troupe cluster join` on this machine. */
 
-import { hostname } from 'node:os';
 import { readCredentials } from '../../engine/nats/credentials.ts';
 import { command as join } from '../cluster/join.ts';
+import { defaultHostName } from '../hosts/host-name.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { type CliCommand, type CommandGroup, flag, option, under } from '../shared/cli-command.ts';
@@ -43,14 +43,14 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
     description: `Writes a systemd service that runs troupe ${name === 'up' ? name : 'cluster join'}, with the same options. Exit code: 0 done, 1 the files cannot be written, 2 bad usage.`,
     examples,
     args: definitions,
-    run({ args, rawArgs }) {
+    async run({ args, rawArgs }) {
       const given = args as NatsArgs & { name?: string; root?: string; overwrite?: boolean; role?: string };
       if (args['end-with-stdin'] === true)
         throw new UsageError('--end-with-stdin would stop the service immediately', 'omit it');
       // What is wrong with an option, an address or a key is said now, and not in the journal.
       checkValues(name, args as Record<string, string | undefined>, rawArgs);
       if (name === 'host' || isOnNats(given)) readCredentials(parseNatsOptions(given, name));
-      const service = given.name ?? hostname();
+      const service = given.name ?? (await defaultHostName(given));
       const options = typedOptions(definitions, rawArgs);
       const isOwn = (option: string) => option in natsArgs || option in ownArgs || option === 'name';
       const words = options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words);

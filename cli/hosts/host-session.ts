@@ -14,8 +14,10 @@ import {
   type InitialCluster,
 } from '../../deploy/hosts/cluster-document.ts';
 import { HostFolder } from '../../deploy/hosts/host-folder.ts';
+import { checkKeyRights } from '../../deploy/hosts/key-rights.ts';
 import { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
+import { checkNoNodes } from '../../deploy/hosts/node-claims.ts';
 import type { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
@@ -193,6 +195,8 @@ export class HostSession extends LiveSession<HostOptions> {
   async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
     const saved = folder?.readDocument();
+    const isCounted = nodes.length > 0 || isNodeCountDefault === false;
+    const wantsNoNodes = isCounted && nodes.every(({ count }) => count === 0) && takeOver.length === 0;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,
@@ -201,6 +205,10 @@ export class HostSession extends LiveSession<HostOptions> {
       request: { roles, nodes, isNodeCountDefault, takeOver, data: folder?.memberData() ?? {} },
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
+      checkClaim: async (entry) => {
+        if (wantsNoNodes) checkNoNodes(host, entry.nodes);
+        await checkKeyRights(client.nats, cluster, host, entry);
+      },
       onLoss: async () => {
         this.output.warn(`NATS has lost the state of cluster ${cluster}: its hosts are restoring it`);
         if (folder !== undefined) await publishCopies(client.nats, cluster, folder.keys);

@@ -57,6 +57,7 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
   // Imported only here, so that other commands of the lab start without them.
   const { connectNats } = await import('../../engine/nats/nats-client.ts');
   const { runLabWorker } = await import('../../lab/workers/lab-worker.ts');
+  const { checkLabRights } = await import('../../lab/workers/lab-queue.ts');
   const { WorkerCounts } = await import('../../lab/workers/worker-counts.ts');
   const { ProcessMonitor } = await import('../live/serve-metrics.ts');
   const { name, cores, idleMaxMs, nats, metrics } = options;
@@ -68,6 +69,7 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
   monitor.setCheck('nats', () => (client?.isConnected === true ? undefined : 'there is no connection'));
   try {
     client = await connectNats({ ...nats, signal, onEvent });
+    await checkLabRights(client.nats);
     const counts = new WorkerCounts();
     monitor.addMetrics(() => counts.metrics());
     monitor.exportMetrics({ 'service.name': 'troupe-lab-worker', 'service.instance.id': name });

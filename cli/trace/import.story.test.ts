@@ -253,3 +253,23 @@ test('every kind of fault becomes a step, on a cluster with the same names, zone
     '*',
   ]);
 });
+
+test('a story that leaves out a fault does not agree, even where the fault did no harm', async () => {
+  const run = new LiveRun();
+  run.record(at('harmless.troupe'));
+  run.fault({ kind: 'lose', from: 'node.b-1.>', skip: 1000 }, 1_000);
+  run.finish(1_000);
+  expect(await runTroupe(['import', at('harmless.troupe'), '-o', folder])).toBe(0);
+  expect(output.out).toContain('The story DIFFERS from the recording: it leaves out recorded faults');
+});
+
+test('the objects that an API server makes for the first list of their kind are no changes', async () => {
+  const run = new LiveRun();
+  run.record(at('lists.troupe'));
+  for (const resource of ['apiservices', 'flowschemas', 'prioritylevelconfigurations', 'servicecidrs', 'ipaddresses'])
+    expect(run.kubectl.list(resource)).not.toEqual([]);
+  run.finish(1_000);
+  expect(await runTroupe(['import', at('lists.troupe'), '-o', folder])).toBe(0);
+  expect(output.out).toContain('0 created, 0 changed, 0 deleted');
+  expect(output.out).toContain('The story agrees with the recording');
+});

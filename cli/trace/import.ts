@@ -75,8 +75,8 @@ export function writeTraceStory(trace: string, file: string, rawArgs: readonly s
     return [
       ...contentRows(imported).map(([heading, text]) => `${heading.padEnd(10)}${text}`),
       '',
-      ...comparisonTable(['RECORDED', 'STORY'], comparisons, ['agrees', 'DIFFERS']),
-      describeAgreement(comparisons, played),
+      ...comparisonTable(['RECORDED', 'STORY'], comparisons, [imported.story.omitsFaults ? '' : 'agrees', 'DIFFERS']),
+      describeAgreement(imported, comparisons, played),
       ...describeTrouble(played),
       '',
       ...describeVerdict(played, control),
@@ -158,16 +158,21 @@ export function comparisonTable(
 }
 
 /** Returns whether the run of a story was like the recorded one. */
-export function isInAgreement(comparisons: readonly Comparison[], played: PlayedStory): boolean {
-  return comparisons.every(({ agrees }) => agrees) && describeTrouble(played).length === 0;
+export function isInAgreement(
+  { story }: ImportedTrace,
+  comparisons: readonly Comparison[],
+  played: PlayedStory,
+): boolean {
+  return !story.omitsFaults && comparisons.every(({ agrees }) => agrees) && describeTrouble(played).length === 0;
 }
 
-function describeAgreement(comparisons: readonly Comparison[], played: PlayedStory): string {
+function describeAgreement(imported: ImportedTrace, comparisons: readonly Comparison[], played: PlayedStory): string {
   const differing = comparisons.filter(({ agrees }) => !agrees).length;
-  const verdict = isInAgreement(comparisons, played)
+  const verdict = isInAgreement(imported, comparisons, played)
     ? 'The story agrees with the recording on all nodes, workloads and traffic'
     : `The story DIFFERS from the recording${differing === 0 ? '' : ` in ${differing} of ${comparisons.length} nodes, workloads and flows`}`;
-  return `${verdict}.\nTolerances: ${tolerances}.`;
+  const omission = imported.story.omitsFaults ? ': it leaves out recorded faults' : '';
+  return `${verdict}${omission}.\nTolerances: ${tolerances}.`;
 }
 
 /** Says which recorded steps and changes could not be played. */

@@ -20,7 +20,7 @@ export interface ClockMonitorOptions {
   readonly cluster: string;
   readonly host: string;
   readonly clock: Clock;
-  /** Returns the current hosts. */
+  /** Returns the hosts to compare with. */
   readonly hosts: () => readonly string[];
   readonly warn: (line: string) => void;
 }

@@ -22,6 +22,7 @@ import type { ClockAnswer } from './clock-offset.ts';
 import { FollowedActors, type FollowedEngine } from './followed-actors.ts';
 import { type EnvelopeCounts, type HostHealth, healthOf, sampleEveryMs, UsageSampler } from './health.ts';
 import type { HostClock } from './host-clock.ts';
+import { hostsWatchedBy } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 
 /** The buckets for round trips to NATS, in seconds: from a server beside this host to one overseas. */
@@ -64,7 +65,7 @@ export class HostAgent {
       cluster,
       host,
       clock,
-      hosts: () => Object.keys(membership.document.hosts).filter((name) => !hasLeft(membership, name)),
+      hosts: () => hostsWatchedBy(membership.document, host),
       warn,
     });
   }
@@ -119,10 +120,6 @@ export class HostAgent {
       () => {}, // Not connected: the last value stays.
     );
   }
-}
-
-function hasLeft({ document }: Membership, name: string): boolean {
-  return document.hosts[name]?.leftAt !== undefined;
 }
 
 function queryOf(text: string): ActorQuery {

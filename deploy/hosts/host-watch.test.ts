@@ -5,7 +5,7 @@ import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { VirtualTime } from '../../engine/testing/virtual-time.ts';
 import type { Log } from '../log/log.ts';
 import type { ClusterDocument, HostEntry } from './cluster-document.ts';
-import { HostWatch } from './host-watch.ts';
+import { HostWatch, hostsWatchedBy } from './host-watch.ts';
 
 const entry = { id: 'b1', starts: 1, roles: { etcd: [1] }, nodes: [] } as unknown as HostEntry;
 const documentWith = (hosts: Record<string, HostEntry>) => ({ frame: { name: 'c' }, hosts }) as ClusterDocument;
@@ -40,4 +40,11 @@ test('a host joins, falls silent, answers again, starts again, and leaves', asyn
     'host b has restarted (start 2) with etcd 1',
     'host b has left cleanly',
   ]);
+});
+
+test('the control plane watches every host that has not left, and a host with only nodes watches the control plane', () => {
+  const worker = { ...entry, roles: { etcd: [] } };
+  const document = documentWith({ a: entry, b: entry, w1: worker, w2: worker, gone: { ...entry, leftAt: 1 } });
+  expect(hostsWatchedBy(document, 'a')).toEqual(['b', 'w1', 'w2']);
+  expect(hostsWatchedBy(document, 'w1')).toEqual(['a', 'b']);
 });

@@ -12,6 +12,16 @@ const answerTimeoutMs = 3_000;
 /** A host that is busy may miss a question. */
 const missedMax = 2;
 
+/**
+ * Returns the hosts that a host pings, and whose clocks it compares with its own. Those of the control plane watch all
+ * others, and the rest watch only them: so a host with only nodes costs the same in a cluster of any size.
+ */
+export function hostsWatchedBy({ hosts }: ClusterDocument, host: string): string[] {
+  const isControl = (name: string) => Object.values(hosts[name]?.roles ?? {}).some((all = []) => all.length > 0);
+  const others = Object.keys(hosts).filter((name) => name !== host && hosts[name]?.leftAt === undefined);
+  return isControl(host) ? others : others.filter(isControl);
+}
+
 /** Watches the other hosts from `start` to `stop`. */
 export class HostWatch {
   readonly #client: NatsClient;
@@ -55,9 +65,7 @@ export class HostWatch {
   async #askAll(): Promise<void> {
     // Without a connection nobody could answer.
     if (!this.#client.isConnected) return;
-    const { hosts } = this.#document;
-    const others = Object.keys(hosts).filter((name) => name !== this.#host && hosts[name]?.leftAt === undefined);
-    await Promise.all(others.map((name) => this.#ask(name)));
+    await Promise.all(hostsWatchedBy(this.#document, this.#host).map((name) => this.#ask(name)));
   }
 
   async #ask(name: string): Promise<void> {

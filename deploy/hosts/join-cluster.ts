@@ -55,6 +55,8 @@ export interface JoinOptions {
   readonly copy?: DocumentCopy;
   /** Called when NATS had lost the cluster: before this host joins and writes it again, or after a host has. */
   readonly onLoss?: () => Promise<void>;
+  /** Called with the host's entry before it is written. If it throws, nothing is claimed. */
+  readonly checkClaim?: (entry: HostEntry) => Promise<void>;
   /** How long a lease lasts, in ms; by default as the cluster has it, or 20 s. */
   readonly leaseMaxAgeMs?: number;
 }
@@ -148,6 +150,10 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
   const { host, initialCluster, code, copy, placement, lease, leases, process } = context;
   const request: JoinRequest = { roles: [], nodes: [], takeOver: [], data: {}, ...context.request };
   const { addons = initialCluster?.frame.addons ?? [] } = context;
+  const checked = async (document: ClusterDocument) => {
+    await context.checkClaim?.(document.hosts[host] as HostEntry);
+    return document;
+  };
   const saved = copy?.readDocument();
   if (restoresCluster(saved, host)) await restore(placement, saved, context.onLoss);
   else if (!(await placement.exists())) {
@@ -155,7 +161,9 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     const created = createClusterDocument(initialCluster, code, host);
     // Troupe 0.1 kept no copy: data of etcd without one are from a cluster that NATS has lost.
     const first = Object.keys(request.data).length > 0 ? restoreDocument(created) : created;
-    const founded = await placement.create(addHost(first, host, process, request, new Set(), store.clock.wall()));
+    const founded = await placement.create(
+      await checked(addHost(first, host, process, request, new Set(), store.clock.wall())),
+    );
     if (founded !== undefined) return founded;
   }
   return placement.change(async (latest) => {
@@ -181,7 +189,7 @@ async function claim({ store, cluster }: ClusterBuckets, context: ClaimContext):
     checkVersionSkew(document, host, process.code, new Set(strangers.filter((name) => living.has(name))));
     if (changesAddons && strangers.some((name) => living.has(name))) checkAddons(document, addons);
     const current = changesAddons ? withAddons(document, addons) : document;
-    const joined = addHost({ ...current, code }, host, process, request, living, store.clock.wall());
+    const joined = await checked(addHost({ ...current, code }, host, process, request, living, store.clock.wall()));
     // Waiting for other hosts may have taken long.
     if (lease.ageMs > leases.maxAgeMs / 4) await lease.acquire();
     return joined;

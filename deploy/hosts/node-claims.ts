@@ -45,6 +45,13 @@ export function claimNodes(
   return claimed;
 }
 
+/** @throws HostsError when a host that was told to run no nodes has some from an earlier start */
+export function checkNoNodes(host: string, own: readonly NodeRange[]): void {
+  if (own.length === 0) return;
+  const fix = `start it with the same nodes to keep them, or release them first: troupe cluster hosts --release ${host}`;
+  throw new HostsError('differs', `host ${host}`, `already has ${describeNodes(own)}, and 0 were requested`, fix);
+}
+
 /** Returns the request of a returning host for as many nodes as it has; for none if the request does not describe them. */
 export function withCountOf(own: readonly NodeRange[], requested: readonly NodeGroup[]): NodeGroup[] {
   const isDescribed = (group: NodeGroup) => Object.keys(group).some((field) => field !== 'count');

@@ -17,7 +17,7 @@ export function explainNatsError(
 ): unknown {
   if (!(error instanceof Error) || error instanceof HostsError) return error;
   const subject = serverOf(connection);
-  const [what, fix] = describe(error, isOpen) ?? [undefined, undefined];
+  const [what, fix] = describe(error, isOpen, connection.info?.cluster !== undefined) ?? [undefined, undefined];
   if (what === undefined) return error;
   return new HostsError('nats', subject, `${what}, while ${activity}`, fix, { cause: error });
 }
@@ -40,7 +40,7 @@ export function serverOf(connection: ServerConnection): string {
   return `NATS at ${connection.getServer()}`;
 }
 
-function describe(error: Error, isOpen: boolean): readonly [string, string] | undefined {
+function describe(error: Error, isOpen: boolean, isClustered: boolean): readonly [string, string] | undefined {
   const chain = causeChain(error);
   const findNamed = (...names: string[]) => chain.find((one) => names.includes(one.name));
   const denied = findNamed('PermissionViolationError') as (Error & { operation: string; subject: string }) | undefined;
@@ -66,7 +66,9 @@ function describe(error: Error, isOpen: boolean): readonly [string, string] | un
   if (findNamed('TimeoutError') !== undefined) {
     return [
       'does not answer JetStream requests',
-      'check the server log: its disk may be full (free some space and restart it), or a majority of the servers may be down',
+      isClustered
+        ? 'check that a majority of the servers is running, then their logs: a disk may be full'
+        : 'check the server log: its disk may be full (free some space and restart it)',
     ];
   }
   if (findNamed('ClosedConnectionError', 'DrainingConnectionError', 'ConnectionError') !== undefined) {

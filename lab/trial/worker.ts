@@ -19,7 +19,8 @@ let job: TrialJob | undefined;
 stopPretenuring();
 process.on('message', (message: WorkerMessage) => {
   if ('script' in message) job = message;
-  else if (job !== undefined) process.send?.(player.play(job, message.seed));
+  // Sending fails if the parent was killed during the trial. The disconnect then ends this process.
+  else if (job !== undefined) process.send?.(player.play(job, message.seed), () => {});
 });
 // Ctrl-C reaches all processes of a terminal, and SIGTERM all of a systemd unit. The parent decides when this one ends.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => {});

@@ -8,8 +8,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { AckPolicy, DiscardPolicy, type JetStreamManager, RetentionPolicy, type StreamInfo } from '@nats-io/jetstream';
-import type { Msg, NatsConnection } from 'nats';
+import { errors, type Msg, type NatsConnection } from 'nats';
+import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { undefinedIfNotFound, withReplication } from '../../deploy/nats/kv-bucket.ts';
+import { serverOf } from '../../deploy/nats/nats-error.ts';
 import { apiPrefixOf } from '../../engine/nats/jetstream-domain.ts';
 import { labOfStream, streamOf, subjectOf } from './lab-messages.ts';
 import { PartJoiner, splitBytes } from './message-parts.ts';
@@ -37,6 +39,16 @@ export interface QueuedSeed {
   confirm(): void;
   /** Lets NATS hand the seed to another worker at once. */
   giveBack(): void;
+}
+
+/** Asks for a lab that does not exist. @throws HostsError where NATS does not let this user do so */
+export async function checkLabRights(connection: NatsConnection): Promise<void> {
+  const error = await connection
+    .request(subjectOf('none', 'worker'), undefined, { timeout: seedTimeoutMs })
+    .catch((one) => one);
+  if (![error, error.cause].some((one) => one instanceof errors.PermissionViolationError)) return;
+  const fix = 'connect as a user for labs: see "Labs on workers" in docs/reference/nats.md';
+  throw new HostsError('nats', serverOf(connection), 'does not let this user run labs', fix, { cause: error });
 }
 
 /** Returns the labs that have a queue on these servers. */

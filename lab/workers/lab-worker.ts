@@ -9,6 +9,7 @@ import type { JetStreamManager } from '@nats-io/jetstream';
 import type { HostProcess } from '../../deploy/hosts/cluster-document.ts';
 import { hasEnded, thisProcess } from '../../deploy/hosts/this-process.ts';
 import { jetStreamManager } from '../../deploy/nats/kv-bucket.ts';
+import { retryWhileElecting } from '../../deploy/nats/leader-election.ts';
 import { explainNatsError } from '../../deploy/nats/nats-error.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
@@ -56,7 +57,8 @@ export async function runLabWorker(client: NatsClient, options: LabWorkerOptions
   removeLeftFolders();
   const folder = createWorkerFolder();
   try {
-    await new LabWorker(client, await jetStreamManager(client.nats), folder, options).run();
+    const manager = await retryWhileElecting(client.nats, 'looking for labs', () => jetStreamManager(client.nats));
+    await new LabWorker(client, manager, folder, options).run();
   } catch (error) {
     throw explainNatsError(error, client.nats, 'looking for labs');
   } finally {

@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import type { JetStreamManager } from '@nats-io/jetstream';
 import type { Msg } from 'nats';
 import { jetStreamManager } from '../../deploy/nats/kv-bucket.ts';
+import { retryWhileElecting } from '../../deploy/nats/leader-election.ts';
 import { explainNatsError } from '../../deploy/nats/nats-error.ts';
 import { connectNats, type NatsClient, type NatsEvent, type NatsOptions } from '../../engine/nats/nats-client.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
@@ -18,7 +19,7 @@ import { WorkerProcess } from '../trial/worker-process.ts';
 import { AbandonedLabs } from './abandoned-labs.ts';
 import { packJob } from './job-files.ts';
 import { streamOf, subjectOf, type WorkerReport } from './lab-messages.ts';
-import { LabQueue } from './lab-queue.ts';
+import { checkLabRights, LabQueue } from './lab-queue.ts';
 import { PartJoiner } from './message-parts.ts';
 import { ResultOrder } from './result-order.ts';
 import type { SeedPlayer } from './seed-player.ts';
@@ -69,7 +70,9 @@ export async function runSeedsOnWorkers(
   });
   if (client === undefined) return;
   try {
-    await new LabOnWorkers(client, await jetStreamManager(client.nats), { job, packed, seeds }, options).run();
+    await checkLabRights(client.nats);
+    const manager = await retryWhileElecting(client.nats, 'queueing seeds', () => jetStreamManager(client.nats));
+    await new LabOnWorkers(client, manager, { job, packed, seeds }, options).run();
   } catch (error) {
     throw explainNatsError(error, client.nats, 'queueing seeds');
   } finally {
@@ -242,8 +245,14 @@ class LabOnWorkers {
   async #restoreQueue(): Promise<void> {
     const { job, packed } = this.#work;
     const description = `Troupe's lab of ${hostname()}: ${job.script.story.name}`;
-    await this.#queue.create(description, this.#redeliverMs, packed.length);
-    await this.#queue.restore(packed, this.#order.missingSeeds);
+    const restore = async () => {
+      if (this.#options.signal.aborted) return;
+      await this.#queue.create(description, this.#redeliverMs, packed.length);
+      await this.#queue.restore(packed, this.#order.missingSeeds);
+    };
+    // NATS may give a new stream or consumer to a server that is down. The others then elect a leader for it.
+    if (this.#hasQueue) await restore();
+    else await retryWhileElecting(this.#client.nats, 'queueing seeds', restore, { isOpen: true });
     this.#abandoned.check().catch(() => {});
   }
 

@@ -119,11 +119,20 @@ function isMade({ kind, metadata }: KubernetesObject): boolean {
 function isOfClient(change: LoggedChange, hasStore: boolean): boolean {
   const { atMs, object, before, writer } = change;
   const { kind, metadata } = (object ?? before) as KubernetesObject;
+  if (writer !== 'client' && isKeptByApiServer(metadata)) return false;
   if (atMs < 0) return !/^(IPAddress|ServiceCIDR|ResourceSlice)$/.test(kind) && !hasEnded(object);
   // The story writes no owners, so its garbage collector would not delete this.
   if (writer === 'cluster') return isDeletion(change) && metadata.ownerReferences !== undefined;
   if (writer === 'client' || !kindsOfComponents.test(kind)) return true;
   return kind === 'Pod' && (before === undefined || (!hasStore && isDeletion(change)));
+}
+
+/** Returns whether an API server makes an object by itself, which it does when somebody first asks for its kind. */
+function isKeptByApiServer({ labels, annotations }: KubernetesObject['metadata']): boolean {
+  return (
+    labels?.['kube-aggregator.kubernetes.io/automanaged'] !== undefined ||
+    annotations?.['apf.kubernetes.io/autoupdate-spec'] === 'true'
+  );
 }
 
 function isSame({ object, before }: LoggedChange, kind: ResourceKind): boolean {

@@ -1,4 +1,4 @@
-/** Reads the faults of a trace as data. Hosts of 0.2 and older, and stories on live clusters, recorded only words. */
+/** Reads the faults of a trace as data. Hosts up to 0.2, and live stories up to 0.3, recorded only words. */
 
 import { describeFault } from '../../faults/commands/describe-fault.ts';
 import type { FaultSpec } from '../../faults/commands/fault-command.ts';

@@ -33,6 +33,9 @@ export interface IncidentFault {
 /** How long before the trace begins, in ms, a story injects what was in force by then. Nodes are NotReady after that. */
 export const earlierMs = 60_000;
 
+/** Why the outage of a host has no steps, and needs none. */
+export const idleHost = 'it has no nodes and no replicas';
+
 const outageWords = {
   died: 'died',
   stopped: 'was stopped',
@@ -92,8 +95,7 @@ function outageFault(incident: Incident, { host, how, toMs, ...outage }: HostOut
   const what = `host ${host} ${outageWords[how]}`;
   const whom = `host/${host}`;
   const { nodes, replicas } = incident.hosts.partOf(host);
-  if (nodes.length + replicas.length === 0)
-    return { what, fromMs, toMs, steps: [], problem: 'it has no nodes and no replicas' };
+  if (nodes.length + replicas.length === 0) return { what, fromMs, toMs, steps: [], problem: idleHost };
   // In a story, all traffic comes from one machine, which is on the side of "everything else".
   const hasTraffic = incident.flows.some(
     (flow) => flow.host === host && flow.fromMs < (toMs ?? Infinity) && fromMs < (flow.toMs ?? Infinity),

@@ -22,7 +22,7 @@ import { fromRfc3339, toRfc3339 } from '../../protocol/time.ts';
 import { clientChangesOf, type TimedStep } from './client-changes.ts';
 import { flowNames, type RunCourse } from './course.ts';
 import { expectationsOf } from './expectations.ts';
-import { earlierMs, faultsOf, type IncidentFault } from './fault-steps.ts';
+import { earlierMs, faultsOf, type IncidentFault, idleHost } from './fault-steps.ts';
 import type { Incident } from './incident.ts';
 import { isOfCloud, recordedClusterOf } from './recorded-cluster.ts';
 import { placementsOf } from './recorded-pods.ts';
@@ -48,6 +48,8 @@ export interface IncidentStory {
   readonly objects: readonly ObjectVersion[];
   /** The faults that are steps of the story. */
   readonly faults: readonly IncidentFault[];
+  /** Whether a fault of the trace is missing from the story, or a part of one. */
+  readonly omitsFaults: boolean;
   /** What the trace lacks, how the story differs from it, and what is left out. */
   readonly caveats: readonly Caveat[];
   /** Returns the story without some of these faults. */
@@ -124,6 +126,7 @@ export function storyOfIncident(incident: Incident, course: RunCourse, target: S
     ...written.steps.map(({ atMs, step }) => ({ atMs: Math.max(atMs, playMs + 1000 - leadMs), step })),
     ...faults.flatMap((fault) => fault.steps.map((step) => ({ atMs: fault.fromMs, step, fault }))),
   ].sort((a, b) => a.atMs - b.atMs);
+  const faultSteps = steps.filter(({ fault }) => fault !== undefined);
   for (;;) {
     try {
       const script = prepare(steps);
@@ -131,6 +134,9 @@ export function storyOfIncident(incident: Incident, course: RunCourse, target: S
         ...{ script, lines, leadMs, caveats },
         objects: versions.filter(({ atMs, isByCluster, kind }) => atMs < 0 && !isByCluster && kind.kind !== 'Node'),
         faults: faults.filter((fault) => steps.some((step) => step.fault === fault)),
+        omitsFaults:
+          faults.some(({ problem }) => problem !== undefined && problem !== idleHost) ||
+          faultSteps.some((step) => !steps.includes(step)),
         without: (left) => prepare(steps.filter(({ fault }) => fault === undefined || !left.includes(fault))),
       };
     } catch (error) {

@@ -34,7 +34,16 @@ export function recordedStoryOf(incident: Incident, course: RunCourse, target: S
   const faultMs = incident.faults[0]?.fromMs ?? Number.POSITIVE_INFINITY;
   const whole = { ...story, seed: header.seed, ...(hasOwn === undefined && expectationsOf(incident, course, faultMs)) };
   const script = parseStory(storyText(whole, commentOf(caveats), target.folder), target, { isStored: true });
-  return { script, lines: undefined, leadMs: 0, objects: [], faults: [], caveats, without: () => script };
+  return {
+    script,
+    lines: undefined,
+    leadMs: 0,
+    objects: [],
+    faults: [],
+    omitsFaults: false,
+    caveats,
+    without: () => script,
+  };
 }
 
 function inlinedStory({ story, seed, cluster }: RunHeader, files: Files, target: StoryTarget) {

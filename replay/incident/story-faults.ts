@@ -3,7 +3,7 @@
  * little later one of them records the fault's name.
  */
 
-import type { FaultOrigin } from '../../trace/fault-spans.ts';
+import { type FaultOrigin, isCrashOrRestart } from '../../trace/fault-spans.ts';
 
 /** How far apart the records of one fault can be, in ms of a clock that may run many times faster than real time. */
 const apartMsMax = 3000;
@@ -16,7 +16,9 @@ export function withoutRepeats(
   const named = origins.filter(({ spec, input }) => spec === undefined && input === undefined);
   const namedPauses = named.filter(({ what }) => what.startsWith('pause '));
   const pausedProcesses = origins.filter((one) => commandOf(one) === 'pause');
+  const specified = origins.filter(({ spec, isOfStory }) => spec !== undefined && isOfStory);
   const isRepeat = (origin: FaultOrigin): boolean => {
+    if (specified.some((step) => isPartOf(origin, step))) return true;
     switch (commandOf(origin)) {
       case 'lift':
         return true;
@@ -39,6 +41,16 @@ export function withoutRepeats(
     }
   };
   return origins.filter((origin) => !isRepeat(origin));
+}
+
+/** Returns whether a host has recorded an input for a fault that the story has specified. */
+function isPartOf(origin: FaultOrigin, { spec, fromMs, toMs }: FaultOrigin): boolean {
+  const { input } = origin;
+  if (input === undefined) return false;
+  if (!isCrashOrRestart(origin)) return isNear(fromMs, origin.fromMs) || isNear(toMs, origin.fromMs);
+  const { kind, whom } = Object(spec);
+  const isMeanwhile = fromMs - apartMsMax <= origin.fromMs && origin.fromMs <= (toMs ?? Infinity) + apartMsMax;
+  return kind === 'shutdown' && isMeanwhile && 'do' in input.deed && whom === `machine/${input.deed.args[0]}`;
 }
 
 function commandOf({ input }: FaultOrigin): string | undefined {

@@ -74,7 +74,7 @@ export function whatIfOfStory(
             title: `without ${omitted.map(({ what }) => what).join('; ')}`,
             troubles: describeTrouble(playImported(story.without(omitted), changedRun)),
           };
-    const agrees = isInAgreement(comparisons, played);
+    const agrees = isInAgreement(imported, comparisons, played);
     const warnings = [
       ...describeCaveats(imported),
       ...(agrees

@@ -201,7 +201,7 @@ function untilHostIsLost<Result>(task: () => Result): Result | undefined {
 function watchOtherFaults({ engine, faults }: RunContext): ReadonlySet<string> {
   const all = new Set<string>();
   const isOwn = (id: string) =>
-    id.startsWith('down/') || faults.some(({ effects }) => effects.some(({ traceName }) => traceName === id));
+    id.startsWith('down/') || faults.some(({ effects }) => effects.some(({ traced }) => traced?.id === id));
   const faultReported: Recorder['faultReported'] = (what, _atMs, boundary) => {
     if (boundary?.is === 'begin' && !isOwn(boundary.id)) all.add(what);
   };

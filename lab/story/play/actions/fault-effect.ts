@@ -1,8 +1,10 @@
 /** Records the faults that a story has injected: their targets, how long they lasted, and their impact. Heals them. */
 
+import type { FaultSpec } from '../../../../faults/commands/fault-command.ts';
 import type { ImpactCounter, ImpactUnit } from '../../../../faults/impact-counter.ts';
 import type { Target } from '../../format/target.ts';
 import type { InjectedFault } from '../../outcome.ts';
+import { formatMs } from '../../value-formats.ts';
 import { type ActionContext, elapsed } from '../run-context.ts';
 import { StoryError } from '../story-error.ts';
 import { resolveTargets } from './resolve-targets.ts';
@@ -22,8 +24,10 @@ export interface FaultEffect {
   untilMs?: number;
   /** Its impact when it ended. */
   touched?: number;
-  /** The description that was written to the trace, once it was. */
-  traceName?: string;
+  /** On a live cluster: the fault as the trace carries it, which has no story to play again. */
+  readonly spec?: FaultSpec;
+  /** The description and the ID that were written to the trace, once they were. */
+  traced?: { readonly name: string; readonly id: string };
   /** Whether it was healed explicitly, even if it had ended before. */
   isHealed?: boolean;
 }
@@ -38,16 +42,28 @@ export interface FaultInjection {
 
 /** Records a fault that begins now, also in the trace. */
 export function recordFault(context: ActionContext, verb: string, effects: readonly FaultEffect[]): FaultInjection {
-  const { engine, faults } = context;
+  const { faults } = context;
   const fault = { what: describeFaultInjection(verb, effects), atMs: elapsed(context), effects };
   faults.push(fault);
   for (const effect of effects) {
     if (effect.endedBy === undefined) markEnded(context, effect);
-    if (effect.endedBy !== 'heal' || effect.untilMs !== undefined) continue;
-    effect.traceName = `${verb} ${effect.target}`;
-    engine.reportFault(effect.traceName, { id: effect.traceName, is: 'begin' });
+    nameInTrace(context, verb, effect);
   }
   return fault;
+}
+
+/** Writes the name of a fault to the trace: of one that lasts until it is healed, and on a live cluster of any. */
+export function nameInTrace(context: ActionContext, verb: string, effect: FaultEffect): void {
+  const { engine, site, faults } = context;
+  const { spec, endedBy, untilMs, target } = effect;
+  const isLasting = endedBy !== undefined && untilMs === undefined;
+  // The hosts record crashes by themselves.
+  if (site === undefined ? !isLasting || endedBy !== 'heal' : spec?.kind === 'crash') return;
+  const name = `${verb} ${target}`;
+  // Faults with the same name may overlap, and an import needs each.
+  const id = site === undefined ? name : `${name}, fault ${faults.length} at ${formatMs(elapsed(context))}`;
+  if (isLasting) effect.traced = { name, id };
+  engine.reportFault(name, { id, is: isLasting ? 'begin' : 'once', ...(spec !== undefined && { fault: spec }) });
 }
 
 /** Describes a fault: `cut off node node-1, node node-2`. */
@@ -67,8 +83,12 @@ export function markEnded(context: ActionContext, effect: FaultEffect): void {
 export function endEffect(context: ActionContext, effect: FaultEffect): void {
   if (effect.untilMs !== undefined) return;
   effect.end?.();
-  if (effect.traceName !== undefined)
-    context.engine.reportFault(`${effect.traceName}: healed`, { id: effect.traceName, is: 'end' });
+  reportEnd(context, effect);
+}
+
+function reportEnd(context: ActionContext, effect: FaultEffect): void {
+  if (effect.traced !== undefined)
+    context.engine.reportFault(`${effect.traced.name}: healed`, { id: effect.traced.id, is: 'end' });
   markEnded(context, effect);
 }
 
@@ -79,7 +99,7 @@ export function endByRestart(context: ActionContext, targets: readonly string[])
     .filter(
       ({ endedBy, untilMs, target }) => endedBy === 'restart' && untilMs === undefined && targets.includes(target),
     );
-  for (const effect of ended) markEnded(context, effect);
+  for (const effect of ended) reportEnd(context, effect);
   return ended.length > 0;
 }
 

@@ -3,6 +3,7 @@
 import { readCloudPart } from '../../../../faults/cluster-inventory.ts';
 import { type AimedFault, applyFault, selectFields } from '../../../../faults/commands/apply-fault.ts';
 import { describeCloudPart, describeFaultOf } from '../../../../faults/commands/describe-fault.ts';
+import { writeFault } from '../../../../faults/commands/write-fault.ts';
 import type { ActiveFault, FaultContext } from '../../../../faults/fault-context.ts';
 import { type AimForm, messageFields } from '../../../../faults/fault-definition.ts';
 import { FaultError } from '../../../../faults/fault-error.ts';
@@ -164,6 +165,7 @@ function effectOf(
     impact: { unit: faultCatalog[kind].impact, ...impact },
     endedBy: isEnded ? undefined : endedBy,
     end: () => active.end(),
+    ...(context.site !== undefined && { spec: writeFault(context.cluster.spec.name, fault) }),
   };
   return active.endsWithProcess && endedBy === 'heal' ? endWithProcess(context, effect, active) : effect;
 }

@@ -7,7 +7,14 @@ import type { StoryAction } from '../../format/step.ts';
 import type { PreparedStory } from '../../prepared-story.ts';
 import { noteFaultBegin, noteRepaired } from '../fault-phases.ts';
 import { type ActionContext, addToTimeline } from '../run-context.ts';
-import { endEffect, type FaultEffect, type FaultInjection, healRegistry, recordFault } from './fault-effect.ts';
+import {
+  endEffect,
+  type FaultEffect,
+  type FaultInjection,
+  healRegistry,
+  nameInTrace,
+  recordFault,
+} from './fault-effect.ts';
 import { injectFault, loseMessage, restart } from './inject-faults.ts';
 
 /** Adds the text of a step to the timeline, if it has one. */
@@ -51,13 +58,14 @@ function injectFaults(context: ActionContext, step: StoryAction): void {
     if (action === 'message') reportFault(context, 'lose message', loseMessage(context));
     else {
       const { verb, effects } = injectFault(context, kind, action);
-      if (faultCatalog[kind].isRepair)
+      if (faultCatalog[kind].isRepair) {
+        for (const effect of effects) nameInTrace(context, verb, effect);
         reportAction(
           context,
           verb,
           effects.map(({ target }) => target),
         );
-      else reportFault(context, verb, effects);
+      } else reportFault(context, verb, effects);
     }
   }
 }

@@ -1,0 +1,101 @@
+/** The trace of a story on three hosts has each of its faults once, as a step that an import can play. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { playOnHosts } from '../../lab/live/runner/play-on-hosts.ts';
+import { VirtualSite } from '../../lab/live/testing/virtual-site.ts';
+import { parseStory } from '../../lab/story/prepared-story.ts';
+import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
+import { MergedTrace } from '../../trace/hosts/merged-trace.ts';
+import { TraceReader } from '../../trace/trace-reader.ts';
+import { importTrace } from './trace-import.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'troupe-story-faults-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const web = `
+cluster: { nodes: 3 }
+manifests:
+  - apiVersion: v1
+    kind: Pod
+    metadata: { name: web }
+    spec: { nodeName: node-2, containers: [{ name: web, image: nginx, ports: [{ containerPort: 80 }] }] }
+`;
+
+/** Plays steps on three hosts, and returns the story that their trace becomes. */
+function importPlayed(steps: readonly string[]) {
+  const text = `name: test${web}story: [{ when: { ready: all } }, ${steps.join(', ')}, { after: 5s }]`;
+  const story = parseStory(text, { file: 'test.yaml', folder: '.' });
+  const path = join(mkdtempSync(join(folder, 'run-')), 'run.troupe');
+  let trace: MergedTrace | undefined;
+  playOnHosts(
+    story,
+    new VirtualSite(clusterSpecOf(story.story)),
+    {
+      begin({ spec, hosts, startMs }) {
+        const run = { epochMs: startMs, seed: 1, cluster: spec, boots: 0, isSupervised: true, disks: new Map() };
+        trace = new MergedTrace(path, { level: 'messages', version: '', code: '', source: 'hosts', ...run }, () => {});
+        const position = { blocks: 0, records: 0, lostRecords: 0, atMs: startMs };
+        for (const host of hosts) trace.expect(host, { recording: `story-${host}`, ...position });
+      },
+      block: (block) => trace?.add(block, 0),
+      end: ({ stop }) => expect(stop).toBeUndefined(),
+      ...{ line: () => {}, table: () => {}, warn: () => {} },
+    },
+    { isWatched: false, keepsObjects: true, isOnNats: true, level: 'messages' },
+  );
+  trace?.close();
+  const reader = new TraceReader(path);
+  try {
+    return importTrace(reader, { trace: path, name: 'run', file: 'run.yaml', folder, changes: 'run.jsonl' }).story;
+  } finally {
+    reader.close();
+  }
+}
+
+const pod = 'pod: default/pod/web, container: web';
+
+test.each([
+  ['slow: { node: node-2, by: 2s }, for: 2s', `hang: { ${pod} }, for: 2s`, `leak: { ${pod}, rate: 1Mi/s }, for: 2s`],
+  [
+    'lose: { from: node-1, to: node-2, share: 5% }, for: 2s',
+    'hold: { node: node-3 }, for: 2s',
+    'cut: { node: node-2 }, for: 2s',
+  ],
+  [
+    'reset: { node: node-2 }',
+    'reset: { node: node-2 }',
+    'registry: silent, for: 2s',
+    'decay: { component: etcd, replica: 0 }',
+  ],
+  ['skew: { node: node-2, ahead: 1h }, for: 2s', 'fill: { node: node-3 }, for: 2s', 'pause: { node: node-2 }, for: 2s'],
+  [
+    'refuse: { node: node-2, error: 500 }, for: 2s',
+    `failProbes: { ${pod}, match: health }, for: 2s`,
+    'flushRoutes: { node: node-3 }, for: 2s',
+  ],
+  ['shutdown: { node: node-2 }, for: 8s', 'crash: { node: node-3 }, for: 2s'],
+  ['crash: { node: node-1 }', `after: 0s, hang: { ${pod} }, for: 2s`],
+])('%s, and what follows it, become the same steps', (...steps) => {
+  const { faults, omitsFaults, caveats } = importPlayed(
+    steps.map((step) => (step.startsWith('after') ? `{ ${step} }` : `{ after: 10s, ${step} }`)),
+  );
+  const inSeconds = (text?: string) =>
+    text && `${Math.round(Number.parseFloat(text) / (text.endsWith('ms') ? 1000 : 1))}s`;
+  const expected = steps.flatMap((step) => {
+    const { after, for: length, ...actions } = parse(`{ ${step} }`);
+    return Object.entries(actions).map(([kind, action]) => ({ [kind]: action, for: length }));
+  });
+  expect(caveats.filter(({ kind }) => kind === 'left out')).toEqual([]);
+  expect(faults.flatMap((fault) => fault.steps).map((step) => ({ ...step, for: inSeconds(step.for) }))).toEqual(
+    expected,
+  );
+  expect(omitsFaults).toBe(false);
+});
+
+test('a fault that no step can repeat is known to be omitted', () => {
+  expect(importPlayed(['{ failPod: { pod: web }, for: 2s }']).omitsFaults).toBe(true);
+});

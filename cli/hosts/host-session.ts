@@ -195,8 +195,7 @@ export class HostSession extends LiveSession<HostOptions> {
   async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
     const saved = folder?.readDocument();
-    const isCounted = nodes.length > 0 || isNodeCountDefault === false;
-    const wantsNoNodes = isCounted && nodes.every(({ count }) => count === 0) && takeOver.length === 0;
+    const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
       cluster,
       host,

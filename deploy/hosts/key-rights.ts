@@ -45,6 +45,6 @@ export async function checkKeyRights(
   const names = nodes.filter((node) => forbidden.has(kubeletOf(node)));
   throw refuse(
     names.length === 1 ? `the node ${names[0]}` : `the nodes ${listNames(names)}`,
-    `choose --prefix and --nodes to match the nodes of ${host} in users.yaml (--nodes 0 if it has none), or list these nodes there`,
+    `choose --prefix and --nodes to match the nodes of ${host} in users.yaml, or list these nodes there; troupe up takes --nodes 0 for none`,
   );
 }

@@ -8,7 +8,6 @@ import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
-import { defaultHostName } from './hosts/host-name.ts';
 import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from './hosts/host-options.ts';
 import type { HostOptions } from './hosts/host-session.ts';
 import { partArg, partOfNodes } from './hosts/node-part.ts';
@@ -21,6 +20,7 @@ import { type PageAccess, pageArgs, parsePageAccess } from './live/page-access.t
 import type { ReadyCluster, StartUpOutput } from './live/start-up.ts';
 import { untilSignal } from './live/until-signal.ts';
 import { type UpOptions, UpSession } from './live/up-session.ts';
+import { defaultHostName } from './nats/host-name.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from './nats/options.ts';
 import { badValue, isTurnedOff, UsageError } from './shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from './shared/cli-command.ts';

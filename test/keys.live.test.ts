@@ -5,7 +5,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nkeys } from 'nats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { defaultHostName } from '../cli/hosts/host-name.ts';
+import { defaultHostName } from '../cli/nats/host-name.ts';
 import { checkKeyRights } from '../deploy/hosts/key-rights.ts';
 import { Membership } from '../deploy/hosts/membership.ts';
 import { checkNoNodes } from '../deploy/hosts/node-claims.ts';

@@ -3,10 +3,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { singleControlPlane } from '../../cluster/cluster-spec.ts';
 import { HostAgent } from '../../deploy/hosts/host-agent.ts';
 import { HostWatch } from '../../deploy/hosts/host-watch.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
-import { code, initialCluster, joinRequest, silentObserver } from '../../deploy/hosts/testing/example.ts';
+import { parseRoles } from '../../deploy/hosts/role-claims.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { Engine } from '../../engine/engine.ts';
@@ -18,6 +19,9 @@ import { startNats } from './server.ts';
 /** The delay after the start, and the length of the measurement: one round of clock comparisons. In seconds. */
 const [settleSeconds, measuredSeconds] = [5, 30];
 const log: Log = { isOn: () => true, write: () => {}, bind: () => {} };
+const code = { version: '1.0.0', fingerprint: 'bench' };
+const frame = { name: 'c', controlPlane: singleControlPlane, settings: {}, images: [] };
+const initialCluster = { frame, seed: 1, foundedAt: Date.now() };
 
 /** Counts the messages per minute in clusters of 4 and of 32 hosts. */
 export async function measureIdleHosts(): Promise<Figures> {
@@ -45,9 +49,15 @@ async function messagesPerMinute(count: number): Promise<number> {
 async function joinHost(url: string, host: string, roles: string) {
   const client = await connectNats({ servers: [url], name: host });
   const connection = client.nats;
-  const options = { cluster: 'c', host, code, initialCluster, request: joinRequest(roles, 1) };
+  const options = {
+    cluster: 'c',
+    host,
+    code,
+    initialCluster,
+    request: { roles: parseRoles(roles), nodes: [{ count: 1 }] },
+  };
   const membership = await Membership.join(natsStore(connection), options);
-  await membership.startRenewing(silentObserver);
+  await membership.startRenewing({ uncertain() {}, confirmed() {}, lost() {}, changed() {} });
   const start = async () => {
     const watch = new HostWatch(client, host, await membership.refresh(), log);
     const [engine, traffic] = [new Engine({ seed: 1, definitions: [] }), () => ({ in: 0, out: 0, dropped: 0 })];

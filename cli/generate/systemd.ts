@@ -2,7 +2,7 @@
 
 import { readCredentials } from '../../engine/nats/credentials.ts';
 import { command as join } from '../cluster/join.ts';
-import { defaultHostName } from '../hosts/host-name.ts';
+import { defaultHostName } from '../nats/host-name.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { type CliCommand, type CommandGroup, flag, option, under } from '../shared/cli-command.ts';

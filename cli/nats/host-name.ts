@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { unescape as decodeName } from 'node:querystring';
-import { isOnNats, type NatsArgs, parseNatsOptions } from '../nats/options.ts';
+import { isOnNats, type NatsArgs, parseNatsOptions } from './options.ts';
 
 /** How long the server may take to say whose key it is, in ms. */
 const connectTimeoutMs = 5_000;

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type ApiFigures, apiScenarios } from './api-scenario.ts';
 import { simulateApi } from './api-simulated.ts';
+import { measureCluster } from './cluster/measure.ts';
+import { clusterStories, simulateCluster } from './cluster/stories.ts';
 import { grpcScenarios } from './grpc-scenario.ts';
 import { simulateGrpc } from './grpc-simulated.ts';
 import { measureGrpc } from './linux/grpc.ts';
@@ -29,6 +31,9 @@ The scenarios with "proxy" in their names send requests through a real ingress p
 need traefik and Debian's nginx with libnginx-mod-http-lua.
 
 The scenarios with "gRPC" in their names need Go. They take four more minutes.
+
+The scenarios with "cluster" in their names play stories on a whole real cluster. They take about 15 more minutes, and
+need Debian, cgroup v1, Go and micromamba. The first run downloads Kubernetes and containerd.
 
   WORD    Only scenarios whose names contain one of the words.
   --keep  Keeps what was measured, which npm test holds Troupe against.`;
@@ -56,12 +61,15 @@ function row(title: string, { requests, failed, p50, p90, p99 }: ResponseTimes):
   return `  ${title.padEnd(8)}${[p50, p90, p99].map((ms) => `${ms} ms`.padStart(12)).join('')}${share.padStart(10)}`;
 }
 
-const measured: Measured = { ...readMeasured() };
+const measured: Measured = {};
+
+const clusterTools = ['go', 'micromamba', 'apt-get'];
+const areInstalled = (programs: readonly string[]) => programs.every((one) => !spawnSync(one, ['-h']).error);
 
 /** Prints the figures of real programs beside Troupe's, if the programs are installed. */
 function compare(name: string, programs: readonly string[], real: () => object, simulated: () => object): void {
   console.log(name);
-  if (programs.some((program) => spawnSync(program, ['-h']).error)) {
+  if (!areInstalled(programs)) {
     console.log(`  not measured: it needs ${programs.join(', ')} on the PATH`);
     return;
   }
@@ -106,5 +114,15 @@ else {
       () => measureGrpc(one),
       () => simulateGrpc(one),
     );
-  if (values.keep) writeFileSync(measuredFile, `${JSON.stringify(measured, undefined, 2)}\n`);
+  const stories = clusterStories().filter(isChosen);
+  const canStart = stories.length > 0 && areInstalled(clusterTools);
+  const figures = canStart ? await measureCluster(stories) : {};
+  for (const one of stories)
+    compare(
+      one.name,
+      clusterTools,
+      () => figures[one.name] ?? {},
+      () => ({ failed: simulateCluster(one) }),
+    );
+  if (values.keep) writeFileSync(measuredFile, `${JSON.stringify({ ...readMeasured(), ...measured }, undefined, 2)}\n`);
 }

@@ -6,7 +6,7 @@ import { runOnce } from '../../lab/trial/run-once.ts';
 import { quantileMs } from '../../protocol/latency-buckets.ts';
 import { type ResponseTimes, type Scenario, timeoutMs } from './scenario.ts';
 
-const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };
+export const silentReporter = { begin: () => {}, line: () => {}, table: () => {}, end: () => {} };
 
 /** Returns the response times of a scenario in Troupe. */
 export function simulate(scenario: Scenario, seed = 1): ResponseTimes {

@@ -47,11 +47,11 @@ export class MemoryTrace implements TraceRecords, RunRecording {
   #index: TraceIndex | undefined;
   readonly #blocks: (readonly TraceRecord[])[] = [];
 
-  constructor(header: RecordedSetUp) {
-    this.header = { ...header, level: 'full', source: 'run', code: '' };
+  constructor(header: RecordedSetUp, level: 'messages' | 'full' = 'full') {
+    this.header = { ...header, level, source: 'run', code: '' };
     const records = new RecordList();
     const clock = { host: '', baseMs: header.epochMs, offsetMs: 0 };
-    this.recorder = new EventRecorder('full', clock, (block) => this.#add(block, records.take()), blockLimits, records);
+    this.recorder = new EventRecorder(level, clock, (block) => this.#add(block, records.take()), blockLimits, records);
   }
 
   get index(): TraceIndex {

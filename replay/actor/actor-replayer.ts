@@ -21,6 +21,7 @@ import type {
   RecordedMessage,
   TimerFired,
 } from '../../protocol/trace/records.ts';
+import { isRequestNote } from '../../protocol/trace/request-notes.ts';
 import { withoutRemovedStates } from './older-actors.ts';
 import { withPrograms } from './older-container.ts';
 import { alignOutputs, isSame, type OutputPair, type OutputRecord } from './outputs.ts';
@@ -200,7 +201,7 @@ export class ActorReplayer {
 
   /** Records what the actor did next in the record. */
   recordOutput(record: OutputRecord): void {
-    if (this.actor === undefined || this.#currentInput === undefined) return;
+    if (this.actor === undefined || this.#currentInput === undefined || isNote(record)) return;
     if (record.what === 'message.sent') {
       const { role, request, stream } = record.message;
       if (role === REQUEST || role === STREAM_OPEN) {
@@ -235,7 +236,7 @@ export class ActorReplayer {
     const { actor } = this;
     if (actor === undefined) return;
     const recorded = this.#recorded;
-    const outputs = this.run.isFull ? actor.outputs : actor.outputs.filter(isAlwaysRecorded);
+    const outputs = actor.outputs.filter((one) => (this.run.isFull || isAlwaysRecorded(one)) && !isNote(one));
     actor.outputs = [];
     if (recorded.length === 0 && outputs.length === 0) return;
     this.#recorded = [];
@@ -316,6 +317,11 @@ export class ActorReplayer {
     if (newRequest === undefined && newStream === undefined) return message;
     return { ...message, request: newRequest ?? request, stream: newStream ?? stream };
   }
+}
+
+/** Notes on requests are not compared: earlier releases and flight recorders have none. */
+function isNote(output: ActorOutput | OutputRecord): boolean {
+  return output.what === 'line.logged' && isRequestNote(output.message);
 }
 
 function isAlwaysRecorded({ what }: ActorOutput): boolean {

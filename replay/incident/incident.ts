@@ -14,6 +14,7 @@ import type { RunHeader } from '../../trace/format/header.ts';
 import { type LeftOutFields, leftOutLine, resultsLine } from '../../trace/left-out.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { TraceCursor } from '../walk/trace-cursor.ts';
+import { clientMatcher } from '../whatif/outside-inputs.ts';
 import { HostLog } from './host-log.ts';
 import { type LoggedChange, ObjectLog } from './object-log.ts';
 
@@ -61,11 +62,7 @@ const [flowIdleMs, flowIdleIntervals] = [3_000, 20];
 
 /** Reads a trace with messages. Its times count from `beginMs`, in ms since the Unix epoch. */
 export function readIncident(reader: TraceReader, header: RunHeader, beginMs = reader.beginMs): Incident {
-  const outside = [...componentTableOf(header.cluster.addons).values()].filter(({ on }) => on === 'outside');
-  const objects = new ObjectLog(beginMs, (address) => {
-    const name = /^[^.]+\.(?:client|host\.[^.]+)\.([^.]+)/.exec(address)?.[1];
-    return name !== undefined && !outside.some(({ token }) => token === name);
-  });
+  const objects = new ObjectLog(beginMs, clientMatcher([...componentTableOf(header.cluster.addons).values()]));
   const [hosts, faults] = [new HostLog(), new FaultSpans()];
   const nodeConfigs = new Map(header.cluster.nodes.map((node) => [node.name, node]));
   const starts = new Map<string, number[]>();

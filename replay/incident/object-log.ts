@@ -9,6 +9,7 @@ import type { KubernetesObject } from '../../protocol/objects.ts';
 import { fromRfc3339 } from '../../protocol/time.ts';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
 import { asObject } from '../diff/message-subject.ts';
+import { isWrite } from '../whatif/outside-inputs.ts';
 
 /** Who wrote a version: somebody outside the cluster, one of its components, or somebody whose request is not in the trace. */
 export type Writer = 'client' | 'cluster' | 'unknown';
@@ -40,7 +41,6 @@ interface Write {
   toMs?: number;
 }
 
-const writeTypes = /^object\.(create|replace|patch|delete|delete-collection)$/;
 /** Kinds that components write all the time, and that no story needs. */
 const ignoredKinds = /^(Event|Lease|Endpoints|EndpointSlice|ControllerRevision|Status|Scale)$/;
 /** How far the clocks of two hosts can be apart in a trace, in ms. */
@@ -92,7 +92,7 @@ export class ObjectLog {
       if (event.type !== 'BOOKMARK') this.#addServed(event.object, event.type === 'DELETED', atMs);
     } else if (type === 'request.succeeded') this.#handleSuccess(`${to} ${request}`, Object(body).object, atMs);
     else if (type === 'request.refused') this.#pending.delete(`${to} ${request}`);
-    else if (writeTypes.test(type) && !this.#pending.has(`${from} ${request}`)) {
+    else if (isWrite(type) && !this.#pending.has(`${from} ${request}`)) {
       const { resource, namespace = '', name, subresource = '', object } = Object(body);
       const target = { resource, namespace, name: name ?? object?.metadata?.name, subresource };
       const writer = this.#isClient(from) ? 'client' : 'cluster';

@@ -1,33 +1,18 @@
-/** Leaves out faults of a recorded run: all that began at one moment, and what ended them. */
+/** Leaves out faults of a recorded run: all that began at one moment, and what ended them. Or else the change of that moment. */
 
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
 import { atOnceMs } from '../../trace/fault-spans.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';
+import { isFaultCommand, isWrite, writeGapMs } from './outside-inputs.ts';
 
-/** The inputs that break something. */
-const faultInputs: ReadonlySet<string> = new Set([
-  'crash',
-  'cut',
-  'damage',
-  'fault',
-  'inject',
-  'loseNext',
-  'pause',
-  'powerOff',
-  'resetStreams',
-  'restart',
-  'setCertificate',
-  'setClock',
-  'setDisk',
-]);
 /** Changes nothing. */
 const idleInput: EngineInput = { do: 'place', args: ['outside', {}] };
 
 /**
- * Returns the change, and its exact time in ms since the beginning; undefined where no fault began at `atMs`. Commands
- * print times rounded to ms, so a fault within one ms counts.
+ * Returns the change, and its exact time in ms since the beginning; undefined where nothing began at `atMs`. Commands
+ * print times rounded to ms, so what begins within one ms counts.
  */
 export function withoutFault(
   option: string,
@@ -35,8 +20,10 @@ export function withoutFault(
   atMs: number,
 ): { change: RunChange; atMs: number } | undefined {
   const inputs = entries.filter((entry): entry is RecordedInput => 'deed' in entry);
-  const left = inputsOfFaultsAt(inputs, atMs);
-  const first = inputs.find((input) => left.has(input) && isFault(input));
+  const faults = inputsOfFaultsAt(inputs, atMs);
+  const firstFault = inputs.find((input) => faults.has(input) && isFault(input));
+  const left = firstFault === undefined ? inputsOfChangeAt(inputs, atMs) : faults;
+  const [first] = firstFault === undefined ? left : [firstFault];
   if (first === undefined) return undefined;
   addShutdownEnds(inputs, left);
   const numbers = newNumbers(inputs, left);
@@ -79,6 +66,30 @@ function inputsOfFaultsAt(inputs: readonly RecordedInput[], atMs: number): Set<R
       if (deed.args[1].is === 'end') for (const one of own) found.delete(one);
       else if (isThen(input) || own.some(isThen)) for (const one of [...own, input]) found.add(one);
     }
+  }
+  return found;
+}
+
+/**
+ * Returns the inputs of the change that began at a time: the writes of a client that follow each other, or the stop of a
+ * component and its next start.
+ */
+function inputsOfChangeAt(inputs: readonly RecordedInput[], atMs: number): Set<RecordedInput> {
+  const found = new Set<RecordedInput>();
+  const lastWritesUs = new Map<string, number>();
+  const stopped = new Set<string>();
+  for (const input of inputs) {
+    const { deed, atUs } = input;
+    const isThen = Math.abs(atUs - atMs * 1000) < 1000;
+    if ('say' in deed) {
+      const isNext = atUs - (lastWritesUs.get(deed.by) ?? Number.NEGATIVE_INFINITY) < writeGapMs * 1000;
+      if (deed.say !== 'ask' || !isWrite(deed.args[1]) || !(isThen || isNext)) continue;
+      lastWritesUs.set(deed.by, atUs);
+      found.add(input);
+    } else if (deed.do === 'stop' && isThen) {
+      stopped.add(deed.args[0]);
+      found.add(input);
+    } else if (deed.do === 'spawn' && stopped.delete(deed.args[0])) found.add(input);
   }
   return found;
 }
@@ -131,7 +142,7 @@ function verbOf({ deed }: RecordedInput): string {
 }
 
 function isFault(input: RecordedInput): boolean {
-  return faultInputs.has(verbOf(input));
+  return isFaultCommand(input.deed);
 }
 
 /** Returns the id under which a lasting fault is reported at its beginning and its end. */

@@ -5,6 +5,7 @@ import type { RecordedInput } from '../../engine/core/engine-input.ts';
 import type { FiredTimer, Recorder } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Message } from '../../protocol/message.ts';
+import { isRequestNote } from '../../protocol/trace/request-notes.ts';
 import { type BlockSink, EventRecorder } from '../event-recorder.ts';
 import { BlockWriter } from '../format/block-writer.ts';
 import type { TraceFile } from '../trace-file.ts';
@@ -124,11 +125,14 @@ export class OpenSegment {
         this.#handleActivity();
         hook(...args);
       };
+    const logged = rare(trace.logged);
     return {
       faultReported: rare(trace.faultReported),
       diskFound: rare(trace.diskFound),
       clocksSet: rare(trace.clocksSet),
-      logged: rare(trace.logged),
+      logged: (...line) => {
+        if (!isRequestNote(line[2])) logged(...line);
+      },
       dropped: rare((message, receiver, why, atMs) => {
         keepAlives.delete(message);
         trace.dropped(message, receiver, why, atMs);

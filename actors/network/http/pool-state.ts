@@ -59,6 +59,9 @@ export interface PooledRequest {
   /** The host in whose queue it has been, and whether it still is. */
   queue?: string;
   isQueued?: boolean;
+  /** For its notes: the number of its first try, once that has failed, and of its last DNS request. */
+  first?: number;
+  lastLookup?: number;
 }
 
 /** Where a new connection goes. */

@@ -30,7 +30,8 @@ function sendQuery(self: TrafficSelf, note: LookupNote): void {
   const entry = asksPods === true ? entryNodeOf(self, exchange ?? { node: input.node }) : undefined;
   const to = entry === undefined ? input.dns : nodeAddress(clusterOf(self.address), entry.name, 'network');
   const waitMs = Math.min(resolver.timeoutMs, (exchange?.deadlineMs ?? Number.POSITIVE_INFINITY) - self.monotonic());
-  self.request<NameResolve>(to, 'name.resolve', note.query, { deadlineMs: waitMs, note });
+  const request = self.request<NameResolve>(to, 'name.resolve', note.query, { deadlineMs: waitMs, note });
+  if (exchange !== undefined) exchange.lastLookup = request;
 }
 
 /**

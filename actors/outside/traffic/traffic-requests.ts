@@ -38,7 +38,7 @@ import { entryNodeOf, lookUp, repeatLookup } from './lookups.ts';
 import { countAnswer, countFailure, countRetry } from './measurements.ts';
 import type { KnownBalancer, LookupNote, TargetsNote, TrafficRequest, TrafficSelf } from './state.ts';
 import { type Destination, isAddress, sourceAddress } from './target.ts';
-import { askWhy, explainedPerSecond } from './unanswered-requests.ts';
+import { askWhy, explainedPerSecond, prepareNote } from './unanswered-requests.ts';
 
 const requestBytes = 128;
 
@@ -306,6 +306,7 @@ function breakOff(self: TrafficSelf, exchange: TrafficRequest, isUnread: boolean
     endTry(self, exchange, 'refused');
     return;
   }
+  prepareNote(self, exchange, 'refused', 0)(false);
   pending.delete(exchange.number);
   tryRequest(self, exchange);
 }
@@ -351,9 +352,11 @@ function endTry(self: TrafficSelf, exchange: TrafficRequest, reason: FailureKind
   const { state } = self;
   const { client, tries, question, connection } = exchange;
   const { failure, status } = answerOfProxy(self, exchange, reason, code);
+  const note = prepareNote(self, exchange, failure, status);
   state.pending.delete(exchange.number);
   abandonRequest(self, state.connections, exchange);
   if (isRepeatedByProxy(state, exchange, status)) {
+    note(false);
     exchange.isRepeated = true;
     exchange.tries -= 1;
     tryRequest(self, exchange);
@@ -362,7 +365,9 @@ function endTry(self: TrafficSelf, exchange: TrafficRequest, reason: FailureKind
   // What a server refuses once it refuses again.
   const mayRetry = tries <= client.retries && failure !== 'client-error';
   const retryMs = mayRetry ? self.monotonic() + pauseBefore(self, client, tries) : Number.POSITIVE_INFINITY;
-  if (retryMs < exchange.sentMs + (client.deadlineMs ?? Number.POSITIVE_INFINITY)) {
+  const isRetried = retryMs < exchange.sentMs + (client.deadlineMs ?? Number.POSITIVE_INFINITY);
+  note(!isRetried);
+  if (isRetried) {
     exchange.deadlineMs = retryMs;
     const at = state.pauses.findLastIndex(({ deadlineMs }) => deadlineMs <= exchange.deadlineMs);
     state.pauses.splice(at + 1, 0, exchange);

@@ -3,6 +3,7 @@
 import { getOrCreate } from '../../../protocol/memoize.ts';
 import type { SocketAddress } from '../../../protocol/messages/network.ts';
 import { fnv1a } from '../../../protocol/texts.ts';
+import { noteRequest, requestKey } from '../../../protocol/trace/request-notes.ts';
 import type { CallAddress, ServedRequest, WholeCallResult } from '../built-in-program.ts';
 import { endpointsOf, pickBackend } from './backends.ts';
 import { hasListenerOn } from './gateway-listeners.ts';
@@ -29,7 +30,8 @@ export function passOn(process: ProxyProcess, asked: ServedRequest): boolean {
   // The health of a mesh proxy says nothing of its routes.
   if (isOwn && known.isMesh) return false;
   if (isOwn && commandAgent(process, asked)) return true;
-  if (!isSynced(ingress) || ingress.isStuck) answerItself(process, asked, known.unloadedStatus ?? 503);
+  if (!isSynced(ingress) || ingress.isStuck)
+    refuse(process, asked, known.unloadedStatus ?? 503, 'had not loaded its routes');
   else if (!isOwn) routeRequest(process, ingress, asked, payload);
   else if (ingress.isTerminating || reactsToFailedPoll(process, 'fail-probes')) answerItself(process, asked, 503);
   else return false;
@@ -55,14 +57,16 @@ function routeRequest(
   const backend = route && pickBackend(ingress, route.backends, process.random());
   if (request.path === ingress.known.healthPath && table.get(request.host) === undefined)
     answerItself(process, asked, 200);
-  else if (route === undefined) answerItself(process, asked, unmatchedStatus);
-  else if (backend === undefined || backend.isInvalid) answerItself(process, asked, route.status ?? 503);
+  else if (route === undefined) refuse(process, asked, unmatchedStatus, `had no route for ${request.host}`);
+  else if (backend === undefined || backend.isInvalid) refuse(process, asked, route.status ?? 503, 'had no backend');
   else {
     const policy = route.policy === undefined ? ingress.known.policy : { ...ingress.known.policy, ...route.policy };
     const sinceMs = process.monotonic();
     const exceeded = findExceeded(ingress.buckets, policy.rateLimits, asked.clientIp, sinceMs);
     const endpoint = exceeded === undefined ? pickEndpoint(process, backend) : undefined;
-    if (endpoint === undefined) answerItself(process, asked, exceeded?.status ?? ingress.known.emptyStatus ?? 503);
+    if (exceeded !== undefined) refuse(process, asked, exceeded.status, 'enforced its rate limit');
+    else if (endpoint === undefined)
+      refuse(process, asked, ingress.known.emptyStatus ?? 503, `had no endpoints for ${backend.service}`, backend);
     else startTry(process, { asked, route, backend, policy, sinceMs, tries: 1, endpoint }, 0);
   }
 }
@@ -167,4 +171,18 @@ function answerItself(process: ProxyProcess, asked: ServedRequest, status: numbe
   const body = controllerOf(process.workload, process.input.config)?.page(status, reasons[status] ?? '') ?? '';
   const headers = { 'content-type': body.startsWith('<') ? 'text/html' : 'text/plain; charset=utf-8' };
   process.respond(asked, { status, headers, body });
+}
+
+/** Answers a request that is not passed on, and notes why. */
+function refuse(
+  process: ProxyProcess,
+  asked: ServedRequest,
+  status: number,
+  why: string,
+  backend?: RouteBackend,
+): void {
+  const service = backend && `${backend.namespace}/${backend.service}`;
+  if (!asked.isProbe)
+    noteRequest(process.actor, 'request not passed on', { serves: requestKey(asked.packet), why, service });
+  answerItself(process, asked, status);
 }

@@ -43,7 +43,7 @@ export function parseWhatIfChange(options: WhatIfOptions, run: RecordedRun, reco
     const found = withoutFault('--without-fault', run, atMs);
     if (found !== undefined) return found;
     const fix = `see when they begin: troupe trace info ${shellQuote(run.path)}`;
-    throw new InputError([{ file: `--at ${options.at}`, what: 'no fault begins at that time', fix }]);
+    throw new InputError([{ file: `--at ${options.at}`, what: 'no fault or change begins at that time', fix }]);
   }
   return { atMs, change: parseChangeAt(options, run, atMs) };
 }

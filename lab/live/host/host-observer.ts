@@ -7,6 +7,7 @@ import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { isEventResource } from '../../../protocol/kubernetes/kinds/events/event-v1.ts';
 import type { Message } from '../../../protocol/message.ts';
 import type { ProcessExited } from '../../../protocol/messages/container.ts';
+import { isRequestNote } from '../../../protocol/trace/request-notes.ts';
 import { wildcardTest } from '../../../protocol/wildcards.ts';
 import { FailureCauses } from '../../story/play/causes/failure-causes.ts';
 import { lastLinesOf } from '../../story/play/warnings/crash-logs.ts';
@@ -112,7 +113,9 @@ export class HostObserver {
         if (this.#isNeeded(message, receiver)) this.add({ is: 'delivered', message: plainMessage(message), receiver });
       },
       timerFired: touch,
-      logged: (address, level, text, fields) => this.add({ is: 'logged', address, level, text, fields }),
+      logged: (address, level, text, fields) => {
+        if (!isRequestNote(text)) this.add({ is: 'logged', address, level, text, fields });
+      },
       faultReported: (what, _atMs, boundary) => this.add({ is: 'fault', what, boundary }),
     };
   }

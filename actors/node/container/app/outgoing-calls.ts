@@ -24,6 +24,7 @@ import { pickAddress, sendInTurn, setAddresses } from '../../../network/http/rou
 import type { CallAddress } from '../../../programs/built-in-program.ts';
 import { isAddress } from '../../../programs/workload/dependency.ts';
 import { answerTo, isLoopback, isToServer, passPacket, resetOf } from '../../network/packet.ts';
+import { noteCall, noteFailedCall } from './call-notes.ts';
 import { markCall } from './call-rings.ts';
 import { hostsEntry, lookUp, repeatLookup } from './name-lookups.ts';
 import {
@@ -95,7 +96,13 @@ function tryCall(self: AppContainerSelf, call: OutgoingCall): CallEnd | undefine
   startTimer(self, call);
   const isPooled = sendOnPool(self, poolOf(self), hostOf(target), call);
   if (call.connection?.accepted === undefined) setConnecting(self, call, true);
-  return isPooled ? undefined : connect(self, call);
+  return noted(self, call, isPooled ? undefined : connect(self, call));
+}
+
+/** Notes where a call has come to, unless its try has ended. Returns its end. */
+function noted(self: AppContainerSelf, call: OutgoingCall, end: CallEnd | undefined): CallEnd | undefined {
+  if (end === undefined && call.timer.kind !== 'retry') noteCall(self, call);
+  return end;
 }
 
 function startTimer(self: AppContainerSelf, call: OutgoingCall, ms = call.target.timeoutMs): void {
@@ -133,6 +140,7 @@ function connect(self: AppContainerSelf, call: OutgoingCall): CallEnd | undefine
   // A command waits for the resolver as long as that takes, and only then for the server.
   if (call.target.waitsForResolver) dropTask(self, call.timer);
   call.lookup = lookUp(self, call.target, call.number);
+  call.lastLookup = call.lookup;
   return undefined;
 }
 
@@ -154,7 +162,8 @@ export function runConnections(self: AppContainerSelf): readonly CallEnd[] {
   const pool = poolOf(self);
   runPool<OutgoingCall>(self, pool, {
     requests: self.state.outgoing ?? new Map(),
-    resume: (call) => ends.push(sendOnPool(self, pool, hostOf(call.target), call) ? undefined : connect(self, call)),
+    resume: (call) =>
+      ends.push(noted(self, call, sendOnPool(self, pool, hostOf(call.target), call) ? undefined : connect(self, call))),
     fail: (call) => ends.push(endTry(self, call, { isGood: false, failure: 'timeout' })),
   });
   return ends.filter((end) => end !== undefined);
@@ -206,7 +215,7 @@ export function handleDnsReply(self: AppContainerSelf, event: NameResolved | Nam
     return endTry(self, call, { isGood: false, failure: 'unknown-name', text });
   }
   // The C library and Go keep no names: each new connection asks again.
-  return useAddresses(self, call, found.addresses, found.name);
+  return noted(self, call, useAddresses(self, call, found.addresses, found.name));
 }
 
 /** Handles a look-up without an answer. It is repeated, unless no server is there or all have been silent. */
@@ -277,6 +286,7 @@ function breakCalls(self: AppContainerSelf, calls: readonly OutgoingCall[], isUn
   return calls.flatMap((call) => {
     if (!breakRequest(self, poolOf(self), call, isUnread))
       return endTry(self, call, { isGood: false, failure: 'refused' }) ?? [];
+    noteFailedCall(self, call, { failure: 'refused' }, false);
     dropTask(self, call.timer);
     return tryCall(self, call) ?? [];
   });
@@ -310,14 +320,15 @@ function endTry(
   call: OutgoingCall,
   result: Omit<CommandAnswer, 'tookMs'>,
 ): CallEnd | undefined {
+  const mayRetry = !result.isGood && call.tries <= call.client.retries;
+  const at = mayRetry ? self.monotonic() + pauseBefore(self, call.client, call.tries) : Number.POSITIVE_INFINITY;
+  const isRetried = at < (call.target.deadlineMs ?? Number.POSITIVE_INFINITY);
+  if (!result.isGood) noteFailedCall(self, call, result, !isRetried);
   stopTry(self, call);
-  if (!result.isGood && call.tries <= call.client.retries) {
-    const at = self.monotonic() + pauseBefore(self, call.client, call.tries);
-    if (at < (call.target.deadlineMs ?? Number.POSITIVE_INFINITY)) {
-      call.timer = { at, kind: 'retry', call: call.number };
-      addTask(self, call.timer);
-      return undefined;
-    }
+  if (isRetried) {
+    call.timer = { at, kind: 'retry', call: call.number };
+    addTask(self, call.timer);
+    return undefined;
   }
   if (call.channel !== undefined) {
     const isUnknown = result.text === 'NXDOMAIN' || result.text === 'NOERROR';

@@ -10,10 +10,11 @@ import type { BuiltInProcess, WholeApiRequest, WholeCallResult } from '../../../
 import { apiserverOf, userOf } from '../../../programs/pod-access.ts';
 import type { ApiReply, HttpCall } from '../../../programs/program.ts';
 import { targetOf } from '../../../programs/workload/dependency.ts';
+import { socketLookup } from './call-notes.ts';
 import { type Kernel, ownerOf, passMessage } from './kernel.ts';
 import { startCall } from './outgoing-calls.ts';
 import type { Purpose } from './purpose.ts';
-import { dialSocket, socketLookup } from './sockets/socket-calls.ts';
+import { dialSocket } from './sockets/socket-calls.ts';
 import { type ApiNote, type AppContainerSelf, addTask, type CallEnd } from './state.ts';
 
 const goClient = clientOf(undefined, 'go');

@@ -132,6 +132,11 @@ export function servicesOf({ backends }: ProxyRoute): string {
 
 /** Returns the name of a container's pod without what its controllers have generated. */
 export function workloadOf({ pod }: ContainerInput): string {
+  return workloadOfPod(pod);
+}
+
+/** Returns the same for the name of a pod. */
+export function workloadOfPod(pod: string): string {
   return pod.replace(/(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-[bcdfghjklmnpqrstvwxz2456789]{5}$/, '');
 }
 

@@ -7,18 +7,18 @@ import { localPort } from '../../../../network/http/local-ports.ts';
 import type { Socket, SocketCall, SocketError } from '../../../../programs/program.ts';
 import { replyTo } from '../../../network/packet.ts';
 import { randomPort } from '../../../network/udp-flows.ts';
+import { socketLookup } from '../call-notes.ts';
 import { routeTo, sendPacket, startCall } from '../outgoing-calls.ts';
 import type { Purpose } from '../purpose.ts';
 import type { AppContainerSelf } from '../state.ts';
 import { passRequests, passResponse, sendOnSocket } from './http-peers.ts';
 import { stopListening } from './listeners.ts';
 import { notify, stopTimer, viewOf } from './socket-events.ts';
+import { noteClosed, noteSent } from './socket-notes.ts';
 import type { OpenSocket } from './socket-state.ts';
 
 /** When Linux gives up a connection that nobody answers (net.ipv4.tcp_syn_retries). */
 const connectTimeoutMs = 131_000;
-/** The program of the look-ups that the kernel makes for sockets. */
-export const socketLookup = 'socket';
 
 /** Opens a socket to a server. Its program gets `onConnection`, or `onClose` with an error. */
 export function connect(self: AppContainerSelf, call: SocketCall, owner: Purpose): Socket {
@@ -32,6 +32,7 @@ export function connect(self: AppContainerSelf, call: SocketCall, owner: Purpose
     peer: { ip: '', port },
     owner,
     unsent: [],
+    ...(protocol === 'tcp' && { client: { host, line: '', sinceMs: self.monotonic() } }),
   };
   state.sockets ??= new Map();
   state.sockets.set(socket.id, socket);
@@ -87,6 +88,7 @@ export function send(self: AppContainerSelf, id: string, text: string, isLast = 
   const socket = self.state.sockets?.get(id);
   if (socket === undefined || socket.hasEnded || (text === '' && !isLast)) return;
   socket.hasEnded = isLast;
+  noteSent(self, socket, text);
   if (socket.isPeerGone) {
     if (!isLast) failSocket(self, socket, 'reset');
   } else if (socket.packet !== undefined) transmit(self, socket, text, isLast);
@@ -110,6 +112,7 @@ function transmit(self: AppContainerSelf, socket: OpenSocket, text: string, isLa
 /** Closes a socket. Its program gets no more events from it. */
 export function close(self: AppContainerSelf, socket: OpenSocket | undefined): void {
   if (socket === undefined) return;
+  noteClosed(self, socket, undefined);
   send(self, socket.id, '', true);
   socket.owner = undefined;
   // The request of an HTTP client may still be on its way to a response that is written already.

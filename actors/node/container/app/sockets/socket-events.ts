@@ -3,6 +3,7 @@
 import type { Socket } from '../../../../programs/program.ts';
 import { type Kernel, ownerOf } from '../kernel.ts';
 import { type AppContainerSelf, addTask, dropTask } from '../state.ts';
+import { noteClosed, noteReceived } from './socket-notes.ts';
 import type { OpenSocket, SocketEvent, SocketTask } from './socket-state.ts';
 
 /** The time that a program needs to notice an event. So no exchange within one process stops the clock. */
@@ -20,6 +21,8 @@ export function viewOf({ id, protocol, port, peer }: OpenSocket): Socket {
 
 /** Schedules an event. A handler is never called from within a system call. */
 export function notify(self: AppContainerSelf, socket: OpenSocket, event: SocketEvent, ms = eventDelayMs): SocketTask {
+  if (event.is === 'data') noteReceived(self, socket, event.text);
+  else if (event.is === 'close') noteClosed(self, socket, event.error ?? 'end');
   const task = { at: self.monotonic() + ms, kind: 'socket', socket, event } as const;
   addTask(self, task);
   return task;

@@ -28,6 +28,8 @@ export interface OpenSocket {
   /** What a client has sent before it was connected. */
   unsent?: string[];
   timer?: SocketTask;
+  /** For the notes of a TCP client, until it has ended: the HTTP request without an answer, or '', and since when. */
+  client?: { readonly host: string; line: string; sinceMs: number } | undefined;
   /** Whether this end has finished sending, whether the other end has, and whether that no longer reads either. */
   hasEnded?: boolean;
   hasPeerEnded?: boolean;

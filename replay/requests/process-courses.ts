@@ -1,0 +1,127 @@
+/** What has happened on the nodes of a recorded run: the runs of containers, and the forwarding tables. */
+
+import {
+  applyRules,
+  emptyTable,
+  findService,
+  nodePortKey,
+  type ServiceTable,
+} from '../../actors/node/network/services.ts';
+import type { NetworkSelf } from '../../actors/node/network/state.ts';
+import type { SavedActor } from '../../engine/core/saved-actor.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
+import type { ContainerInput, ProcessStatus } from '../../protocol/messages/container.ts';
+import type { ForwardingRule, Packet, RulesApply } from '../../protocol/messages/network.ts';
+import { nodeOf, podOf } from '../../protocol/subjects.ts';
+import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
+import type { ObjectCourses } from './object-courses.ts';
+import type { OutsideEvent } from './outside-events.ts';
+
+/** One run of a container. */
+export interface ContainerRun {
+  readonly address: string;
+  readonly name: string;
+  readonly atMs: number;
+  /** When it opened its first port. */
+  listenedMs?: number;
+  ended?: { readonly atMs: number; readonly origin: OutsideEvent | undefined; readonly status?: ProcessStatus };
+}
+
+/** A rule of a node's forwarding table, and why kube-proxy could not write later ones. */
+export interface TableEntry {
+  readonly rule: ForwardingRule;
+  readonly refusal: string | undefined;
+}
+
+/** Returns the UID of the pod in an address; empty if it has none. */
+export function uidOf(address: string): string {
+  return podOf(address)?.split('.').at(-1) ?? '';
+}
+
+/** Collects the courses. It handles the records of a trace in their order. */
+export class ProcessCourses {
+  /** By the UID of the pod. */
+  readonly runs = new Map<string, ContainerRun[]>();
+  /** The host of each node, and the time of each host's last record. */
+  readonly hostsOfNodes = new Map<string, string>();
+  readonly lastRecordsMs = new Map<string, number>();
+  /** When each node's network was started. */
+  readonly networksMs = new Map<string, number[]>();
+  /** The flags of the controller manager. */
+  controllerFlags: Readonly<Record<string, unknown>> = {};
+  readonly #objects: ObjectCourses;
+  readonly #running = new Map<string, ContainerRun>();
+  readonly #tables = new Map<
+    string,
+    { table: ServiceTable; asked?: RulesApply['body']; refusal?: string | undefined }
+  >();
+
+  constructor(objects: ObjectCourses) {
+    this.#objects = objects;
+  }
+
+  handleRecord(record: TraceRecord, atMs: number, origin: OutsideEvent | undefined): void {
+    if (record.host !== '') this.lastRecordsMs.set(record.host, atMs);
+    if (record.what === 'message.sent') this.#handleSent(record.message, atMs, origin);
+    else if (record.what === 'message.delivered' && record.message.type === 'rules.apply')
+      this.#tableOf(record.receiver).asked = record.message.body as RulesApply['body'];
+    else if (record.what === 'actor.spawned') this.#addActor(record, record, atMs);
+    else if (record.what === 'actor.saved') {
+      const saved = record.state as SavedActor;
+      if (saved.kind === 'network')
+        this.#tableOf(record.address).table = structuredClone((saved.memory as NetworkSelf['state']).services);
+      if (!this.#running.has(record.address)) this.#addActor(record, saved, Number.NEGATIVE_INFINITY);
+    } else if (record.what === 'actor.ended') {
+      const run = this.#running.get(record.address);
+      if (run !== undefined) run.ended ??= { atMs, origin };
+      this.#running.delete(record.address);
+      this.#tables.delete(record.address);
+    }
+  }
+
+  /** Returns the rule that a node's network has now for the destination of a packet. */
+  entryFor(network: string, packet: Packet): TableEntry | undefined {
+    const known = this.#tables.get(network);
+    if (known === undefined || packet.originalDst !== undefined) return undefined;
+    const { table, refusal } = known;
+    const found = findService(table, packet) ?? table.byNodePort.get(nodePortKey(packet.dst.port, packet.protocol));
+    return found && { rule: found.rule, refusal };
+  }
+
+  #addActor(
+    { address, host }: { address: string; host: string },
+    { kind, input }: { kind: string; input: unknown },
+    atMs: number,
+  ): void {
+    if (kind === 'kube-controller-manager')
+      this.controllerFlags = (input as { config: Record<string, unknown> }).config;
+    else if (kind === 'network') {
+      this.hostsOfNodes.set(nodeOf(address) ?? '', host);
+      if (atMs >= 0) getOrCreate(this.networksMs, address, () => []).push(atMs);
+    } else if (kind === 'pause' && atMs >= 0)
+      this.#objects.addAddress(uidOf(address), (input as { ip: string }).ip, atMs);
+    else if (kind === 'container') {
+      const run: ContainerRun = { address, name: (input as ContainerInput).config.name, atMs };
+      if (atMs < 0) run.listenedMs = atMs;
+      this.#running.set(address, run);
+      getOrCreate(this.runs, uidOf(address), () => []).push(run);
+    }
+  }
+
+  #handleSent({ type, from, body }: RecordedMessage, atMs: number, origin: OutsideEvent | undefined): void {
+    if (type === 'port.listen' || type === 'process.exited') {
+      const run = this.#running.get(from);
+      if (run === undefined) return;
+      if (type === 'port.listen') run.listenedMs ??= atMs;
+      else run.ended ??= { atMs, origin, status: body as ProcessStatus };
+    } else if (type === 'rules.applied' || type === 'rules.refused') {
+      const known = this.#tableOf(from);
+      known.refusal = (body as { message?: string }).message;
+      if (type === 'rules.applied' && known.asked !== undefined) applyRules(known.table, known.asked);
+    }
+  }
+
+  #tableOf(network: string) {
+    return getOrCreate(this.#tables, network, () => ({ table: emptyTable() }));
+  }
+}

@@ -1,0 +1,113 @@
+/** All that one reading of a trace finds out about its failed requests, and the names in which it is told. */
+
+import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
+import { componentTableOf } from '../../faults/component-table.ts';
+import { nameActor } from '../../deploy/log/actor-names.ts';
+import type { SavedActor } from '../../engine/core/saved-actor.ts';
+import type { KeyEvent } from '../../protocol/messages/etcd.ts';
+import { clusterOf, nodeOf, unescapeToken } from '../../protocol/subjects.ts';
+import type { TraceRecord } from '../../protocol/trace/records.ts';
+import type { TraceRecords } from '../../trace/trace-range.ts';
+import { clientMatcher } from '../whatif/outside-inputs.ts';
+import { ObjectCourses } from './object-courses.ts';
+import { Origins } from './origins.ts';
+import { type OutsideEvent, OutsideEvents } from './outside-events.ts';
+import { ProcessCourses, uidOf } from './process-courses.ts';
+import { TryLog } from './try-log.ts';
+
+/** A host whose records end this many ms before the trace does has ended. */
+const hostSilenceMs = 2_000;
+
+/** The facts of a run. */
+export class RunFacts {
+  readonly objects = new ObjectCourses();
+  readonly processes = new ProcessCourses(this.objects);
+  readonly tries = new TryLog(this.processes);
+  readonly events: OutsideEvents;
+  readonly origins: Origins;
+  /** The first token of all addresses. */
+  cluster = '';
+  /** The faults by the address or the machine that they were aimed at; under '' those on messages. */
+  readonly #faults = new Map<string, OutsideEvent[]>();
+  readonly #hostEnds = new Map<string, OutsideEvent>();
+  readonly #beginMs: number;
+  readonly #isClient: (address: string) => boolean;
+
+  /** Reads a trace, whose times count from `beginMs`. */
+  constructor(trace: Pick<TraceRecords, 'header' | 'records'>, beginMs: number) {
+    this.#beginMs = beginMs;
+    this.events = new OutsideEvents(beginMs);
+    this.#isClient = clientMatcher([...componentTableOf(trace.header?.cluster?.addons).values()]);
+    this.origins = new Origins(this.events, this.#isClient);
+    for (const record of trace.records()) this.#handleRecord(record);
+    this.events.finish((address) => this.podNameOf(address) ?? nodeOf(address) ?? address);
+    for (const event of this.events.all) {
+      if (event.kind !== 'fault' || event.what === '') continue;
+      const isOnMessages = ['cut', 'fault', 'loseNext'].includes(event.command?.do ?? '');
+      const target = isOnMessages ? '' : String(event.command?.args[0]);
+      if (this.#faults.get(target)?.push(event) === undefined) this.#faults.set(target, [event]);
+    }
+    const endMs = Math.max(...this.processes.lastRecordsMs.values());
+    for (const [host, atMs] of this.processes.lastRecordsMs)
+      if (atMs < endMs - hostSilenceMs) this.#hostEnds.set(host, this.events.addHostEnd(host, atMs));
+  }
+
+  /** Returns the faults on an actor or a machine that began in a period and had not ended before it, the latest last. */
+  faultsOn(target: string, fromMs: number, toMs: number, sinceMs = Number.NEGATIVE_INFINITY): OutsideEvent[] {
+    return (this.#faults.get(target) ?? []).filter(
+      ({ atMs, untilMs }) => atMs >= sinceMs && atMs <= toMs && untilMs >= fromMs,
+    );
+  }
+
+  /** Returns the end of a node's host, if that was before a time. */
+  hostEndOf(node: string, atMs: number): OutsideEvent | undefined {
+    const end = this.#hostEnds.get(this.processes.hostsOfNodes.get(node) ?? '');
+    return end !== undefined && end.atMs <= atMs ? end : undefined;
+  }
+
+  /** Returns whether an event came before any request was served, and so belongs to the set-up. */
+  isSetUp({ kind, momentMs }: OutsideEvent): boolean {
+    return kind === 'change' && momentMs < this.tries.firstServedMs;
+  }
+
+  /** Returns the latest event after the set-up whose consequences had reached an actor by a time. */
+  lastToReach(address: string, atMs: number): OutsideEvent | undefined {
+    const event = this.origins.lastToReach(address, atMs);
+    return event === undefined || this.isSetUp(event) || event.what === '' ? undefined : event;
+  }
+
+  podNameOf(address: string): string | undefined {
+    return this.objects.pods.get(uidOf(address))?.pod.metadata.name;
+  }
+
+  /** Names an actor as its user does: a pod, a flow of traffic, a component. */
+  nameOf(address: string): string {
+    const [, role, name = '', , controller] = address.split('.');
+    if (role === 'client' || role === 'actor') return unescapeToken(name).replace(/^traffic_/, '');
+    if (role === 'host') return unescapeToken(address.split('.').at(-1) ?? '').replace(/^traffic_/, '');
+    if (role === 'master' && controller !== undefined && name === 'controller-manager')
+      return unescapeToken(controller);
+    if (role === 'master') return name === 'dns' ? "the cluster's DNS" : (nameActor(address).component ?? name);
+    const worker = /\.pod\.[^.]+(\.worker\.[^.]+)?$/.test(address) ? `the kubelet of ${nodeOf(address)}` : undefined;
+    return this.podNameOf(address) ?? worker ?? `the ${nameActor(address).name}`;
+  }
+
+  /** Names the writer of an object. */
+  writerOf(address: string): string {
+    if (this.#isClient(address)) return 'a client';
+    const name = this.nameOf(address);
+    return address.split('.')[1] === 'master' ? `the ${name}` : name;
+  }
+
+  #handleRecord(record: TraceRecord): void {
+    const atMs = record.clockMs - this.#beginMs;
+    if (this.cluster === '' && record.what === 'message.sent') this.cluster = clusterOf(record.message.from);
+    this.origins.handleRecord(record, atMs);
+    if (record.what === 'message.sent' && record.message.type === 'key.changed')
+      this.objects.handleEvents((record.message.body as { events: readonly KeyEvent[] }).events, atMs);
+    else if (record.what === 'actor.saved' && (record.state as SavedActor).kind === 'etcd')
+      this.objects.handleStore(((record.state as SavedActor).memory as EtcdMemberState).store.mvcc);
+    this.processes.handleRecord(record, atMs, this.origins.current);
+    this.tries.handleRecord(record, atMs);
+  }
+}

@@ -124,6 +124,10 @@ export interface ProxyRouting {
   needsEndpoints?: boolean;
 }
 
+/** What a server can do at SIGTERM: finish its requests and then exit, exit at once, or serve until it is killed. */
+export const sigtermBehaviours = ['finish', 'exit', 'ignore'] as const;
+export type SigtermBehaviour = (typeof sigtermBehaviours)[number];
+
 /** The behaviour of a program. */
 export interface ContainerProgram {
   /** In a pod's annotation, the only container that it describes. The others then run the programs of their images. */
@@ -143,6 +147,11 @@ export interface ContainerProgram {
   /** `ENTRYPOINT` and `CMD` of the image: the defaults of a container's `command` and `args`. */
   entrypoint?: readonly string[];
   cmd?: readonly string[];
+  /**
+   * The least time from when a node takes a new pod until the process starts. The sandbox, image pulls and init containers
+   * are part of it. A restart does not wait.
+   */
+  launchMs?: number;
   /** The time from the start of the process until it listens. The default is 500 ms. */
   startupMs?: number;
   /**
@@ -199,7 +208,9 @@ export interface ContainerProgram {
   /** Whether it closes each connection after one response (`Connection: close`). By default its clients decide. */
   closesConnections?: boolean;
   connections?: ServerConnections;
-  /** The time from SIGTERM to the exit. The default is 10 ms. After the grace period it gets SIGKILL. */
+  /** The default is `finish`. The others also replace a program's own handler. */
+  onSigterm?: SigtermBehaviour;
+  /** The time from SIGTERM to the exit, with `finish`. The default is 10 ms. After the grace period it gets SIGKILL. */
   shutdownMs?: number;
   /**
    * The probes that fail: HTTP probes whose path contains `match`, and exec probes whose command does. Both times are

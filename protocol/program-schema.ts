@@ -13,6 +13,7 @@ import {
   type ProgramWrite,
   type ProxyRouting,
   type ServerConnections,
+  sigtermBehaviours,
   stockServerNames,
 } from './container-program.ts';
 
@@ -185,6 +186,7 @@ const rawReply = object(
 
 /** The schema of a program. */
 export const programSchema = object('What the program in an image does; everything has a default.', {
+  launchMs: amount('Least time from when a node takes a new pod until its process starts.'),
   startupMs: amount('Time from the start until it listens; 500 by default.'),
   startupCpuMs: amount('CPU time that it needs for that; by default a fifth of it.'),
   ports: list(whole('A port.', 1), 'The ports it listens on; by default the declared ones.'),
@@ -228,6 +230,11 @@ export const programSchema = object('What the program in an image does; everythi
       description: 'Whether it accepts pings on connections without calls.',
     },
   } satisfies Fields<ServerConnections>),
+  onSigterm: {
+    type: 'string',
+    enum: sigtermBehaviours,
+    description: 'What it does at SIGTERM: finish its requests, which is the default, exit at once, or ignore it.',
+  },
   shutdownMs: amount('Time from SIGTERM until it exits; 10 by default.'),
   failProbes: list(failingProbe, 'Periods in which probes fail.'),
   dependencies: list(dependency, 'The Services it calls while it answers.'),

@@ -2,6 +2,7 @@
 
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { ClientSettings } from '../../protocol/client-settings.ts';
+import type { SigtermBehaviour } from '../../protocol/container-program.ts';
 
 /** An application. Each name of a workload or Service is `NAME`, or `NAMESPACE/NAME` if several namespaces have it. */
 export interface Application {
@@ -80,10 +81,14 @@ export interface AppWorkload {
   readonly localDatabase?: string;
   /** Whether it runs on a JVM, which starts slowly. */
   readonly isJava?: boolean;
+  /** The time from the creation of a pod until its container starts. Absent where that has to be guessed. */
+  readonly launchMs?: number;
   /** The time from the start of its container until it listens. Absent where that has to be guessed. */
   readonly startupMs?: number;
   /** A limit for that guess: in a real cluster, the first probe after this time succeeded. */
   readonly startupMsMax?: number;
+  /** Absent where it has to be guessed. */
+  readonly onSigterm?: SigtermBehaviour;
   /** The time from SIGTERM to its exit, and whether it serves open connections until then. Absent for a guess. */
   readonly shutdown?: { readonly ms: number; readonly keepsConnections: boolean };
   readonly cpuMsPerRequest?: number;

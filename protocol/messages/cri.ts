@@ -214,7 +214,10 @@ export type ImagePulled = Message<'image.pulled', { image: string; imageId: stri
 
 /** Creates a container in a sandbox (CreateContainer). Reply: `container.created` or `cri.refused`. */
 export type ContainerCreate = Message<'container.create', { sandboxId: string; container: ContainerConfig }>;
-export type ContainerCreated = Message<'container.created', Pick<RuntimeContainerStatus, 'containerId' | 'user'>>;
+export type ContainerCreated = Message<
+  'container.created',
+  Pick<RuntimeContainerStatus, 'containerId' | 'user'> & Pick<ContainerProgram, 'launchMs'>
+>;
 /** Starts a created container (StartContainer). Reply: `container.started` or `cri.refused`. */
 export type ContainerStart = Message<'container.start', { containerId: string }>;
 export type ContainerStarted = Message<'container.started', { containerId: string; startedAt: number }>;

@@ -1,6 +1,7 @@
 /** What decides whether a server starts, ends and stops: its shell, its command, its disk and its memory. */
 
 import { beforeAll, expect, test } from 'vitest';
+import { type ContainerProgram, programAnnotation } from '../../protocol/container-program.ts';
 import type { Pod } from '../../protocol/objects.ts';
 import { startTestCluster, type TestCluster } from '../test-cluster.ts';
 
@@ -126,4 +127,51 @@ test.each([
   const volumeMounts = [{ name: 'cache', mountPath: '/cache' }];
   const volumes = [{ name: 'cache', emptyDir: { medium: 'Memory' } }];
   expect(stateOf(createPod({ ...container, volumeMounts }, { volumes }))).toBe(state);
+});
+
+const described = (program: ContainerProgram) => ({ [programAnnotation]: JSON.stringify(program) });
+
+test.each([
+  { onSigterm: 'finish', inFlight: 'answered', isListening: false, exit: [0, 4] },
+  { onSigterm: 'exit', inFlight: 'reset', isListening: false, exit: [143, 0] },
+  { onSigterm: 'ignore', inFlight: 'answered', isListening: true, exit: [137, 30] },
+] as const)('a server with onSigterm: $onSigterm', ({ onSigterm, inFlight, isListening, exit }) => {
+  // Other pods would delay the request.
+  cluster = startTestCluster({ nodes: 2 });
+  const container = { image: 'example.com/web', ports: [{ containerPort: 80 }] };
+  const name = createPod(container, {}, described({ onSigterm, cpuMsPerRequest: 64_000, latencyMs: 0 }));
+  cluster.patch('pods', name, { metadata: { finalizers: ['example.com/keep'] } });
+  const url = `http://${cluster.get<Pod>('pods', name).status?.podIP}/`;
+  // Its request has 4 s left when the server is deleted.
+  const script = `wget -qO- ${url} && echo answered || echo reset; sleep 3600`;
+  const client = createPod({ image: 'busybox', command: ['sh', '-c', script] });
+  cluster.delete('pods', name);
+  cluster.advance(100);
+  expect(cluster.exec(client, ['nc', '-z', url.slice(7, -1), '80']).exitCode).toBe(isListening ? 0 : 1);
+  cluster.advance(40_000);
+  expect(cluster.logs(client).at(-1)).toContain(inFlight);
+  const { metadata, status } = cluster.get<Pod>('pods', name);
+  const { exitCode, finishedAt = '' } = status?.containerStatuses?.[0]?.state?.terminated ?? {};
+  const deletedMs = Date.parse(metadata.deletionTimestamp ?? '') - (metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+  expect(exitCode).toBe(exit[0]);
+  expect(Math.abs((Date.parse(finishedAt) - deletedMs) / 1000 - exit[1])).toBeLessThanOrEqual(1);
+});
+
+test('launchMs includes the init containers, and delays no restart', () => {
+  const initContainers = [{ name: 'init', image: 'busybox' }];
+  const more = { initContainers, restartPolicy: 'Always' };
+  const name = createPod({ image: 'example.com/web' }, more, described({ launchMs: 20_000, exitAfterMs: 30_000 }));
+  const { metadata, status } = cluster.get<Pod>('pods', name);
+  const { lastState, state } = status?.containerStatuses?.[0] ?? {};
+  const secondsAt = (time = '') => (Date.parse(time) - Date.parse(metadata.creationTimestamp ?? '')) / 1000;
+  expect([20, 21]).toContain(secondsAt(lastState?.terminated?.startedAt));
+  expect(secondsAt(state?.running?.startedAt)).toBeLessThan(54);
+});
+
+test('a pod that is deleted during its launch never starts', () => {
+  const name = createPod({ image: 'example.com/web' }, {}, described({ launchMs: 300_000 }));
+  expect(stateOf(name)).toBe('waiting');
+  cluster.delete('pods', name);
+  cluster.advance(5000);
+  expect(cluster.find('pods', name)).toBeUndefined();
 });

@@ -77,9 +77,10 @@ export function createContainer(self: RuntimeSelf, event: ContainerCreate): void
   }
 }
 
-function createdOf({ record: { status } }: RuntimeContainer): ContainerCreated['body'] {
+function createdOf({ record: { status, config, workload } }: RuntimeContainer): ContainerCreated['body'] {
   const { containerId, user } = status;
-  return user === undefined ? { containerId } : { containerId, user };
+  const launchMs = config.attempt === 0 ? (config.workload?.launchMs ?? workload.launchMs) : undefined;
+  return { containerId, ...(user !== undefined && { user }), ...(launchMs !== undefined && { launchMs }) };
 }
 
 /** Returns the container of that name and attempt, or one of that name whose process still exists. */

@@ -1,6 +1,7 @@
 /** The format of `troupe-app.yaml`: its lines, its schema, and the record of what Troupe itself has written into it. */
 
 import type { ClientChoice } from '../../../protocol/client-settings.ts';
+import { type SigtermBehaviour, sigtermBehaviours } from '../../../protocol/container-program.ts';
 import { isJsonObject, type JsonObject } from '../../../protocol/json-object.ts';
 import type { SchemaPart } from '../../../protocol/json-schema.ts';
 import { appendTo } from '../../../protocol/multimap.ts';
@@ -23,8 +24,10 @@ export interface FactLine {
   readonly role?: AppWorkload['role'];
   readonly container?: string;
   readonly java?: boolean;
+  readonly launch?: string;
   readonly startup?: string;
   readonly startupAtMost?: string;
+  readonly onSigterm?: SigtermBehaviour;
   readonly shutdown?: string;
   readonly keepsConnections?: boolean;
   readonly cpuPerRequest?: string;
@@ -67,8 +70,10 @@ export const applicationFileSchema: SchemaPart = object({
       role: choice(['server', 'store', 'worker', 'telemetry', 'load-generator']),
       container: text,
       java: flag,
+      launch: duration,
       startup: duration,
       startupAtMost: duration,
+      onSigterm: choice(sigtermBehaviours),
       shutdown: duration,
       keepsConnections: flag,
       cpuPerRequest: duration,

@@ -109,6 +109,8 @@ function valuesOf(line: FactLine): object {
     rate: rate && Number.parseFloat(rate) / (rate.endsWith('h') ? 3600 : rate.endsWith('m') ? 60 : 1),
     client: typeof client === 'string' ? { like: client } : client,
     isJava: line.java,
+    launchMs: ms(line.launch),
+    onSigterm: line.onSigterm,
     startupMs: ms(line.startup),
     startupMsMax: ms(line.startupAtMost),
     shutdown:

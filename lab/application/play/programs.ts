@@ -54,7 +54,7 @@ const memoryBytes = 24 * 1024 * 1024;
 
 /** Returns the program of a workload, without its calls. */
 export function programOf(workload: DeployedWorkload, guesses: Guesses): ContainerProgram {
-  const { main, shutdown, cpuMsPerRequest, latencyMs } = workload;
+  const { main, launchMs, onSigterm, shutdown, cpuMsPerRequest, latencyMs } = workload;
   const { memory = Number.POSITIVE_INFINITY } = amountsOf(main.resources?.limits);
   return {
     container: main.name,
@@ -65,6 +65,8 @@ export function programOf(workload: DeployedWorkload, guesses: Guesses): Contain
     memoryBytes: Math.min(memoryBytes, Math.floor(memory / 2)),
     // A team that turns on pings also lets its servers accept them.
     connections: { minPingIntervalMs: 5000, permitsPingsWithoutCalls: true },
+    ...(launchMs !== undefined && { launchMs }),
+    ...(onSigterm !== undefined && { onSigterm }),
     ...(shutdown !== undefined && { shutdownMs: shutdown.ms, keepsConnections: shutdown.keepsConnections }),
     ...(cpuMsPerRequest !== undefined && { cpuMsPerRequest }),
     ...(latencyMs !== undefined && { latencyMs }),

@@ -1,6 +1,7 @@
 /** The app container's actor definition: it passes each event to the function that handles it. */
 
 import { defineActor } from '../../../../protocol/actor.ts';
+import type { SigtermBehaviour } from '../../../../protocol/container-program.ts';
 import type {
   ContainerInput,
   ProcessExit,
@@ -139,6 +140,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         },
         recordKilled: (self, { body }: SignalSend) =>
           life.recordExit(self, { exitCode: 137, reason: body.reason ?? 'Error', message: '' }),
+        recordTerminated: (self) => life.recordExit(self, unfinishedExit),
         recordStopped: (self) =>
           life.recordExit(self, Number.isFinite(self.state.plan?.endsAfterMs) ? unfinishedExit : stoppedExit),
         recordPortRefused: (self, { body }: PortRefused) => {
@@ -154,6 +156,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         hasTokens,
         hasTokensOnly: (self) => hasTokens(self) && !life.needsVolumes(self),
         isKill: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGKILL',
+        isFatalTerm: (self, event: SignalSend) => isTerm(self, event, 'exit'),
         isHandledTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && !catchesTerm(kernel)),
         isCaughtTerm: inKernel((kernel, event: SignalSend) => isTerm(kernel.self, event) && catchesTerm(kernel)),
         isScriptTerm: (self, event: SignalSend) => isMine(self, event) && event.body.signal === 'SIGTERM',
@@ -182,8 +185,10 @@ function isMine({ state }: AppContainerSelf, event: ProcessStart | SignalSend): 
   return event.body.containerId === state.input.containerId;
 }
 
-function isTerm(self: AppContainerSelf, event: SignalSend): boolean {
-  const { handlesTerm = false, term } = self.state.plan ?? {};
+/** Returns whether a signal is a SIGTERM that reaches a program with this behaviour. */
+function isTerm(self: AppContainerSelf, event: SignalSend, behaviour: SigtermBehaviour = 'finish'): boolean {
+  const { handlesTerm = false, term, workload } = self.state.plan ?? {};
+  if ((workload?.onSigterm ?? 'finish') !== behaviour) return false;
   return isMine(self, event) && event.body.signal === 'SIGTERM' && handlesTerm && term !== 'ignored';
 }
 

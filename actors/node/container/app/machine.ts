@@ -77,6 +77,7 @@ export const machine = setup({
     'exitWhenDue',
     'recordExit',
     'recordKilled',
+    'recordTerminated',
     'recordStopped',
     'recordPortRefused',
     'reportExit',
@@ -94,6 +95,7 @@ export const machine = setup({
     'hasTokens',
     'hasTokensOnly',
     'isKill',
+    'isFatalTerm',
     'isHandledTerm',
     'isCaughtTerm',
     'isScriptTerm',
@@ -157,6 +159,7 @@ export const machine = setup({
         'process.start': { guard: 'isMine', actions: 'replyStarted' },
         'signal.send': [
           { guard: 'isKill', target: 'exited', actions: ['acknowledge', 'recordKilled'] },
+          { guard: 'isFatalTerm', target: 'exited', actions: ['acknowledge', 'recordTerminated'] },
           { guard: 'isMine', actions: 'acknowledge' },
         ],
         'process.exit': { target: 'exited', actions: 'recordExit' },

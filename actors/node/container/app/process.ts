@@ -279,7 +279,7 @@ function logExit(
   { exitCode, reason, message }: { exitCode: number; reason: string; message: string },
 ): void {
   const { plan, input, hasOwnLog } = self.state;
-  if (hasOwnLog) return;
+  if (hasOwnLog || (exitCode === 143 && plan?.workload.onSigterm === 'exit')) return;
   if (plan === undefined || plan.executable !== undefined || reason === 'OOMKilled' || exitCode === 137) return;
   if (commandOf(input.config) !== undefined && plan.startupMs === 0) return;
   if (exitCode === 0) log.writeLogLine(self, 'exiting');

@@ -2,6 +2,7 @@
 
 import { defineActor } from '../../../../protocol/actor.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
+import type { ContainerCreated } from '../../../../protocol/messages/cri.ts';
 import type { ContainerBegin, PodSync } from '../../../../protocol/messages/pod-worker.ts';
 import { containerResources } from './config/container-config.ts';
 import * as image from './image.ts';
@@ -107,6 +108,7 @@ export const containerWorker = defineActor({
       mayRun: ({ state }) => state.latest?.state === 'running' || state.latest?.state === 'created',
       isStartError: (_, { body }: { body: { code: string } }) => body.code === 'StartError',
       hasExited: ({ state }) => state.latest?.state !== 'running',
+      hasLaunchTime: (_, { body }: ContainerCreated) => body.launchMs !== undefined,
       needsImage: ({ state }) => state.images.length > 0,
       hasPullSecrets: ({ state }) => pullSecretsOf(state.pod).length > 0,
       isHalted: ({ state }) => state.latest?.state === 'exited' && state.kill?.isHalt === true,
@@ -132,6 +134,7 @@ export const containerWorker = defineActor({
       retryPeriod: (self) => 10_000 * (1 + self.state.jitter * 0.5),
       crashBackOff: start.crashLeftMs,
       pullBackOff: image.pullLeftMs,
+      launchLeft: (self) => Math.max(0, self.state.probedSince + (self.state.launchMs ?? 0) - self.monotonic()),
       hookLeft: (self) => Math.max(0, (self.state.hook?.untilMs ?? 0) - self.monotonic()),
       graceLeft: (self) => Math.max(0, Math.min(self.state.hook?.untilMs ?? 0, self.state.killAt) - self.monotonic()),
       killLeft: killLeftMs,

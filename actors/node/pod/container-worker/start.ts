@@ -240,6 +240,7 @@ export function requestCreate(self: ContainerWorkerSelf): void {
 export function recordCreated(self: ContainerWorkerSelf, event: ContainerCreated): void {
   const { state } = self;
   const { name } = state.input;
+  if (event.body.launchMs !== undefined) state.launchMs = event.body.launchMs;
   updateStatus(self, {
     containerId: event.body.containerId,
     sandboxId: state.sandboxId,

@@ -63,11 +63,16 @@ export const startingState = {
     creating: {
       entry: 'requestCreate',
       on: {
-        'container.created': { actions: 'recordCreated', target: 'launching' },
+        'container.created': [
+          { guard: 'hasLaunchTime', actions: 'recordCreated', target: 'delayed' },
+          { actions: 'recordCreated', target: 'launching' },
+        ],
         'cri.refused': startFailure('CreateContainerError'),
         'request.expired': startFailure('CreateContainerError'),
       },
     },
+    /** The rest of its program's `launchMs` passes. */
+    delayed: { after: { launchLeft: 'launching' } },
     launching: {
       entry: 'requestStart',
       on: {

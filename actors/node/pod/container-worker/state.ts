@@ -67,6 +67,8 @@ export interface ContainerWorkerState {
   images: readonly WantedImage[];
   imageId: string;
   pullingSince: number;
+  /** That of its program, if it has one. */
+  launchMs?: number;
   /** The pod's pull secrets that exist, by name. */
   pullSecrets?: Map<string, Secret>;
   /** The sources of the environment: open requests, objects read, and the Services' variables. Then the result. */

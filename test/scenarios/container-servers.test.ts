@@ -131,13 +131,12 @@ test.each([
 
 const described = (program: ContainerProgram) => ({ [programAnnotation]: JSON.stringify(program) });
 
+// The end of the connection could overtake the last response of a server that finishes its requests.
 test.each([
   { onSigterm: 'finish', inFlight: 'answered', isListening: false, exit: [0, 4] },
   { onSigterm: 'exit', inFlight: 'reset', isListening: false, exit: [143, 0] },
   { onSigterm: 'ignore', inFlight: 'answered', isListening: true, exit: [137, 30] },
 ] as const)('a server with onSigterm: $onSigterm', ({ onSigterm, inFlight, isListening, exit }) => {
-  // Other pods would delay the request.
-  cluster = startTestCluster({ nodes: 2 });
   const container = { image: 'example.com/web', ports: [{ containerPort: 80 }] };
   const name = createPod(container, {}, described({ onSigterm, cpuMsPerRequest: 64_000, latencyMs: 0 }));
   cluster.patch('pods', name, { metadata: { finalizers: ['example.com/keep'] } });

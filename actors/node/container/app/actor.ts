@@ -105,7 +105,7 @@ export function containerWith(added: readonly BuiltInProgram[], load?: ProgramTa
         },
         openPorts: life.openPorts,
         startPrograms: inKernel(life.startPrograms),
-        closePorts: inKernel(life.closePorts),
+        closePorts: inKernel((kernel) => life.closePorts(kernel)),
         handlePacket: besideSockets((kernel, event: PacketForward) => {
           const { kind } = event.body.payload;
           if (kind === 'request') serving.handlePacket(kernel, event);

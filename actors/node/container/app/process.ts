@@ -204,7 +204,7 @@ export function openPorts(self: AppContainerSelf): void {
 }
 
 /** Closes the program's ports, and ends its connections: all when the process has ended, else those without a request. */
-export function closePorts(kernel: Kernel): void {
+export function closePorts(kernel: Kernel, hasAnswered = false): void {
   const { self } = kernel;
   const { input, plan, ended } = self.state;
   if (plan === undefined || (plan.ports.length === 0 && self.state.listeners === undefined)) return;
@@ -213,6 +213,8 @@ export function closePorts(kernel: Kernel): void {
   // A DNS server goes on to serve for a while.
   if (ended === undefined && shutdownMs(kernel) === lameDuckMs(kernel)) return;
   if (ended === undefined) body.connections = plan.workload.keepsConnections ? 'none' : 'idle';
+  // The end of a connection must not overtake its last response.
+  else if (hasAnswered) body.connections = 'idle';
   self.send<PortClose>(input.pause, 'port.close', body);
 }
 
@@ -290,6 +292,7 @@ function logExit(
 export function reportExit(kernel: Kernel): void {
   const { self } = kernel;
   const { state } = self;
+  const hasAnswered = state.isStopping === true && state.active === 0 && state.ended?.exitCode !== 137;
   tellRunning(kernel, 'onExit');
   closeSockets(self, () => true);
   state.sockets?.clear();
@@ -303,7 +306,7 @@ export function reportExit(kernel: Kernel): void {
   state.executables?.clear();
   state.due = [];
   leaveProcessor(self);
-  closePorts(kernel);
+  closePorts(kernel, hasAnswered);
   const options = { deadlineMs: 3_600_000, retries: 720 };
   self.request<ProcessExited>(state.input.runtime, 'process.exited', statusOf(self), options);
 }

@@ -1,0 +1,108 @@
+/** The command `npm run bench search`: the CPU time until `troupe lab explore` finds each planted bug. Needs Linux. */
+
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { describeMachine } from '../shared/measure.ts';
+import { type PlantedBug, plantedBugs, storyOfBug } from './planted-bugs.ts';
+
+/** A way to search. */
+interface Column {
+  readonly dist: string;
+  readonly options: readonly string[];
+  readonly hasBug: boolean;
+  /** The CPU time after which it is given up, in s. */
+  readonly limit: number;
+}
+
+/** The end of one search. */
+interface SearchResult {
+  /** Infinity if nothing was found. */
+  readonly seconds: number;
+  /** The line that reports the finding. */
+  readonly finding?: string;
+}
+
+/** Prints the table, and each single search on stderr. Returns the exit code. */
+export async function printSearches(args: string[]): Promise<number> {
+  const text = { type: 'string' } as const;
+  const options = { seeds: text, limit: text, bugs: text, columns: text, against: text };
+  const { seeds = '10', limit = '60', bugs = '', columns, against } = parseArgs({ args, options }).values;
+  const own = { dist: join(packageFolder, 'dist'), options: [], hasBug: true, limit: Number(limit) };
+  const all: Record<string, Column> = {
+    guided: own,
+    unguided: { ...own, options: ['--no-guidance'] },
+    ...(against !== undefined && { other: { ...own, dist: against } }),
+    twin: { ...own, hasBug: false, limit: 5 * own.limit },
+  };
+  const chosen = Object.entries(all).filter(([name]) => columns?.split(',').includes(name) ?? true);
+  console.log(`${describeMachine()}\n\n| bug | in | faults | ${chosen.map(([name]) => name).join(' | ')} |`);
+  console.log(`|${'---|'.repeat(3 + chosen.length)}`);
+  let hasFalseFinding = false;
+  for (const bug of plantedBugs.filter(({ name }) => new RegExp(bugs).test(name))) {
+    const cells = [bug.name, bug.language, String(bug.faults)];
+    for (const [name, column] of chosen) {
+      const times: number[] = [];
+      for (let seed = 1; seed <= (column.hasBug ? Number(seeds) : 1); seed++) {
+        const { seconds, finding = 'nothing' } = await search(bug, column, seed);
+        console.error(`${bug.name}, ${name}, seed ${seed}: ${describeTime(seconds, column)}: ${finding}`);
+        // Any other finding is a false one.
+        const isPlanted = column.hasBug && finding.includes('the client sees nothing wrong');
+        hasFalseFinding ||= name !== 'other' && Number.isFinite(seconds) && !isPlanted;
+        times.push(isPlanted || !column.hasBug ? seconds : Number.POSITIVE_INFINITY);
+      }
+      cells.push(describeTime(times.sort((a, b) => a - b)[times.length >> 1] ?? 0, column));
+    }
+    console.log(`| ${cells.join(' | ')} |`);
+  }
+  return hasFalseFinding ? 1 : 0;
+}
+
+function describeTime(seconds: number, { limit }: Column): string {
+  return Number.isFinite(seconds) ? `${seconds.toFixed(0)} s` : `none in ${limit} s`;
+}
+
+/** Searches until the first finding, or until the limit. */
+async function search(bug: PlantedBug, { dist, options, hasBug, limit }: Column, seed: number): Promise<SearchResult> {
+  const cwd = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
+  writeFileSync(join(cwd, 'story.yaml'), JSON.stringify(storyOfBug(bug, hasBug)));
+  const cli = join(dist, 'cli/main.js');
+  // The first build of a Go program is no part of a search.
+  if (bug.language === 'Go' && seed === 1) spawnSync(process.execPath, [cli, 'run', '--check', 'story.yaml'], { cwd });
+  const words = ['lab', 'explore', 'story.yaml', '--for', '24h', '--jobs', '1', '--no-shrink', '--seed', String(seed)];
+  const child = spawn(process.execPath, [cli, ...words, ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
+  let result: SearchResult | undefined;
+  let printed = '';
+  const look = () => {
+    const [seconds, finding] = [cpuSecondsOf(child.pid ?? 0), /✗ (run .*)\n/.exec(printed)?.[1]];
+    if (result !== undefined || (finding === undefined && seconds < limit)) return;
+    result = finding === undefined ? { seconds: Number.POSITIVE_INFINITY } : { seconds, finding };
+    child.kill('SIGINT');
+  };
+  child.stderr.on('data', (bytes) => {
+    printed += bytes;
+    look();
+  });
+  const timer = setInterval(look, 200);
+  await new Promise((resolve) => child.on('close', resolve));
+  clearInterval(timer);
+  rmSync(cwd, { recursive: true });
+  if (result === undefined) throw new Error(`the search for ${bug.name} has ended by itself: ${printed}`);
+  return result;
+}
+
+/** Returns the CPU time of a process and all below it, in s. */
+function cpuSecondsOf(pid: number): number {
+  try {
+    const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11, 15) ?? [];
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    const parts = [...ticks.map((one) => Number(one) / 100), ...children.map((one) => cpuSecondsOf(Number(one)))];
+    return parts.reduce((sum, one) => sum + one, 0);
+  } catch {
+    // It has just ended, and counts in its parent.
+    return 0;
+  }
+}

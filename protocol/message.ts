@@ -91,3 +91,9 @@ export function messageId(message: Pick<Message, 'from' | 'seq'>): string {
 export function causeId(message: Pick<Message, 'causeFrom' | 'causeSeq'>): string {
   return message.causeFrom === '' ? '' : `${message.causeFrom}#${message.causeSeq}`;
 }
+
+/**
+ * s from the first SYN of a connection to each other one; at the last of them Linux gives up (tcp_syn_retries with
+ * tcp_syn_linear_timeouts).
+ */
+export const synResendSeconds: readonly number[] = [1, 2, 3, 4, 5, 7, 11, 19, 35, 67, 131];

@@ -90,7 +90,7 @@ describe('a dead pause container', () => {
     expect(world.kubelet.takeReceived('sandbox.changed').map(({ body }) => body)).toMatchObject([
       { sandboxId, state: 'not-ready' },
     ]);
-    expect(world.sendRequest(ip, 80).answer).toBe('unreachable');
+    expect(world.sendRequest(ip, 80).answer).toBe('none');
     expect(world.containerStatus(containerId).state).toBe('running');
   });
 
@@ -106,7 +106,7 @@ describe('a dead pause container', () => {
     world.startContainer(second.sandboxId, { attempt: 1, ports: [{ containerPort: 80 }] });
     world.engine.runFor(1000);
     expect(world.sendRequest(second.ip, 80).answer).toBe(200);
-    expect(world.sendRequest(ip, 80).answer).toBe('unreachable');
+    expect(world.sendRequest(ip, 80).answer).toBe('none');
   });
 });
 

@@ -48,6 +48,9 @@ export type CpuCosts = ReadonlyMap<string, number>;
 /** Visitors give up after this time, in ms. */
 export const visitorTimeoutMs = 10_000;
 
+/** A node refuses each address only once a second. With this many, no visitor waits for a Service without endpoints. */
+const visitorAddresses = 40;
+
 let bedCount = 0;
 
 export class TestBed {
@@ -92,7 +95,8 @@ export class TestBed {
         ? balancerAddressOf(entry, application)
         : addressOf(entry.service, entry.port, application, this.workloads);
     const [rate, timeout] = [`${perSecond}/s`, `${visitorTimeoutMs / 1000}s`];
-    return { name, to: `http://${address}${path}`, rate, steady: true, timeout, client: 'python-requests' };
+    const to = `http://${address}${path}`;
+    return { name, to, rate, steady: true, timeout, client: 'python-requests', clients: visitorAddresses };
   }
 
   /** Returns the job of a plot. With `isShared`, nothing in it happens before `readyMs`. */

@@ -1,5 +1,6 @@
 /** TCP as Linux has it: a lost message is sent again, and the later ones of its connection wait behind it. */
 
+import { synResendSeconds } from '../../protocol/message.ts';
 import type { SendFailed } from '../../protocol/messages/system.ts';
 import type { ActorSlot, AddressLink, StalledConnection } from '../core/actor-slot.ts';
 import type { EngineCore } from '../core/engine-core.ts';
@@ -12,11 +13,10 @@ import type { Transmission } from './transmission.ts';
 /**
  * s from the first sending to each other one; at the last of them the kernel gives up.
  *
- * `opening`: tcp_syn_retries with tcp_syn_linear_timeouts. `data`: a tail loss probe, then TCP_RTO_MIN, doubled up to
- * TCP_RTO_MAX, and tcp_retries2.
+ * `data`: a tail loss probe, then TCP_RTO_MIN, doubled up to TCP_RTO_MAX, and tcp_retries2.
  */
 const sendings: Readonly<Record<'opening' | 'data', readonly number[]>> = {
-  opening: [1, 2, 3, 4, 5, 7, 11, 19, 35, 67, 131],
+  opening: synResendSeconds,
   data: [
     ...[0.2, 0.4, 0.8, 1.6, 3.2, 6.4, 12.8, 25.6, 51.2, 102.4, 204.8],
     ...[324.8, 444.8, 564.8, 684.8, 804.8, 924.8],

@@ -143,8 +143,11 @@ export type PacketForward = Message<'packet.forward', Packet>;
  * answered, as after SIGTERM. Otherwise the process has exited. With `flow`, it is about that connection only.
  */
 export type ConnectionsEnded = Message<'connections.ended', { process: string; isIdleOnly: boolean; flow?: string }>;
-/** A client has closed a connection. The networks on its path, and its server, stop tracking it. */
-export type ConnectionRelease = Message<'connection.release', { flow: string }>;
+/**
+ * A client has closed a connection. The networks on its path, and its server, stop tracking it. With `isOpening` its
+ * SYN had no answer, and each network tells the next.
+ */
+export type ConnectionRelease = Message<'connection.release', { flow: string; isOpening?: true }>;
 
 /**
  * Allocates an address for a pod from the node's pod CIDR. Packets to it go to `pause`. Reply: `address.allocated` or

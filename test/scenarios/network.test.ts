@@ -93,7 +93,7 @@ describe('any two pods', () => {
     }
   });
 
-  test('are refused immediately when the other pod does not exist, or does not listen', () => {
+  test('are refused where the other pod does not listen, and get no answer where there is none', () => {
     const cluster = startTestCluster({ nodes: 2 });
     cluster.create(webPods(2));
     const [requester, server] = untilServing(cluster, 2) as [Pod, Pod];
@@ -101,15 +101,24 @@ describe('any two pods', () => {
     expect(cluster.sendRequest(`http://${addressOf(server)}:81/`).failure).toBe('refused');
     // An address from the other node's range that no pod has.
     const nobody = addressOf(server).replace(/\d+$/, '200');
-    expect(cluster.sendRequest(`http://${nobody}/`).failure).toBe('unreachable');
-    expect(cluster.exec(nameOf(requester), ['wget', '-qO-', `http://${nobody}/`]).exitCode).toBe(1);
+    const secondsUntilUnreachable = (ip: string) => {
+      const script = `a=$(date +%s); wget -qO- http://${ip}/ 2>&1; echo $(($(date +%s) - a))`;
+      const [error, seconds] = cluster.exec(nameOf(requester), ['sh', '-c', script]).output.split('\n');
+      expect(error).toContain('Host is unreachable');
+      return Number(seconds);
+    };
+    // ARP tries three times.
+    expect([3, 4]).toContain(secondsUntilUnreachable(nobody));
 
     // The address of a pod that has ended leads nowhere, and its successor has another one.
     cluster.delete('pods', nameOf(server), { gracePeriodSeconds: 1 });
     cluster.until('it is gone', () => cluster.find('pods', nameOf(server)) === undefined);
     const successors = untilServing(cluster, 2);
     expect(successors.map(addressOf)).not.toContain(addressOf(server));
-    expect(cluster.sendRequest(`http://${addressOf(server)}/`).failure).toBe('unreachable');
+    // The node takes at least 8 s to give up its neighbour entry.
+    expect(cluster.sendRequest(`http://${addressOf(server)}/`).failure).toBe('timeout');
+    cluster.advance(60_000);
+    expect(secondsUntilUnreachable(addressOf(server))).toBeGreaterThanOrEqual(3);
   });
 
   test('reach each other when one uses the network of its node', () => {

@@ -326,7 +326,7 @@ function closeConnection(self: Self, pool: ConnectionPool, connection: ClientCon
   const { flow, network, accepted } = connection;
   pool.opening.delete(flow);
   forgetConnection(self, pool, connection);
-  if (accepted === undefined) self.send<ConnectionRelease>(network, 'connection.release', { flow });
+  if (accepted === undefined) self.send<ConnectionRelease>(network, 'connection.release', { flow, isOpening: true });
   else releaseWay(self, accepted);
 }
 

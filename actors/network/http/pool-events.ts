@@ -46,7 +46,7 @@ function timeOut<Request extends PooledRequest>(
 ): readonly Request[] {
   const { flow, network, host, accepted } = connection;
   if (accepted === undefined) {
-    self.send<ConnectionRelease>(network, 'connection.release', { flow });
+    self.send<ConnectionRelease>(network, 'connection.release', { flow, isOpening: true });
     return handleRefused(self, pool, flow).flatMap((number) => requests.get(number) ?? []);
   }
   if (!isReady(connection)) pauseReconnect(self, pool, host);

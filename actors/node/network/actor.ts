@@ -19,7 +19,7 @@ import type { Node } from '../../../protocol/objects.ts';
 import { childAddress, clusterOf, nodeAddress } from '../../../protocol/subjects.ts';
 import { listObjects } from '../../client-go/api-calls.ts';
 import * as attachments from './attachments.ts';
-import { forwardPacket, handleLostPacket, releaseConnection, transmitPacket } from './forwarding.ts';
+import { forwardPacket, handleLostPacket, releaseConnection, sendDuePackets, transmitPacket } from './forwarding.ts';
 import { parseSubnet } from './ipv4.ts';
 import { findChainInUse, noteChains } from './leftover-chains.ts';
 import { forwardLookup } from './lookups.ts';
@@ -82,6 +82,7 @@ export const network = defineActor({
       forwardPacket,
       releaseConnection,
       handleLostPacket,
+      sendDuePackets,
       forwardLookup,
       listNodes: (self) => {
         const body = { resource: 'nodes', resourceVersion: '0' };
@@ -105,9 +106,14 @@ export const network = defineActor({
       hasSubnet: ({ state }) => state.subnet !== undefined,
       isOnHost: (_self, event: AddressAllocate) => event.body.hostNetwork,
       lacksEndpoints: ({ state }) => state.routes.endpoints === undefined,
+      holdsNothing: ({ state }) => state.deadEnds?.dueMs === undefined,
       isWhole: (_self, event: RulesApply) => event.body.replace,
     },
-    delays: { canaryPeriod: () => canaryPeriodMs, lateAnswer: () => lateAnswerMs },
+    delays: {
+      canaryPeriod: () => canaryPeriodMs,
+      lateAnswer: () => lateAnswerMs,
+      untilDue: (self) => Math.max(0, (self.state.deadEnds?.dueMs ?? 0) - self.monotonic()),
+    },
   },
 });
 

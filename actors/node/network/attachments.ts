@@ -13,6 +13,7 @@ import type {
   HostPortOpened,
   LinkLost,
 } from '../../../protocol/messages/network.ts';
+import { noteGone } from './dead-ends.ts';
 import { addressText, type Subnet } from './ipv4.ts';
 import type { AddressNote, NetworkSelf, PodAttachment } from './state.ts';
 
@@ -135,6 +136,7 @@ function removeAttachment(self: NetworkSelf, sandboxId: string): void {
   const attachment = state.attachments.get(sandboxId);
   if (attachment === undefined) return;
   removeFromIndexes(state, attachment);
+  if (attachment.isUp && !attachment.hostNetwork) noteGone(self, attachment.ip);
   state.attachments.delete(sandboxId);
   disk.remove(attachmentPrefix + sandboxId);
   disk.sync();
@@ -155,6 +157,7 @@ export function handleLinkDown(self: NetworkSelf, { body }: LinkLost): void {
   const attachment = self.state.attachments.get(body.sandboxId);
   if (attachment === undefined) return;
   removeFromIndexes(self.state, attachment);
+  if (!attachment.hostNetwork) noteGone(self, attachment.ip);
   storeAttachment(self, { ...attachment, isUp: false, hostPorts: [], ...(attachment.addresses && { addresses: [] }) });
   self.disk.sync();
 }

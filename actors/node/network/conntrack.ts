@@ -10,6 +10,8 @@ export interface TrackedConnection {
   rule: string;
   endpoint: SocketAddress | undefined;
   readonly untilMs: number;
+  /** The network of the node to which its SYN went. */
+  next?: string;
 }
 
 /** The size of a table, and how long it remembers connections. */

@@ -34,5 +34,6 @@ export const flags = defineFlags({
   ),
   'conntrack-max-per-core': number(32_768, 'Maximum number of tracked connections per core (kube-proxy).'),
   'conntrack-min': number(131_072, 'Minimum size of the conntrack table (kube-proxy).'),
+  'icmp-ratelimit': duration('1s', 'The time between ICMP errors to one address, after a burst of 6; 0 for no limit.'),
   'max-hops': number(16, 'Maximum number of hops of a packet.'),
 });

@@ -13,6 +13,7 @@ import type { SendFailed } from '../../../protocol/messages/system.ts';
 import { answerFromOutside, isOutside } from '../../network/resolver/outside-names.ts';
 import { directServerOf } from './api-route.ts';
 import { closeConnection, countEntries, findConnection, trackConnection, translateConnection } from './conntrack.ts';
+import { dropPacket, forgetOpening, handleDue, sendToNobody, takeIcmpToken } from './dead-ends.ts';
 import { findHostPort } from './host-ports.ts';
 import { addressNumber, subnetContains } from './ipv4.ts';
 import {
@@ -57,8 +58,13 @@ function track(self: NetworkSelf, packet: Packet): boolean {
   return trackConnection(connections, services, flow, payload.kind === 'open', self.monotonic());
 }
 
-/** Handles the end of an open connection, of which its client tells. */
+/** Handles the end of a connection, of which its client tells. */
 export function releaseConnection(self: NetworkSelf, { body }: ConnectionRelease): void {
+  if (body.isOpening) {
+    const next = findConnection(self.state.connections, body.flow)?.next;
+    if (next !== undefined) self.send<ConnectionRelease>(next, 'connection.release', body);
+    forgetOpening(self, body.flow);
+  }
   untrack(self, body.flow);
 }
 
@@ -147,8 +153,8 @@ function translate(self: NetworkSelf, packet: Packet, service: ServicePort, isEx
   const isLocalOnly = hasLocalPolicy && !(isExternal && isFromHere);
   const endpoint = endpointFor(self, packet, service, (isLocalOnly && rule.localEndpoints) || rule.endpoints);
   if (endpoint === undefined) {
-    // Without a local endpoint the packet is dropped. It is refused only if the whole cluster has no endpoint.
-    if (rule.endpoints.length === 0) transmitPacket(self, resetOf(packet, 'refused'));
+    // Without a local endpoint the packet is dropped. The rule is REJECT only if the whole cluster has no endpoint.
+    if (rule.endpoints.length === 0) sendIcmpError(self, packet, 'refused');
     return;
   }
   const translated = packetWith(packet, { dst: endpoint, originalDst: packet.dst });
@@ -275,23 +281,35 @@ const outsideResponse: Payload = { kind: 'response', status: 200, bytes: 512, co
 
 function sendToPod(self: NetworkSelf, pod: PodAttachment, packet: Packet): void {
   if (pod.isUp) passPacket(self, pod.pause, packet);
-  else replyUnreachable(self, packet);
+  else if (getsError(packet)) sendToNobody(self, packet);
 }
 
 /**
- * Reports that a request cannot be delivered. A reply is dropped, and so are a look-up, whose client waits in vain, and a
- * request that only some pods may get.
+ * Returns whether the sender of a packet can learn that it was not delivered. A reply is dropped, and so are a look-up,
+ * whose client waits in vain, and a request that only some pods may get.
  */
-function replyUnreachable(self: NetworkSelf, packet: Packet): void {
-  if (lookupOf(packet) !== undefined) return;
-  if (isToServer(packet) && packet.client?.egress === undefined) transmitPacket(self, resetOf(packet, 'unreachable'));
+function getsError(packet: Packet): boolean {
+  return isToServer(packet) && lookupOf(packet) === undefined && packet.client?.egress === undefined;
+}
+
+function sendIcmpError(self: NetworkSelf, packet: Packet, reason: 'refused' | 'unreachable'): void {
+  if (takeIcmpToken(self, packet)) transmitPacket(self, resetOf(packet, reason));
+  else dropPacket(self, packet);
+}
+
+/** Goes on with the packets that could not be delivered, when their time has come. */
+export function sendDuePackets(self: NetworkSelf): void {
+  const resend = (packet: Packet) => transmitPacket(self, packet);
+  handleDue(self, resend, (packet) =>
+    self.state.pods.get(packet.dst.ip)?.isUp ? resend(packet) : sendIcmpError(self, packet, 'unreachable'),
+  );
 }
 
 /** Handles a packet to an address that the cluster does not have. A look-up reaches a DNS server outside. */
 function leaveCluster(self: NetworkSelf, packet: Packet): void {
   const lookup = lookupOf(packet);
-  if (lookup === undefined) replyUnreachable(self, packet);
-  else answerLookup(self, lookup, answerFromOutside(lookup.body));
+  if (lookup !== undefined) answerLookup(self, lookup, answerFromOutside(lookup.body));
+  else if (getsError(packet)) sendIcmpError(self, packet, 'unreachable');
 }
 
 function routeToOtherNode(self: NetworkSelf, packet: Packet): void {
@@ -301,7 +319,7 @@ function routeToOtherNode(self: NetworkSelf, packet: Packet): void {
   const network = state.neighbours.get(ip) ?? findNeighbour(state, ip);
   if (network === self.address || (state.subnet !== undefined && subnetContains(state.subnet, addressNumber(ip)))) {
     // The address is in this node's own subnet, and no pod has it.
-    replyUnreachable(self, packet);
+    if (getsError(packet)) sendToNobody(self, packet);
   } else if (network !== undefined) {
     if (age > state.input.config['route-max-age']) self.raise({ type: 'route.missed' });
     if (needsReflector(state, ip)) sendByReflectedRoute(self, network, packet);
@@ -327,5 +345,7 @@ function sendByReflectedRoute(self: NetworkSelf, network: string, packet: Packet
 }
 
 function sendToNetwork(self: NetworkSelf, network: string, packet: Packet): void {
+  const opening = packet.payload.kind === 'open' ? findConnection(self.state.connections, packet.flow) : undefined;
+  if (opening !== undefined) opening.next = network;
   passPacket(self, network, packetWith(packet, { hops: packet.hops + 1 }));
 }

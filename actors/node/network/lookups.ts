@@ -6,6 +6,7 @@
 import type { NameResolve, Packet, SocketAddress } from '../../../protocol/messages/network.ts';
 import { answerFromOutside } from '../../network/resolver/outside-names.ts';
 import { clusterDnsIp } from '../../network/resolver/pod-dns.ts';
+import { takeIcmpToken } from './dead-ends.ts';
 import { routeRequest, transmitPacket, udpEndpointFor } from './forwarding.ts';
 import { findHostPort } from './host-ports.ts';
 import { packetWith, refuseLookup } from './packet.ts';
@@ -82,5 +83,5 @@ function sendToService(self: NetworkSelf, packet: Packet, service: ServicePort):
     (staysOnNode(rule, 'internal') && rule.localEndpoints) || rule.endpoints,
   );
   if (endpoint !== undefined) routeRequest(self, packetWith(packet, { dst: endpoint, originalDst: dst }));
-  else if (service.rule.endpoints.length === 0) refuseLookup(self, packet);
+  else if (service.rule.endpoints.length === 0 && takeIcmpToken(self, packet)) refuseLookup(self, packet);
 }

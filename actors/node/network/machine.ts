@@ -8,6 +8,8 @@
  *   routing:  ──► settled ── a packet finds no route, or an old one ──► learning ── nodes listed ──► settled
  *                                                                          └─ not listed ─► locating ─► settled
  *
+ *   deadEnds: ──► idle ◄──► holding (SYNs that will come again, packets that wait for ARP)
+ *
  * A real node watches all nodes, so it has their routes when the API servers fail. To save that work, this one lists them
  * when it needs a route. If the answer is late or missing, it takes the nodes of endpoints from its kube-proxy.
  */
@@ -34,7 +36,7 @@ import type { DiskFailed, DiskSynced, RequestExpired, SendFailed } from '../../.
 import { setup } from '../../../protocol/setup.ts';
 import type { AddressNote } from './state.ts';
 
-type InternalEvent = { type: 'subnet.changed' } | { type: 'route.missed' };
+type InternalEvent = { type: 'subnet.changed' } | { type: 'route.missed' } | { type: 'packet.held' };
 
 const giveUp = ['keepOldRoutes', 'sendWaitingPackets'] as const;
 const notListed = [
@@ -95,9 +97,10 @@ export const machine = setup({
     'locateEndpoints',
     'storeEndpointRoutes',
     'sendWaitingPackets',
+    'sendDuePackets',
   ),
-  guards: guards('hasSubnet', 'isOnHost', 'isWhole', 'lacksEndpoints'),
-  delays: delays('canaryPeriod', 'lateAnswer'),
+  guards: guards('hasSubnet', 'isOnHost', 'isWhole', 'lacksEndpoints', 'holdsNothing'),
+  delays: delays('canaryPeriod', 'lateAnswer', 'untilDue'),
 }).createMachine({
   id: 'network',
   type: 'parallel',
@@ -147,6 +150,17 @@ export const machine = setup({
           },
         },
         standing: { on: { 'rules.apply': { actions: 'applyRules' } } },
+      },
+    },
+    deadEnds: {
+      initial: 'idle',
+      states: {
+        idle: { on: { 'packet.held': 'holding' } },
+        holding: {
+          always: { guard: 'holdsNothing', target: 'idle' },
+          on: { 'packet.held': { target: 'holding', reenter: true } },
+          after: { untilDue: { target: 'holding', reenter: true, actions: 'sendDuePackets' } },
+        },
       },
     },
     routing: {

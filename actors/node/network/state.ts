@@ -71,6 +71,23 @@ export interface NetworkState {
   leftovers?: readonly LeftoverChain[] | undefined;
   connections: Conntrack;
   policy: PolicyState;
+  /** Undefined until a pod has left or a packet could not be delivered. */
+  deadEnds?: DeadEnds;
+}
+
+/** What a node keeps about packets that it cannot deliver. Times are on the monotonic clock. */
+export interface DeadEnds {
+  /** When the bucket of ICMP errors is full again, by the address that they go to. */
+  readonly peers: Map<string, number>;
+  /** The entries of former pods in the neighbour table, by address. */
+  readonly gone: Map<string, { readonly sinceMs: number; staleAtMs?: number; failsAtMs?: number }>;
+  /** The packets that wait for ARP, by address and flow. The earliest is first. */
+  readonly resolving: Map<string, { readonly dueMs: number; readonly packets: Map<string, Packet> }>;
+  /** The SYNs that will come again, by how often they have, and by flow. The earliest is first. */
+  readonly dropped: Map<string, { readonly dueMs: number; readonly packet: Packet }>[];
+  /** How often the SYN that is being handled has come again. */
+  resends?: number;
+  dueMs?: number | undefined;
 }
 
 /** Returns the pod of a container, by the container's address. Pods on the host network have no own address. */

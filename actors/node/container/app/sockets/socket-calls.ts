@@ -132,7 +132,7 @@ export function removeSocket(self: AppContainerSelf, socket: OpenSocket): void {
   self.state.sockets?.delete(id);
   if (socket.isServer || socket.protocol === 'udp' || peer.ip === '') return;
   if (packet !== undefined) releaseWay(self, packet);
-  else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow: id });
+  else self.send(routeTo(self, peer.ip, 0).network, 'connection.release', { flow: id, isOpening: true });
 }
 
 /** Closes the ports and sockets of the programs that are meant. */

@@ -19,6 +19,8 @@ import { reasonsOf } from '../lab/trial/reasons.ts';
 import { type RunResult, runOnce } from '../lab/trial/run-once.ts';
 import type { PageRecording } from '../page/snapshot/recording-requests.ts';
 import { shellQuote } from '../protocol/text/shell-quote.ts';
+import { reasonLines } from '../replay/requests/cause-words.ts';
+import { explainLostRequests } from '../replay/requests/explain-run.ts';
 import type { RecordingOptions } from '../trace/run-recorder.ts';
 import { runArgs } from './live/find-runs.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
@@ -218,8 +220,24 @@ function reportResult(script: PreparedStory, reporter: RunReporter, result: RunR
     printNote(`${describeError(error)}\nfingerprint ${fingerprint}\nrepeat: ${replayCommand(script)}`);
     return 1;
   }
-  reporter.end({ ...outcome, ...playFix(script, outcome) });
+  reporter.end({ ...outcome, ...playFix(script, outcome), ...explainFailure(script, outcome) });
   return outcome.passed ? 0 : 1;
+}
+
+/** A run with more messages is not played a second time to explain it. */
+const explainedMessagesMax = 1_000_000;
+
+/** Explains the first expectation that has failed with requests. */
+function explainFailure(script: PreparedStory, { verdicts, live, messages }: RunOutcome): Pick<RunOutcome, 'why'> {
+  const lost = verdicts.toSorted((a, b) => a.atMs - b.atMs).find((one) => one.lost !== undefined)?.lost;
+  if (lost === undefined) return {};
+  const more = 'Record the run with --record run.troupe, and troupe trace why run.troupe';
+  if (live || messages > explainedMessagesMax)
+    return { why: [`Most failed requests ${lost.cause}.`, `${more} tells why.`] };
+  const group = explainLostRequests(script, lost);
+  if (group === undefined) return {};
+  const lines = group.cause === undefined ? [...group.sentences, `${more} looks for the cause.`] : reasonLines(group);
+  return { why: [group.headline, ...lines] };
 }
 
 /** Plays the fix of an outage that has happened, so that the verdict can compare both. */

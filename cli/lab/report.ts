@@ -5,10 +5,12 @@ import { shortNumber } from '../../lab/story/report/measure-rows.ts';
 import { formatTable } from '../../lab/story/tables/table.ts';
 import { optionOf } from '../../lab/story/variant-choice.ts';
 import type { Distribution, FailureGroup, Summary } from '../../lab/trial/summary.ts';
+import { showControls } from '../../protocol/text/control-characters.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { formatElapsed, formatLength, type TextOutput, wrap } from '../../protocol/text/text-output.ts';
 
-/** The most groups of failures that are printed. Nobody reads a hundred of them. */
-const maxGroups = 10;
+/** The most groups of failures that are printed, and causes of each. Nobody reads a hundred of them. */
+const [maxGroups, maxCauses] = [10, 5];
 
 /** Prints the name, description, file and settings of a story. */
 export function printTitle(
@@ -88,13 +90,19 @@ const formatters: Readonly<Record<Distribution['unit'], (value: number) => strin
 function printFailure(
   { print, width, colours }: TextOutput,
   story: PreparedStory,
-  { what, seeds }: FailureGroup,
+  { what, seeds, causes = [] }: FailureGroup,
 ): void {
   const [smallest = 0] = seeds;
-  const head = `${seeds.length === 1 ? '1 seed' : `${seeds.length} seeds`}: `;
+  const head = `${plural(seeds.length, 'seed', 'seeds')}: `;
   const [first = '', ...rest] = wrap(head + what, Math.max(30, width - 2));
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
+  for (const cause of causes.slice(0, maxCauses)) {
+    const example = cause.seeds[0] === smallest ? '' : ` (seed ${cause.seeds[0]})`;
+    for (const line of wrap(showControls(`in ${cause.seeds.length}, ${cause.what}${example}`), width - 4))
+      print(`    ${line}`);
+  }
+  if (causes.length > maxCauses) print(`    and ${causes.length - maxCauses} other causes`);
   print(`  repeat: ${replayCommand({ ...story, seed: smallest })}`);
 }

@@ -44,7 +44,7 @@ export const command = defineCommand({
     at: option('TIME', 'When to make the change, such as 92.3s or 2m into the trace'),
     fault: option('STEP', "An action, written as a step of a story: 'crash: { node: node-2 }'"),
     set: option('PATH=VALUE', 'Sets a component flag, as COMPONENT.FLAG=VALUE, and restarts the component'),
-    'without-fault': flag('Omits the faults that began at the time of --at, or else the change that did'),
+    'without-fault': flag('Omits the faults, or else the change, that began at the time of --at'),
     'drop-message': option('ID', 'Drops the message with this id from troupe trace cat; needs no --at'),
     for: option('TIME', 'How long the run continues (default: to the end of the trace)'),
     ...recordingArgs,

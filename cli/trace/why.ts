@@ -4,42 +4,55 @@ import { componentsOf } from '../../cluster/components.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
+import { plural } from '../../protocol/text/counts.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { ActorNames } from '../../replay/actor-names.ts';
-import { FailedRequests, type FailureGroup } from '../../replay/requests/failed-requests.ts';
+import { mermaidLines } from '../../replay/export/sequence-diagram.ts';
+import { type FailedRequests, type FailureGroup, readFailedRequests } from '../../replay/requests/failed-requests.ts';
 import { type Counterfactual, Prover } from '../../replay/requests/proof.ts';
 import { ReplayedNotes } from '../../replay/requests/replayed-notes.ts';
-import { checkChangeable, describeVersions, explainRerunError, isOneOfHosts } from '../../replay/rerun/other-troupe.ts';
-import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
+import {
+  checkChangeable,
+  describeVersions,
+  explainRerunError,
+  isOneOfHosts,
+  playsSameRun,
+} from '../../replay/rerun/other-troupe.ts';
+import { type RecordedRun, readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { TraceReader } from '../../trace/trace-reader.ts';
-import { badValue, refuseExtra, UsageError } from '../shared/arguments.ts';
+import { badValue, conflictOf, isTurnedOff, refuseExtra, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, option } from '../shared/cli-command.ts';
 import { traceArg } from '../shared/recording.ts';
 import { printJson, printLine, printNote } from '../shared/terminal.ts';
 import { addonArgs, supplyAddons } from './addons.ts';
 import { missingLines } from './damage.ts';
 import { type PlayedTrace, playOtherRun, playSameRun } from './played-trace.ts';
-import { groupLines, requestLines } from './why/failure-lines.ts';
+import { groupLines, requestLines } from './why-lines.ts';
 
 /** The groups that are printed without `--all`. */
 const groupsMax = 5;
+/** A run with more messages is only repeated with `--prove`. */
+const repeatedMessagesMax = 1_000_000;
 
 /** The command. */
 export const command = defineCommand({
   description:
-    'Lists the failed requests of a run, grouped by cause: where they ended, why they went there, and the fault or change that led to it. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
+    'Lists the failed requests of a run, grouped by cause: where they ended, why they went there, and the fault or change that led to it. If the trace does not show that, the run is repeated without each candidate. Exit code: 0 done, 1 the trace is incomplete or has no packets, 2 bad usage.',
   examples: `EXAMPLES
 
   troupe trace why run.troupe
-  troupe trace why run.troupe --request 12     the way of one request, hop by hop
   troupe trace why run.troupe --prove
+  troupe trace why run.troupe --request 12             the way of one request, hop by hop
+  troupe trace why run.troupe --request 12 --mermaid   the same as a diagram
 `,
   args: {
     trace: traceArg,
     request: option('N', 'Follows the failed request with this number'),
-    prove: flag('Repeats the run without each cause, and finds those that the trace does not show'),
+    mermaid: flag('Prints that request as a sequence diagram'),
+    prove: flag('Tests every cause by a rerun without it, and finds the other faults and changes that were needed'),
+    'no-prove': flag('Only reads the trace, and never repeats the run'),
     all: flag(`Prints all groups, not only the ${groupsMax} largest`),
     json: flag('Prints one JSON object, with all groups'),
     ...addonArgs,
@@ -47,8 +60,10 @@ export const command = defineCommand({
   run({ args, rawArgs }) {
     refuseExtra(args._, 1);
     const path = args.trace;
-    if (args.prove && args.request !== undefined)
-      throw new UsageError('--prove is for groups of requests', 'omit --request');
+    if (args.prove && args.request !== undefined) throw conflictOf('prove', 'request');
+    if (args.mermaid && args.json) throw conflictOf('mermaid', 'json');
+    if (args.mermaid && args.request === undefined)
+      throw new UsageError('--mermaid draws one request', 'add --request N');
     const given = new TraceReader(path);
     let played: PlayedTrace | undefined;
     try {
@@ -57,14 +72,15 @@ export const command = defineCommand({
       if (played?.note !== undefined) printNote(played.note);
       const reader = played?.reader ?? given;
       const failed = readFailures(reader);
-      if (args.request !== undefined) printRequest(reader, failed, args.request, args.json === true);
+      if (args.request !== undefined) printRequest(reader, failed, args.request, args);
       else {
         const groups = failed.groups();
         const shown = args.all || args.json ? groups : groups.slice(0, groupsMax);
-        const proofs = args.prove ? prove(given, failed, shown, rawArgs) : [];
-        if (args.json)
-          printJson(JSON.stringify({ failed: failed.count, groups: shown.map((group, i) => ({ ...group, proof: proofs[i] })) }));
-        else printGroups(given, failed.count, shown, groups.length - shown.length, proofs);
+        const open = isTurnedOff(args, 'prove') ? [] : shown.filter(({ cause }) => cause === undefined);
+        const proofs = args.prove ? proveAll(given, failed, shown) : findCauses(given, reader, failed, open);
+        const withProofs = shown.map((group) => ({ ...group, proof: proofs.get(group) }));
+        if (args.json) printJson(JSON.stringify({ failed: failed.count, groups: withProofs }));
+        else printGroups(path, failed.count, withProofs, groups.length - shown.length);
       }
       const missing = missingLines(path, given);
       for (const line of missing) printNote(line);
@@ -83,7 +99,7 @@ function readFailures(reader: TraceReader): FailedRequests {
     const fix = `turn it into a story with troupe import ${shellQuote(path)}, and record a run of that`;
     throw new InputError([{ file: path, what: 'is from flight recorders, which keep no packets', fix }]);
   }
-  const failed = new FailedRequests(reader, beginMs);
+  const failed = readFailedRequests(reader, beginMs);
   if (
     failed.count > 0 ||
     header === undefined ||
@@ -92,7 +108,7 @@ function readFailures(reader: TraceReader): FailedRequests {
   )
     return failed;
   const replayed = new ReplayedNotes(reader, header);
-  const found = new FailedRequests(replayed, beginMs);
+  const found = readFailedRequests(replayed, beginMs);
   const names = [...replayed.differing].map(ActorNames.of(reader).withNames);
   if (names.length > 0)
     printNote(
@@ -101,55 +117,91 @@ function readFailures(reader: TraceReader): FailedRequests {
   return found;
 }
 
-function printRequest(reader: TraceReader, failed: FailedRequests, text: string, isJson: boolean): void {
+function printRequest(
+  reader: TraceReader,
+  failed: FailedRequests,
+  text: string,
+  { json, mermaid }: { readonly json?: boolean | undefined; readonly mermaid?: boolean | undefined },
+): void {
   const request = /^\d+$/.test(text) ? failed.request(Number(text)) : undefined;
   if (request === undefined) {
     const fix = failed.count === 0 ? 'no request has failed in this trace' : `write a number from 1 to ${failed.count}`;
     throw badValue('request', 'the number of a failed request', text, fix);
   }
-  if (isJson) printJson(JSON.stringify(request));
+  if (json) printJson(JSON.stringify(request));
+  else if (mermaid) printLine(mermaidLines(request.diagram).join('').trimEnd());
   else for (const line of requestLines(request, ActorNames.of(reader).withNames)) printLine(line);
 }
 
+type Proofs = ReadonlyMap<FailureGroup, readonly Counterfactual[]>;
+
+/** Returns the run of a trace; undefined if several hosts had a part in it. */
+function singleRunOf({ path, header }: TraceReader): RecordedRun | undefined {
+  const run = header === undefined || header.source === 'hosts' ? undefined : readRecordedRun(path);
+  return run === undefined || isOneOfHosts(run) ? undefined : run;
+}
+
 /** @throws InputError */
-function prove(
-  { path, header }: TraceReader,
-  failed: FailedRequests,
-  groups: readonly FailureGroup[],
-  rawArgs: readonly string[],
-): Counterfactual[][] {
-  const run = header?.source === 'hosts' ? undefined : readRecordedRun(path);
-  if (run === undefined || isOneOfHosts(run)) {
+function proveAll(given: TraceReader, failed: FailedRequests, groups: readonly FailureGroup[]): Proofs {
+  const [{ path }, run] = [given, singleRunOf(given)];
+  if (run === undefined) {
     const fix = `play its story without the cause: troupe trace whatif ${shellQuote(path)} --at TIME --without-fault`;
     throw new InputError([
       { file: path, what: 'is from a cluster of several hosts, whose run cannot be repeated', fix },
     ]);
   }
-  componentsOf(supplyAddons(run.header, rawArgs).cluster.addons);
+  componentsOf(run.header.cluster.addons);
   checkChangeable(run);
-  const prover = new Prover(run, failed);
+  return prove(run, failed, groups, 'all');
+}
+
+/** Looks for the causes that the trace does not show, if its run can be repeated and is not too long. */
+function findCauses(
+  given: TraceReader,
+  reader: TraceReader,
+  failed: FailedRequests,
+  groups: readonly FailureGroup[],
+): Proofs {
+  const [first] = failed.events;
+  const open = groups.filter(({ toMs }) => first !== undefined && first.atMs <= toMs);
+  if (open.length === 0 || !given.isComplete) return new Map();
+  if ((reader.index.kinds.get('message.sent') ?? 0) > repeatedMessagesMax) {
+    printNote('This run is long, so it is not repeated to find the other causes; --prove does that.');
+    return new Map();
+  }
+  const run = singleRunOf(given);
+  return run !== undefined && playsSameRun(run) ? prove(run, failed, open, 'first') : new Map();
+}
+
+function prove(
+  run: RecordedRun,
+  failed: FailedRequests,
+  groups: readonly FailureGroup[],
+  wanted: 'first' | 'all',
+): Proofs {
+  const prover = new Prover(run, failed, groups);
   try {
-    return groups.map((group) => prover.prove(group));
+    return new Map(groups.map((group) => [group, prover.prove(group, wanted)]));
   } catch (error) {
     throw error instanceof ReplayDivergedError ? explainRerunError(error, run) : error;
   }
 }
 
 function printGroups(
-  { path }: TraceReader,
+  path: string,
   count: number,
-  groups: readonly FailureGroup[],
+  groups: readonly (FailureGroup & { readonly proof: readonly Counterfactual[] | undefined })[],
   more: number,
-  proofs: readonly Counterfactual[][],
 ): void {
   if (count === 0) {
     printLine('No request has failed in this trace.');
     return;
   }
-  for (const [i, group] of groups.entries()) for (const line of [...groupLines(group, proofs[i]), '']) printLine(line);
+  for (const group of groups) for (const line of [...groupLines(group, group.proof), '']) printLine(line);
   const rest = count - groups.reduce((sum, { requests }) => sum + requests.length, 0);
   if (more > 0)
-    printLine(`${rest} more requests have failed in ${more} other ${more === 1 ? 'way' : 'ways'}; --all lists them.`);
+    printLine(
+      `${plural(rest, 'more request', 'more requests')} failed in ${plural(more, 'other way', 'other ways')}; --all lists them.`,
+    );
   printLine(`Follow one: troupe trace why ${shellQuote(path)} --request ${groups[0]?.requests[0]}`);
-  if (proofs.length === 0) printLine(`Test the causes: troupe trace why ${shellQuote(path)} --prove`);
 }

@@ -18,6 +18,18 @@ export interface ExpectationResult {
   readonly seen: string;
   /** ms since the start when it became true, or was given up. */
   readonly atMs: number;
+  /** Only if it does not hold, is about traffic, and has counted failed requests. */
+  readonly lost?: LostPeriod;
+}
+
+/** The requests that an expectation has counted, of which some have failed. */
+export interface LostPeriod {
+  readonly flows: readonly string[];
+  /** When they were sent, in ms since the start. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** What the most failed ones have in common, in words that complete "requests". */
+  readonly cause: string;
 }
 
 /** Whether a `sometimes` claim held in this run. */
@@ -192,6 +204,8 @@ export interface RunOutcome {
   readonly impact?: OutageImpact;
   /** The same with the variant `fixed`, where that was played too. */
   readonly withFix?: { readonly impact: OutageImpact; readonly passed: boolean };
+  /** Why the requests of the first expectation with `lost` have failed: a headline, and its reasons. Only from `troupe run`. */
+  readonly why?: readonly string[];
   /** What was not simulated and could change the result, without what the story accepts. */
   readonly assumptions: readonly Assumption[];
   /** Absent where there are none. They do not decide whether the run passes. */

@@ -12,6 +12,8 @@ export interface FailureReason {
   readonly group: string;
   /** Whether the story could not continue: a target did not exist, or a condition was not reached in time. */
   readonly isOfStory?: true;
+  /** What lies behind it: why the requests of its expectation have failed, or the last line of a container that has crashed. */
+  readonly cause?: string;
 }
 
 /** Returns the reasons of a failed run, the earliest first; empty where it passed. */
@@ -25,7 +27,9 @@ export function reasonOfText(what: string): FailureReason {
 }
 
 /** Sorted by time, since later failures are often consequences of the first. */
-function reasonsOfOutcome({ verdicts, stop, invariants }: RunOutcome): FailureReason[] {
+function reasonsOfOutcome({ verdicts, stop, invariants, crashLogs = [] }: RunOutcome): FailureReason[] {
+  const crash = crashLogs.at(-1);
+  const crashed = crash && `pod/${crash.pod} exited with ${crash.exitCode}: ${sentenceOf(crash.lines)}`;
   const stopped =
     stop === undefined
       ? []
@@ -34,8 +38,16 @@ function reasonsOfOutcome({ verdicts, stop, invariants }: RunOutcome): FailureRe
   // Expectations are grouped by their full text: two may differ only in a number.
   const broken = verdicts
     .filter(({ holds }) => !holds)
-    .map(({ expected, seen, atMs }) => ({ atMs, what: `${expected}: ${seen}`, group: expected }));
+    .map(({ expected, seen, atMs, lost }) => {
+      const cause = lost === undefined ? crashed : `most failed requests ${lost.cause}`;
+      return { atMs, what: `${expected}: ${seen}`, group: expected, ...(cause !== undefined && { cause }) };
+    });
   return [...violated, ...stopped, ...broken].sort((a, b) => a.atMs - b.atMs).map(({ atMs, ...reason }) => reason);
+}
+
+/** Returns the line in which a program says why it ends. Go prints that above its stacks. */
+function sentenceOf(lines: readonly string[]): string {
+  return lines.find((line) => /^(panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
 }
 
 function reasonOfViolation({ invariant, what }: Violation): FailureReason {
@@ -55,7 +67,7 @@ function groupOfStop(what: string): string {
 }
 
 /** Replaces what differs between runs: uids, generated names and numbers. */
-function patternOf(text: string): string {
+export function patternOf(text: string): string {
   const uid = /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g;
   return withoutNames(text.replace(uid, '*')).replace(/\d+([.,:]\d+)*/g, '*');
 }

@@ -6,7 +6,7 @@ import type { InjectedFault, RunWarning } from '../story/outcome.ts';
 import { describeCauses, sumCauses } from '../story/play/causes/cause-counts.ts';
 import { commonWarnings } from '../story/report/warning-lines.ts';
 import { type Measurement, measurementsOf } from './measurements.ts';
-import { withoutNames } from './reasons.ts';
+import { patternOf, withoutNames } from './reasons.ts';
 import type { ClaimResult, Trial } from './run-trial.ts';
 
 /** A summary as plain data. */
@@ -46,6 +46,8 @@ export interface FailureGroup {
   readonly what: string;
   /** The smallest first. */
   readonly seeds: readonly Trial['seed'][];
+  /** The same trials by the cause of that reason, the most frequent first; absent where no cause is known. */
+  readonly causes?: readonly Pick<FailureGroup, 'what' | 'seeds'>[];
 }
 
 /** Faults that differ only in their targets. */
@@ -119,10 +121,20 @@ function bySeed(a: Trial, b: Trial): number {
 
 function failuresOf(trials: readonly Trial[]): FailureGroup[] {
   const failed = trials.filter(({ reasons }) => reasons.length > 0);
-  const groups = [...groupBy(failed, ({ reasons }) => reasons[0]?.group ?? '').values()];
-  return groups
-    .map((group) => ({ what: group[0]?.reasons[0]?.what ?? '', seeds: group.map(({ seed }) => seed) }))
-    .sort((a, b) => b.seeds.length - a.seeds.length);
+  return largestFirst(failed, ({ reasons }) => reasons[0]?.group ?? '').map((group) => {
+    const known = group.filter(({ reasons }) => reasons[0]?.cause !== undefined);
+    const causeOf = ({ reasons }: Trial) => reasons[0]?.cause ?? '';
+    const causes = largestFirst(known, (trial) => patternOf(causeOf(trial))).map((alike) => ({
+      what: causeOf(alike[0] as Trial),
+      seeds: alike.map(({ seed }) => seed),
+    }));
+    const seeds = group.map(({ seed }) => seed);
+    return { what: group[0]?.reasons[0]?.what ?? '', seeds, ...(causes.length > 0 && { causes }) };
+  });
+}
+
+function largestFirst(trials: readonly Trial[], keyOf: (trial: Trial) => string): (readonly Trial[])[] {
+  return [...groupBy(trials, keyOf).values()].sort((a, b) => b.length - a.length);
 }
 
 function faultsOf(trials: readonly Trial[]): FaultGroup[] {

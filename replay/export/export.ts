@@ -41,7 +41,7 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
   const { startMs, warn } = request;
   const format: ExportFormat = formats[request.format];
   const { header, path, span } = reader;
-  const missing = describeMissing(reader, format.isDrawn);
+  const missing = describeMissing(reader, format.isDrawn && !format.lacksStates);
   if (missing !== undefined) warn(missing);
   const causalSelection = selectByCause(reader, request.selection);
   const fromMs = Math.max(request.selection.fromMs ?? Number.NEGATIVE_INFINITY, causalSelection.fromMs);
@@ -54,6 +54,8 @@ export function exportTrace(reader: TraceReader, request: ExportRequest): Iterab
     fromMs: Math.max(fromMs, startMs),
     toMs: Math.min(toMs, span?.toMs ?? startMs),
     subjects: selection.subjects ?? [],
+    isSelective: Boolean(selection.subjects?.length || selection.types?.length),
+    isCausal: (selection.cause ?? selection.why) !== undefined,
     warn,
   };
   const records = format.isDrawn ? drawnRecords : selectedRecords;

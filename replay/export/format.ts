@@ -16,6 +16,9 @@ export interface ExportContext {
   readonly toMs: number;
   /** The selected addresses, as subject patterns; empty for all. */
   readonly subjects: readonly string[];
+  /** Whether addresses or types were selected, and whether the causes or effects of a message were. */
+  readonly isSelective?: boolean;
+  readonly isCausal?: boolean;
   /** Tells the user what the export leaves out. */
   readonly warn: (line: string) => void;
 }
@@ -32,6 +35,8 @@ export interface ExportFormat {
    * types are selected. It does not get control messages between hosts.
    */
   readonly isDrawn: boolean;
+  /** Set if it is drawn, but without the states of actors. */
+  readonly lacksStates?: true;
   /** Writes records as they arrive. @throws ExportError where there are too many for the format */
   write(records: Iterable<TraceRecord>, context: ExportContext): Iterable<string>;
 }

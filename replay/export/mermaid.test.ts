@@ -69,7 +69,10 @@ describe('the Mermaid export', () => {
     }
     expect(refusal).toBeInstanceOf(ExportError);
     const [, to = ''] = /--until (\S+) selects the first 200/.exec((refusal as ExportError).fix) ?? [];
-    expect(trace.export('mermaid', { to: parseDuration(to) as number }).split('\n').length).toBeGreaterThan(150);
+    const span = { to: parseDuration(to) as number };
+    // A long diagram has the messages of etcd only if they are asked for.
+    expect(trace.export('mermaid', span)).not.toContain('etcd');
+    expect(trace.export('mermaid', { ...span, types: ['*'] }).split('\n').length).toBeGreaterThan(150);
   });
 });
 

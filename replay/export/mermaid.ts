@@ -9,31 +9,31 @@ import { REPLY, REQUEST, SYSTEM } from '../../engine/core/envelope.ts';
 import { PodNames } from '../../lab/tracks/pod-names.ts';
 import { trackGroupOf } from '../../lab/tracks/track-groups.ts';
 import { formatDuration } from '../../protocol/flags.ts';
+import { messageId } from '../../protocol/message.ts';
 import { matchesSubject } from '../../protocol/subjects.ts';
-import { showControls } from '../../protocol/text/control-characters.ts';
-import type { FaultRecorded, MessageDelivered, MessageDropped } from '../../protocol/trace/records.ts';
+import type { FaultRecorded, MessageDelivered, MessageDropped, TimerFired } from '../../protocol/trace/records.ts';
 import { type ExportContext, ExportError, type ExportFormat } from './format.ts';
 import { resourceOf } from './otlp/resources.ts';
 import { isTransport, joinHops } from './packet-journeys.ts';
+import { RecentMap } from './recent-map.ts';
+import {
+  type DiagramArrow,
+  type DiagramNote,
+  mermaidLines,
+  pastedArrowsMax,
+  type SequenceDiagram,
+} from './sequence-diagram.ts';
+import { settingOf } from './timer-names.ts';
 import { topicOf } from './topics.ts';
 
 /** An arrow. Equal arrows in a row are drawn as one, with their count. */
-interface Arrow {
-  readonly from: number;
-  readonly to: number;
-  readonly text: string;
-  readonly kind: 'request' | 'reply' | 'message' | 'lost';
+interface Arrow extends DiagramArrow {
   /** The key of the request, which a request and its reply share; empty for other messages. */
   readonly request: string;
   count: number;
 }
 
-/** A note across the whole diagram: a fault, or a pause. */
-interface Note {
-  readonly note: string;
-}
-
-/** The most arrows that anybody can read. Mermaid itself refuses texts of more than 50,000 characters. */
+/** The most arrows of any diagram. Mermaid itself refuses texts of more than 50,000 characters. */
 const arrowsMax = 200;
 /** Pauses without a message that are shown, in s. */
 const pauseShownS = 1;
@@ -43,14 +43,19 @@ export const mermaid: ExportFormat = {
   about: 'a sequence diagram (Mermaid) of a short period or a few actors',
   endings: ['.mmd', '.mermaid'],
   isDrawn: true,
+  lacksStates: true,
   *write(records, context) {
     const diagram = new Diagram(context);
     for (const record of diagram.showsHops ? records : joinHops(records)) {
       diagram.pods.addFrom(record);
       if (record.what === 'fault.told' && record.clockMs >= context.fromMs) diagram.addFault(record);
       else if (record.what === 'message.delivered' || record.what === 'message.dropped') diagram.addMessage(record);
+      else if (record.what === 'timer.fired' && context.isCausal) {
+        diagram.addWait(record);
+        diagram.addTime(messageId({ from: record.address, seq: record.seq }), record.clockMs);
+      }
     }
-    yield* diagram.lines();
+    yield* mermaidLines(diagram.finish());
   },
 };
 
@@ -58,9 +63,10 @@ class Diagram {
   readonly pods = new PodNames();
   readonly showsHops: boolean;
   readonly #context: ExportContext;
-  readonly #steps: (Arrow | Note)[] = [];
+  readonly #steps: (Arrow | DiagramNote)[] = [];
   /** The participants by label, each with the actors that it stands for. */
   readonly #participants = new Map<string, { readonly number: number; readonly actors: Set<string> }>();
+  readonly #times = new RecentMap<string, number>();
   #arrows = 0;
   #lastMs = 0;
 
@@ -79,6 +85,7 @@ class Diagram {
   /** Adds a message, with an arrow for each part of its way. @throws ExportError where there are too many */
   addMessage(record: MessageDelivered | MessageDropped): void {
     const { message, receiver } = record;
+    if (this.#context.isCausal) this.addTime(messageId(message), record.clockMs);
     if (message.role === SYSTEM) return;
     // Nobody knows on which part a message was lost.
     const via = record.what === 'message.dropped' || !this.showsHops ? [] : (message.options?.via ?? []);
@@ -112,17 +119,54 @@ class Diagram {
     this.#steps.push({ from, to, text, kind, request: request > 0 ? key : '', count: 1 });
   }
 
-  *lines(): Generator<string> {
-    yield 'sequenceDiagram\n';
-    for (const [name, { number, actors }] of this.#participants) {
-      yield `  participant p${number} as ${escapeText(actors.size > 1 ? `${name} (${actors.size})` : name)}\n`;
-    }
-    const answeredRequests = this.#answeredRequests();
-    const across = this.#participants.size > 1 ? `p0,p${this.#participants.size - 1}` : 'p0';
-    for (const step of this.#steps) {
-      if ('kind' in step) yield `  ${formatArrow(step, answeredRequests.has(step.request))}\n`;
-      else if (this.#participants.size > 0) yield `  Note over ${across}: ${escapeText(step.note)}\n`;
-    }
+  /** Adds a timer that was set at least a second before, as a wait of its actor. */
+  addWait({ address, timer, causeFrom, causeSeq, clockMs }: TimerFired): void {
+    const sinceMs = this.#times.get(messageId({ from: causeFrom, seq: causeSeq }));
+    if (sinceMs === undefined || clockMs - sinceMs < pauseShownS * 1000) return;
+    const note = `waits ${formatDuration(Math.round((clockMs - sinceMs) / 100) * 100)} (${settingOf(address, timer)})`;
+    const lane = this.#participant(address);
+    const last = this.#steps.at(-1);
+    if (last === undefined || !('note' in last) || last.note !== note || last.lane !== lane)
+      this.#steps.push({ note, lane });
+    this.#lastMs = clockMs;
+  }
+
+  /** Remembers when a message arrived or a timer fired: a timer that it sets waits from then on. */
+  addTime(id: string, clockMs: number): void {
+    this.#times.set(id, clockMs);
+  }
+
+  /** Returns the diagram. One that is too long to paste loses the messages of etcd, unless they were selected. */
+  finish(): SequenceDiagram {
+    const names = [...this.#participants].map(([name, { actors }]) =>
+      actors.size > 1 ? `${name} (${actors.size})` : name,
+    );
+    const { isSelective, warn } = this.#context;
+    const etcd = this.#arrows > pastedArrowsMax && !isSelective ? this.#participants.get('etcd')?.number : undefined;
+    const kept = this.#steps.filter(
+      (step) => etcd === undefined || ('kind' in step ? step.from !== etcd && step.to !== etcd : step.lane !== etcd),
+    );
+    const count = kept.filter((step) => 'kind' in step).length;
+    if (etcd !== undefined)
+      warn('the messages of etcd are left out to shorten the diagram; --subject or --type selects them');
+    if (count > pastedArrowsMax * 1.2)
+      warn(
+        `the diagram has ${count} arrows, and about ${pastedArrowsMax} are easy to read; narrow it with --start, --until, --subject or --type`,
+      );
+    const answered = this.#answeredRequests();
+    const moved = (lane: number) => (etcd !== undefined && lane > etcd ? lane - 1 : lane);
+    const steps = kept.map((step) => {
+      if (!('kind' in step)) return step.lane === undefined ? step : { ...step, lane: moved(step.lane) };
+      const { from, to, text, kind, count, request } = step;
+      return {
+        from: moved(from),
+        to: moved(to),
+        kind,
+        text: count > 1 ? `${text} ×${count}` : text,
+        isPaired: answered.has(request),
+      };
+    });
+    return { lanes: names.filter((_, lane) => lane !== etcd), steps };
   }
 
   /**
@@ -168,17 +212,4 @@ class Diagram {
     const problem = `has more messages in that range than the ${arrowsMax} that fit in a sequence diagram`;
     return new ExportError(problem, `narrow it with --start and --until${first}, --subject or --type`);
   }
-}
-
-function formatArrow({ from, to, text, kind, count }: Arrow, isAnswered: boolean): string {
-  const line = { request: '->>', reply: '-->>', message: '-)', lost: '-x' }[kind];
-  const activation = !isAnswered ? '' : kind === 'request' ? '+' : kind === 'reply' ? '-' : '';
-  return `p${from}${line}${activation}p${to}: ${escapeText(text)}${count > 1 ? ` ×${count}` : ''}`;
-}
-
-/** Escapes the characters that have a meaning in a diagram. */
-function escapeText(text: string): string {
-  return showControls(text)
-    .replace(/[#;<>%]/g, (sign) => `#${sign.charCodeAt(0)};`)
-    .replace(/\s+/g, ' ');
 }

@@ -6,10 +6,10 @@ import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KubernetesList, ObjectChanged, RequestTarget } from '../../protocol/messages/api.ts';
 import type { KeyEvent, KeyValue, KvOpResult } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { isWrite } from '../../protocol/text/api-writes.ts';
 import { fromRfc3339 } from '../../protocol/time.ts';
 import type { RecordedMessage } from '../../protocol/trace/records.ts';
 import { asObject } from '../diff/message-subject.ts';
-import { isWrite } from '../whatif/outside-inputs.ts';
 
 /** Who wrote a version: somebody outside the cluster, one of its components, or somebody whose request is not in the trace. */
 export type Writer = 'client' | 'cluster' | 'unknown';

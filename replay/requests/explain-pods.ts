@@ -4,7 +4,7 @@ import { formatDuration } from '../../protocol/flags.ts';
 import { nodeAddress } from '../../protocol/subjects.ts';
 import { plural } from '../../protocol/text/counts.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
-import { after, asSuspect, type Explanation, withMore } from './explanation.ts';
+import { after, asSuspect, type DiagramEvent, type Explanation, withMore } from './explanation.ts';
 import { entryAt, type PodCourse, type Revision, type ServiceCourse } from './object-courses.ts';
 import { later } from './origins.ts';
 import type { OutsideEvent } from './outside-events.ts';
@@ -20,12 +20,23 @@ export function nameOf({ pod }: PodCourse): string {
   return pod.metadata.name ?? '';
 }
 
-/** Explains a node that has no power at a time, or whose host has ended. */
+/** The lane of all writes to the API. */
+const apiLane = 'kube-apiserver';
+
+/** Explains a node that has no power at a time, has been shut down, or whose host has ended. */
 export function explainDeadNode(facts: RunFacts, node: string, atMs: number): Explanation | undefined {
   const cause = facts.faultsOn(node, atMs, atMs).findLast(({ command }) => command?.do === 'powerOff');
   if (cause !== undefined) return { kind: 'power', sentences: [`${node} lost power ${at(cause.atMs)}.`], cause };
   const end = facts.hostEndOf(node, atMs);
-  return end && { kind: 'host', sentences: [`The records of the host of ${node} end ${at(end.atMs)}.`], cause: end };
+  if (end !== undefined)
+    return { kind: 'host', sentences: [`The records of the host of ${node} end ${at(end.atMs)}.`], cause: end };
+  const network = nodeAddress(facts.cluster, node, 'network');
+  const stop = entryAt(facts.processes.networkEnds.get(network) ?? [], atMs);
+  const isBack = facts.processes.networksMs.get(network)?.some((ms) => stop && ms >= stop.atMs && ms <= atMs);
+  if (stop === undefined || isBack) return undefined;
+  const silent = explainSilence(facts, node, stop.atMs) ?? { kind: '', sentences: [] };
+  const marks = [{ atMs: stop.atMs, lane: node, text: 'is shut down' }];
+  return after('stopped', [`${node} was shut down ${at(stop.atMs)}.`], asSuspect(silent, stop.origin), marks);
 }
 
 /** Returns the fault on messages that can have lost one of these actors or nodes; a suspect if several can. */
@@ -40,43 +51,73 @@ export function explainDrop(facts: RunFacts, names: readonly string[], fromMs: n
 /** Explains a node that counts as NotReady at a time, because its kubelet is silent. */
 function explainSilentNode(facts: RunFacts, node: string, atMs: number): Explanation | undefined {
   const silence = entryAt(facts.objects.nodes.get(node)?.silences ?? [], atMs);
-  if (silence?.value === undefined) return undefined;
+  return silence && explainSilence(facts, node, atMs, explainDeadNode(facts, node, silence.atMs));
+}
+
+function explainSilence(facts: RunFacts, node: string, atMs: number, dead?: Explanation): Explanation | undefined {
+  const silence = entryAt(facts.objects.nodes.get(node)?.silences ?? [], atMs);
+  const wait = describeSilence(facts, node, atMs, 'it');
+  if (silence?.value === undefined || wait === undefined) return undefined;
   const kubelet = nodeAddress(facts.cluster, node, 'kubelet');
   const onKubelet = facts.faultsOn(kubelet, silence.atMs, silence.atMs, silence.value).at(-1);
   const dropped = explainDrop(facts, [node, kubelet], silence.value, silence.atMs);
-  const why =
-    explainDeadNode(facts, node, silence.atMs) ??
-    (onKubelet ? { kind: 'kubelet', sentences: [], cause: onKubelet } : asSuspect(dropped));
-  return after(
-    'silent',
-    [`${node} became NotReady ${at(silence.atMs)}: ${describeSilence(facts, silence.value)}.`],
-    why,
-  );
+  const why = dead ?? (onKubelet ? { kind: 'kubelet', sentences: [], cause: onKubelet } : asSuspect(dropped));
+  return after('silent', [`${node} became NotReady ${at(silence.atMs)}: ${wait.text}.`], why, wait.marks);
 }
 
-/** Says how long the node controller has waited. */
-export function describeSilence(facts: RunFacts, renewedMs: number, node = 'it'): string {
-  const flag = 'node-monitor-grace-period';
+/** Says how long the node controller has waited for a node that is silent at a time. */
+export function describeSilence(
+  facts: RunFacts,
+  node: string,
+  atMs: number,
+  subject = node,
+): { readonly text: string; readonly marks: readonly DiagramEvent[] } | undefined {
+  const silence = entryAt(facts.objects.nodes.get(node)?.silences ?? [], atMs);
+  if (silence?.value === undefined) return undefined;
+  const [flag, lane] = ['node-monitor-grace-period', 'node-lifecycle-controller'];
   const graceMs = facts.processes.controllerFlags[flag];
-  const wait = typeof graceMs === 'number' ? `, and the controller waits ${formatDuration(graceMs)} (${flag})` : '';
-  return `${node} last renewed its lease ${at(renewedMs)}${wait}`;
+  const wait = typeof graceMs === 'number' ? `waits ${formatDuration(graceMs)} (${flag})` : undefined;
+  return {
+    text: `${subject} last renewed its lease ${at(silence.value)}${wait === undefined ? '' : `, and the controller ${wait}`}`,
+    marks: [
+      { atMs: silence.value, lane: node, to: apiLane, text: 'renews its lease for the last time' },
+      ...(wait === undefined ? [] : [{ atMs: silence.value, lane, text: wait }]),
+      { atMs: silence.atMs, lane, to: apiLane, text: `marks ${node} as NotReady` },
+    ],
+  };
 }
 
-/** Explains a write: who made it, and which event led to it. `what` completes the writer: `deleted web-a`. */
-function explainWrite(facts: RunFacts, what: string, { revision, atMs }: Revision): Explanation {
-  const { by = '', origin } = facts.origins.writeOf(revision) ?? {};
-  const sentences = [`${capital(by === '' ? 'somebody' : facts.writerOf(by))} ${what} ${at(atMs)}.`];
-  return { kind: 'write', sentences, cause: origin && !facts.isSetUp(origin) ? origin : undefined };
+/** Returns the arrow of a write. */
+export function markWrite(facts: RunFacts, text: string, { revision, atMs }: Revision): DiagramEvent {
+  const by = facts.origins.writeOf(revision)?.by ?? '';
+  return by === '' ? { atMs, lane: apiLane, text } : { atMs, lane: facts.nameOf(by), to: apiLane, text };
+}
+
+/** Explains a write: who made it, and which event led to it. `verb` and `object` complete the writer. */
+function explainWrite(facts: RunFacts, verb: 'delete' | 'change', object: string, when: Revision): Explanation {
+  const { by = '', origin } = facts.origins.writeOf(when.revision) ?? {};
+  const sentences = [`${capital(by === '' ? 'somebody' : facts.writerOf(by))} ${verb}d ${object} ${at(when.atMs)}.`];
+  const marks = [markWrite(facts, `${verb}s ${object}`, when)];
+  return { kind: 'write', sentences, marks, cause: origin && !facts.isSetUp(origin) ? origin : undefined };
 }
 
 /** Explains a pod that was deleted by a time. */
 function explainDeletion(facts: RunFacts, course: PodCourse, atMs: number): Explanation | undefined {
   const { deleted, pod } = course;
   if (deleted === undefined || deleted.atMs > atMs) return undefined;
-  const deletion = explainWrite(facts, `deleted ${nameOf(course)}`, deleted);
-  const silent = explainSilentNode(facts, pod.spec?.nodeName ?? '', deleted.atMs);
-  const isByClient = deletion.cause !== undefined && deleted.atMs - deletion.cause.atMs < 1000;
-  return silent === undefined || isByClient ? deletion : after('evicted', deletion.sentences, silent);
+  const deletion = explainWrite(facts, 'delete', nameOf(course), deleted);
+  const { sentences, marks, cause } = deletion;
+  const node = pod.spec?.nodeName ?? '';
+  const lost = explainSilentNode(facts, node, deleted.atMs) ?? explainDeadNode(facts, node, deleted.atMs);
+  if (lost !== undefined && !(cause && deleted.atMs - cause.atMs < 1000))
+    return after('evicted', sentences, lost, marks);
+  // These controllers delete a running pod only to follow the spec of its workload.
+  const by = facts.origins.writeOf(deleted.revision)?.by ?? '';
+  const isByOwner = /\.(replicaset|statefulset|replicationcontroller)-controller$/.test(by);
+  const change = isByOwner ? facts.objects.specChangeOf(course, deleted.atMs) : undefined;
+  return change === undefined
+    ? deletion
+    : after('replaced', sentences, explainWrite(facts, 'change', change.name, change), marks);
 }
 
 /** Explains a container that has ended. */
@@ -88,11 +129,13 @@ export function explainExit(facts: RunFacts, course: PodCourse, run: ContainerRu
   const how = status === undefined ? 'ended' : `exited with ${status.exitCode}${reason}`;
   const sentences = [`Container ${run.name} of ${nameOf(course)} ${how} ${at(atMs)}.`];
   const deletion = explainDeletion(facts, course, atMs);
-  if (deletion !== undefined) return after('exit', sentences, deletion);
+  const marks = [{ atMs, lane: nameOf(course), text: `container ${run.name} ${how}` }];
+  if (deletion !== undefined) return after('exit', sentences, deletion, marks);
   const aimed = facts.faultsOn(run.address, atMs, atMs, run.atMs).at(-1);
   const cause =
     aimed ?? (origin?.kind === 'fault' && origin.atMs >= run.atMs && atMs - origin.atMs < 1000 ? origin : undefined);
-  return { kind: 'exit', sentences, cause, suspect: cause ? undefined : suspectAt(facts, course, run.address, atMs) };
+  const suspect = cause ? undefined : suspectAt(facts, course, run.address, atMs);
+  return { kind: 'exit', sentences, marks, cause, suspect };
 }
 
 /** Returns the last event that reached a container, its node or its pod. */
@@ -129,7 +172,8 @@ export function explainPod(facts: RunFacts, course: PodCourse, atMs: number): Ex
   const ended = all.findLast(
     (run) => run.ended && run.ended.atMs <= atMs && runs.some((now) => now.address === run.address && isDown(now)),
   );
-  if (ended !== undefined) return after('ended', state, explainExit(facts, course, ended));
+  if (ended !== undefined)
+    return after('ended', trouble?.value === 'was not ready' ? [] : state, explainExit(facts, course, ended));
   const cause = runs.flatMap((run) => facts.faultsOn(run.address, atMs, atMs, run.atMs)).at(-1);
   if (cause !== undefined) return { kind: 'faulty', sentences: state, cause };
   const wasReady = troubles.some((one) => one.value === '' && one.atMs <= atMs);
@@ -150,14 +194,16 @@ export function explainPod(facts: RunFacts, course: PodCourse, atMs: number): Ex
       : [`${name} ${opens}${hasProbe ? '' : ', and has no readiness probe'}.`];
   const origin = facts.origins.writeOf(created.revision)?.origin;
   const sentences = [...starting, `It was created ${at(created.atMs)}.`];
-  return { kind: 'starting', sentences, cause: origin && !facts.isSetUp(origin) ? origin : undefined };
+  const marks = [markWrite(facts, `creates ${name}`, created)];
+  if (Number.isFinite(listenedMs)) marks.push({ atMs: listenedMs, lane: name, text: 'opens its port' });
+  return { kind: 'starting', sentences, marks, cause: origin && !facts.isSetUp(origin) ? origin : undefined };
 }
 
 /** Explains a Service that was deleted by a time. */
 export function explainDeletedService(facts: RunFacts, course: ServiceCourse, atMs: number): Explanation | undefined {
   const deletion = entryAt(course.deletions, atMs);
   return deletion?.value
-    ? explainWrite(facts, `deleted the Service ${course.service.metadata.name}`, deletion)
+    ? explainWrite(facts, 'delete', `service/${course.service.metadata.name}`, deletion)
     : undefined;
 }
 
@@ -181,7 +227,8 @@ export function explainLostEndpoint(
   return after(
     'lost',
     [sentence],
-    why.sentences.length > 0 || why.cause ? why : explainWrite(facts, 'changed the endpoints', entry),
+    why.sentences.length > 0 || why.cause ? why : explainWrite(facts, 'change', 'the endpoints', entry),
+    [markWrite(facts, `removes ${nameOf(pod)} from the endpoints`, entry)],
   );
 }
 
@@ -202,7 +249,7 @@ export function explainNoEndpoints(facts: RunFacts, course: ServiceCourse, atMs:
   const late =
     lateMs === undefined
       ? []
-      : [`The API had an endpoint since ${formatElapsed(Math.max(0, lateMs))}, which ${reader} had not applied yet.`];
+      : [`The API had an endpoint since ${formatElapsed(Math.max(0, lateMs))}, but ${reader} had none.`];
   const emptyMs = lateMs === undefined ? atMs : lateMs - 0.001;
   const selector = Object.entries(service.spec?.selector ?? {});
   const newest = [...facts.objects.pods.values()].findLast(

@@ -1,10 +1,10 @@
 /** Explains where a try of a request ended, and why it went there. */
 
-import { cloudSubject, nodeAddress, nodeOf } from '../../protocol/subjects.ts';
-import { formatElapsed, formatLength } from '../../protocol/text/text-output.ts';
+import { formatDuration } from '../../protocol/flags.ts';
+import { nodeAddress, nodeOf } from '../../protocol/subjects.ts';
+import { formatElapsed } from '../../protocol/text/text-output.ts';
 import {
   capital,
-  describeSilence,
   explainDeadNode,
   explainDeletedService,
   explainDrop,
@@ -16,8 +16,9 @@ import {
   runsAt,
   suspectAt,
 } from './explain-pods.ts';
-import { after, asSuspect, type Explanation, withMore } from './explanation.ts';
-import { entryAt, type PodCourse, type ServiceCourse } from './object-courses.ts';
+import { explainBalancer, routed, serviceOf } from './explain-route.ts';
+import { after, asSuspect, type Explanation, noExplanation, withMore } from './explanation.ts';
+import { entryAt, type PodCourse } from './object-courses.ts';
 import { later } from './origins.ts';
 import { uidOf } from './process-courses.ts';
 import type { RunFacts } from './run-facts.ts';
@@ -37,10 +38,10 @@ export function describeFailure({ failure, status }: Try['note'], isPlural = fal
   return words[failure as keyof typeof words] ?? 'could not reach it';
 }
 
-/** Names what a try has called. A proxy calls the address of a pod. */
+/** Names what a try has called. A proxy calls the address of a pod, and visitors that of a load balancer. */
 export function targetOf(facts: RunFacts, { note: { host }, endedMs }: Try): string {
   const pod = facts.objects.podAt(host, endedMs);
-  return pod === undefined ? host : nameOf(pod);
+  return pod === undefined ? (facts.objects.servicesOfAddresses.get(host)?.service.metadata.name ?? host) : nameOf(pod);
 }
 
 /** Explains a try. `subject` is what its first sentence calls it. */
@@ -68,14 +69,10 @@ export function explainTry(facts: RunFacts, tried: Try, subject: string): Explan
   const pod = facts.objects.pods.get(uidOf(furthest.to));
   if (pod === undefined) return explainInNetwork(facts, tried, furthest, what);
   const went = `${what} went to ${nameOf(pod)} on ${nodeOf(furthest.to)}`;
-  if (furthest.to.endsWith('.pause') && last.kind !== 'accepted')
-    return routed(
-      facts,
-      tried,
-      pod,
-      after('closed', [`${went}, where nothing listened.`], explainPod(facts, pod, furthest.atMs)),
-    );
-  return explainInServer(facts, tried, pod, furthest, went);
+  if (!furthest.to.endsWith('.pause') || last.kind === 'accepted')
+    return explainInServer(facts, tried, pod, furthest, went);
+  const sentences = [`${went}, which did not accept the connection.`];
+  return routed(facts, tried, pod, after('closed', sentences, explainPod(facts, pod, furthest.atMs)));
 }
 
 /** Explains a try that has sent nothing. */
@@ -87,8 +84,7 @@ function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanatio
     const why = note.isQueued
       ? `waited for a free connection to ${target}`
       : `failed at once: the client pauses after a failed connection`;
-    const before =
-      earlier === undefined ? { kind: '', sentences: [] } : explainTry(facts, earlier, 'An earlier request');
+    const before = earlier === undefined ? noExplanation : explainTry(facts, earlier, 'An earlier request');
     return after('unsent', [`${subject} ${why}.`], note.isQueued ? asSuspect(before) : before);
   }
   const isBalanced = note.failure === 'unreachable' || Boolean(note.status);
@@ -96,12 +92,11 @@ function explainUnsent(facts: RunFacts, tried: Try, subject: string): Explanatio
     ? `No node or target took requests to ${target}.`
     : `${subject} left no packets in the trace.`;
   const service = facts.objects.servicesOfAddresses.get(note.host);
-  const suspect = isBalanced ? facts.lastToReach(cloudSubject(facts.cluster), endedMs) : undefined;
   const lost =
     service &&
     entryAt(service.endpoints, endedMs)?.value.length === 0 &&
     explainNoEndpoints(facts, service, endedMs, 'the load balancer');
-  return lost ? after('unsent', [sentence], lost) : { kind: 'unsent', sentences: [sentence], suspect };
+  return lost ? after('unsent', [sentence], lost) : { kind: 'unsent', sentences: [sentence] };
 }
 
 function explainDnsError(
@@ -111,9 +106,10 @@ function explainDnsError(
   subject: string,
 ): Explanation {
   if (detail === 'UNREACHABLE') {
-    const dns = facts.objects.services.get('kube-system/kube-dns');
-    const why = dns === undefined ? { kind: '', sentences: [] } : explainNoEndpoints(facts, dns, atMs, 'kube-proxy');
-    return after('no-dns', [`${subject} needed DNS, and no DNS server listened.`], why);
+    const dns = facts.objects.services.get(dnsService);
+    const isEmpty = dns !== undefined && !entryAt(dns.endpoints, atMs)?.value.length;
+    const why = isEmpty ? explainNoEndpoints(facts, dns, atMs, 'kube-proxy') : suspectDns(facts, atMs);
+    return after('no-dns', [`${subject} needed DNS, and the query was refused.`], why);
   }
   const sentences = [`${capital(facts.nameOf(from))} answered ${detail || 'too late'} for ${host}.`];
   const [name, namespace = facts.objects.pods.get(uidOf(client))?.pod.metadata.namespace ?? 'default'] =
@@ -133,6 +129,14 @@ function explainDnsError(
   };
 }
 
+const dnsService = 'kube-system/kube-dns';
+
+/** Returns the last pod that DNS has lost. The trace does not show where a node's conntrack has sent a query. */
+function suspectDns(facts: RunFacts, atMs: number): Explanation {
+  const dns = facts.objects.services.get(dnsService);
+  return asSuspect((dns && explainLostEndpoint(facts, dns, atMs)) ?? noExplanation);
+}
+
 /** Explains a packet that was lost, or has not arrived in time. */
 function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subject: string): Explanation {
   const { from, to, lost = '', atMs } = hop;
@@ -142,7 +146,9 @@ function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subje
   const isAtPod = pod !== undefined && pod.pod.spec?.nodeName === node;
   const went =
     pod === undefined ? `${subject} went to ${node}` : `${subject} went to ${nameOf(pod)} on ${pod.pod.spec?.nodeName}`;
-  const dead = explainDeadNode(facts, node, tried.endedMs) ?? explainDeadNode(facts, node, atMs);
+  // A packet needs a moment to arrive.
+  const deadMs = lost.startsWith('a fault') ? atMs : Math.min(atMs + 1000, tried.endedMs);
+  const dead = explainDeadNode(facts, node, deadMs) ?? explainDeadNode(facts, node, atMs);
   if (dead !== undefined && !isAtPod) return after('entry', [`${subject} entered the cluster by ${node}.`], dead);
   if (dead !== undefined && pod !== undefined) return routed(facts, tried, pod, after('dead', [`${went}.`], dead));
   if (lost.startsWith('nothing lives') && isAtPod)
@@ -178,9 +184,7 @@ function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string
   }
   if (service !== undefined && entry?.rule.localEndpoints?.length === 0) {
     const sentences = [`${subject} entered by ${node}, which has no pod of ${name}, and its traffic policy is Local.`];
-    const lost = explainLostEndpoint(facts, service, atMs);
-    const suspect = facts.lastToReach(cloudSubject(facts.cluster), atMs);
-    return after('local', sentences, asSuspect(lost ?? { kind: '', sentences: [] }, suspect));
+    return after('local', sentences, explainBalancer(facts, service, atMs));
   }
   const pods = (entry?.rule.endpoints.map((one) => one.ip) ?? [ip]).flatMap(
     (one) => facts.objects.podAt(one, atMs) ?? [],
@@ -217,7 +221,12 @@ function explainInNetwork(facts: RunFacts, tried: Try, hop: Hop, subject: string
   const suspect = [to, `${to}.routes`, nodeAddress(facts.cluster, node, 'kube-proxy')]
     .map((one) => facts.lastToReach(one, atMs))
     .reduce(later);
-  return fault === undefined ? { kind: 'network', sentences, suspect } : { kind: 'network', sentences, cause: fault };
+  if (fault !== undefined) return { kind: 'network', sentences, cause: fault };
+  return after(
+    'network',
+    sentences,
+    asSuspect(hop.kind === 'lookup' ? suspectDns(facts, atMs) : noExplanation, suspect),
+  );
 }
 
 /** Explains a request that has reached a pod. */
@@ -229,7 +238,7 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
     last.kind === 'response' || (last.kind === 'data' && !last.isToServer && Boolean(tried.note.status));
   const status = last.detail || tried.note.status;
   if (!isAnswered && run?.ended !== undefined && run.ended.atMs <= endedMs)
-    return routed(facts, tried, pod, after('broken', [`${went}, and got no response.`], explainExit(facts, pod, run)));
+    return after('broken', [`${went}, and got no response.`], explainExit(facts, pod, run));
   if (last.kind === 'reset')
     return routed(
       facts,
@@ -268,46 +277,12 @@ function explainInServer(facts: RunFacts, tried: Try, pod: PodCourse, hop: Hop, 
     );
   if (isAnswered) return { kind: 'error', sentences: [`${went}, which ${outcome}.`], suspect };
   const waits = waitedFor === undefined ? '' : `: the request waited for ${waitedFor}`;
-  const sentences = [`${went}, which had not answered after ${formatLength(endedMs - hop.atMs)}${waits}.`];
+  const sentences = [
+    `${went}, which had not answered after ${formatDuration(Math.round((endedMs - hop.atMs) / 100) * 100)}${waits}.`,
+  ];
   const service = serviceOf(facts, tried, pod);
   const countAt = (ms: number) => (service && entryAt(service.endpoints, ms)?.value.length) ?? 0;
   const hasShrunk = service?.endpoints.some(({ atMs, value }) => atMs < hop.atMs && value.length > countAt(hop.atMs));
   const lost = service && hasShrunk ? explainLostEndpoint(facts, service, hop.atMs) : undefined;
-  return after(
-    'slow',
-    sentences,
-    asSuspect({ kind: '', sentences: lost?.sentences ?? [], cause: lost?.cause ?? lost?.suspect }, suspect),
-  );
-}
-
-/** Adds why a request still went to a pod that could not serve it. */
-function routed(facts: RunFacts, tried: Try, pod: PodCourse, explanation: Explanation): Explanation {
-  const [name, uid = '', node = ''] = [nameOf(pod), pod.pod.metadata.uid, pod.pod.spec?.nodeName];
-  const [first] = tried.hops as [Hop];
-  if (first.kind === 'request' || first.kind === 'data')
-    return withMore(explanation, [`The client had kept its connection to ${name}.`]);
-  const endpoints = serviceOf(facts, tried, pod)?.endpoints ?? [];
-  const left = endpoints.filter((entry, i) => !entry.value.includes(uid) && endpoints[i - 1]?.value.includes(uid));
-  if (!entryAt(endpoints, first.atMs)?.value.includes(uid)) {
-    const before = left.findLast(({ atMs }) => atMs <= first.atMs);
-    const router = tried.hops.find(({ entry }) => entry !== undefined)?.to;
-    const holder = router === undefined ? facts.nameOf(tried.client) : `the forwarding table of ${nodeOf(router)}`;
-    return before === undefined
-      ? explanation
-      : withMore(explanation, [
-          `${name} had left the endpoints at ${formatElapsed(before.atMs)}, but ${holder} still had it.`,
-        ]);
-  }
-  if (explanation.kind.includes('starting')) return explanation;
-  const next = left.find(({ atMs }) => atMs > first.atMs);
-  if (next === undefined) return withMore(explanation, [`${name} stayed in the endpoints until the end of the trace.`]);
-  const renewedMs = entryAt(facts.objects.nodes.get(node)?.silences ?? [], next.atMs)?.value;
-  const why = renewedMs === undefined ? '' : `: ${describeSilence(facts, renewedMs, node)}`;
-  return withMore(explanation, [`${name} stayed in the endpoints until ${formatElapsed(next.atMs)}${why}.`]);
-}
-
-/** Returns the Service by which a try has found a pod, or else one that has had the pod as an endpoint. */
-function serviceOf(facts: RunFacts, { hops }: Try, { pod }: PodCourse): ServiceCourse | undefined {
-  const key = hops.find(({ entry }) => entry !== undefined)?.entry?.rule.key.split(':')[0];
-  return facts.objects.services.get(key ?? '') ?? facts.objects.servicesOfPods.get(pod.metadata.uid ?? '');
+  return after('slow', sentences, asSuspect({ ...(lost ?? noExplanation), kind: '' }, suspect));
 }

@@ -2,15 +2,17 @@
 
 import { workloadOfPod } from '../../lab/story/play/causes/wait-chain.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import { messageId } from '../../protocol/message.ts';
 import type { FailureKind } from '../../protocol/messages/traffic.ts';
+import { groupBy } from '../../protocol/multimap.ts';
 import { formatElapsed } from '../../protocol/text/text-output.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
+import type { SequenceDiagram } from '../export/sequence-diagram.ts';
 import { describeFailure, explainTry, targetOf } from './explain-try.ts';
 import type { Explanation } from './explanation.ts';
 import type { OutsideEvent } from './outside-events.ts';
+import { diagramOf, type WayStep, wayOf } from './request-way.ts';
 import { RunFacts } from './run-facts.ts';
-import type { Hop, Try } from './try-log.ts';
+import type { Try } from './try-log.ts';
 
 /** A fault or change. Times are ms since the beginning of the run. */
 export interface NamedEvent {
@@ -44,34 +46,26 @@ export interface FailureGroup extends Reasons {
   readonly requests: readonly number[];
 }
 
-/** A line in the way of a request: a hop, or the end of a try. */
-export interface WayStep {
-  readonly atMs: number;
-  /** 0 for the request itself, 1 for a call that its server has made for it, and so on. */
-  readonly depth: number;
-  readonly from: string;
-  /** Empty for the end of a try. */
-  readonly to: string;
-  readonly what: string;
-  readonly isLost: boolean;
-  /** The ID of its message, as it is recorded; empty for the end of a try. */
-  readonly id: string;
-}
-
 /** One failed request. */
 export interface FailedRequest extends Reasons {
   readonly number: number;
   readonly headline: string;
   readonly way: readonly WayStep[];
+  readonly diagram: SequenceDiagram;
 }
 
-/** Reads a trace once, and explains its failed requests. */
+/** What a failed request is compared by. */
+export interface FailedCall extends Pick<FailureGroup, 'client' | 'failure' | 'status'> {
+  readonly sentMs: number;
+  readonly endedMs: number;
+}
+
+/** Explains the failed requests of a run. */
 export class FailedRequests {
   readonly #facts: RunFacts;
 
-  /** Times count from `beginMs`, in ms since the Unix epoch. */
-  constructor(trace: Pick<TraceRecords, 'header' | 'records'>, beginMs: number) {
-    this.#facts = new RunFacts(trace, beginMs);
+  constructor(facts: RunFacts) {
+    this.#facts = facts;
   }
 
   get count(): number {
@@ -82,9 +76,13 @@ export class FailedRequests {
   get events(): NamedEvent[] {
     const facts = this.#facts;
     const named = facts.events.all.filter((event) => event.what !== '' && !facts.isSetUp(event));
-    return [...new Map(named.toReversed().map((event) => [event.momentMs, nameEvent(event)])).values()].sort(
-      (a, b) => a.atMs - b.atMs,
-    );
+    return [...groupBy(named, ({ momentMs }) => momentMs).values()]
+      .map((all) => {
+        const names = [...new Set(all.map(({ what }) => what))];
+        const more = names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(' and ');
+        return { ...nameEvent(all[0] as OutsideEvent), what: more };
+      })
+      .sort((a, b) => a.atMs - b.atMs);
   }
 
   /** Returns the groups, the largest first. */
@@ -96,17 +94,9 @@ export class FailedRequests {
     for (const [index, tries] of this.#facts.tries.failed.entries()) {
       const last = tries.at(-1) as Try;
       const explanation = explainTry(this.#facts, last, 'They');
-      const { kind, cause, suspect } = explanation;
+      const { kind, cause } = explanation;
       const { failure, status, tookMs = 0 } = last.note;
-      const key = [
-        this.#clientOf(last),
-        this.#targetOf(last),
-        failure,
-        status,
-        kind,
-        cause?.momentMs,
-        suspect?.momentMs,
-      ].join('\n');
+      const key = [this.#clientOf(last), this.#targetOf(last), failure, status, kind, cause?.momentMs].join('\n');
       const sentMs = last.endedMs - tookMs;
       const group = getOrCreate(found, key, () => ({
         first: last,
@@ -144,25 +134,18 @@ export class FailedRequests {
     const name = `${line || 'A connection'} from ${this.#facts.nameOf(last.client)} to ${targetOf(this.#facts, last)}`;
     const count = tries.length > 1 ? `, in the last of ${tries.length} tries` : '';
     const headline = `${name}, sent at ${formatElapsed(last.endedMs - tookMs)}, ${describeFailure(last.note)}${count}.`;
-    const way = tries.flatMap((one) => this.#wayOf(one, 0).sort((a, b) => a.atMs - b.atMs));
-    return { number, headline, way, ...this.#reasonsOf(last, 'It') };
+    const way = tries.flatMap((one) => wayOf(this.#facts, one));
+    const diagram = diagramOf(this.#facts, tries, explainTry(this.#facts, last, 'It'));
+    return { number, headline, way, diagram, ...this.#reasonsOf(last, 'It') };
   }
 
-  /** Returns how many requests of a client that were sent in a period have failed by a time. */
-  countFailed(client: string, fromMs: number, toMs: number, byMs: number): number {
-    return this.#facts.tries.failed.filter((tries) => {
+  /** Returns all of them in short, in their order. */
+  get all(): FailedCall[] {
+    return this.#facts.tries.failed.map((tries) => {
       const last = tries.at(-1) as Try;
-      const sentMs = last.endedMs - (last.note.tookMs ?? 0);
-      return sentMs >= fromMs - 1 && sentMs <= toMs + 1 && last.endedMs <= byMs + 1 && this.#clientOf(last) === client;
-    }).length;
-  }
-
-  /** Returns when the last request of a group that was sent by a time has ended, and how many there are. */
-  partOf({ requests }: FailureGroup, toMs: number): { readonly count: number; readonly endedMs: number } {
-    const ends = requests
-      .map((number) => this.#facts.tries.failed[number - 1]?.at(-1) as Try)
-      .filter(({ endedMs, note }) => endedMs - (note.tookMs ?? 0) <= toMs + 1);
-    return { count: ends.length, endedMs: ends.at(-1)?.endedMs ?? toMs };
+      const { failure = 'timeout', status = 0, tookMs = 0 } = last.note;
+      return { client: this.#clientOf(last), failure, status, sentMs: last.endedMs - tookMs, endedMs: last.endedMs };
+    });
   }
 
   #reasonsOf(tried: Try, subject: string): Reasons {
@@ -180,57 +163,15 @@ export class FailedRequests {
     const target = targetOf(this.#facts, tried);
     return target === tried.note.host ? target : workloadOfPod(target);
   }
+}
 
-  #wayOf(tried: Try, depth: number): WayStep[] {
-    const { client, hops, inner, endedMs, note } = tried;
-    const nameOf = (address: string) => this.#facts.nameOf(address).replace(/^the /, '');
-    const steps = hops
-      .map((hop) => {
-        const { atMs, from, to, lost, arrivedMs } = hop;
-        const fate =
-          lost === undefined
-            ? arrivedMs === undefined
-              ? ', still under way'
-              : ''
-            : `, lost: ${lost.replace(/^nothing lives at .*/, 'its way is broken')}`;
-        const again =
-          lost !== undefined && arrivedMs !== undefined
-            ? `; sent again, and arrived at ${formatElapsed(arrivedMs)}`
-            : '';
-        const what = `${describeHop(hop, note.line)}${fate}${again}`;
-        return {
-          atMs,
-          depth,
-          from: nameOf(from),
-          to: nameOf(to),
-          what,
-          isLost: lost !== undefined,
-          id: messageId(hop),
-        };
-      })
-      // A pod's pause container and its app container have one name.
-      .filter(({ from, to, isLost }) => from !== to || isLost);
-    const what = `${describeFailure(note)}${note.isLast === false ? ', and tries again' : ''}`;
-    const end = { atMs: endedMs, depth, from: nameOf(client), to: '', what, isLost: false, id: '' };
-    return [...steps, ...(inner === undefined ? [] : this.#wayOf(inner, depth + 1)), end];
-  }
+/** Reads a trace once. Times count from `beginMs`, in ms since the Unix epoch. */
+export function readFailedRequests(trace: Pick<TraceRecords, 'header' | 'records'>, beginMs: number): FailedRequests {
+  const facts = new RunFacts(trace.header, beginMs);
+  for (const record of trace.records()) facts.handleRecord(record);
+  return new FailedRequests(facts.finish());
 }
 
 function nameEvent({ kind, what, momentMs }: OutsideEvent): NamedEvent {
   return { kind, what, atMs: momentMs };
-}
-
-function describeHop({ kind, detail, ip }: Hop, line: string | undefined): string {
-  const words: Record<Hop['kind'], string> = {
-    open: `SYN to ${ip}`,
-    accepted: 'SYN-ACK',
-    request: line || 'request',
-    response: `HTTP ${detail}`,
-    reset: detail === 'refused' ? 'reset' : 'ICMP unreachable',
-    data: 'data',
-    datagram: 'datagram',
-    lookup: 'DNS query',
-    answer: `DNS answer ${detail}`.trim(),
-  };
-  return words[kind];
 }

@@ -40,6 +40,11 @@ export interface NodeCourse {
   renewedMs: number;
 }
 
+interface OwnerCourse {
+  readonly object: KubernetesObject;
+  readonly generations: Timed<number>[];
+}
+
 /** Returns the entry that holds at a time. */
 export function entryAt<Entry extends { readonly atMs: number }>(
   entries: readonly Entry[],
@@ -66,17 +71,20 @@ export class ObjectCourses {
   readonly servicesOfPods = new Map<string, ServiceCourse>();
   /** The pods that have had each address. */
   readonly #addresses = new Map<string, { readonly atMs: number; readonly course: PodCourse }[]>();
-  readonly #revisions = new Map<string, number>();
+  /** The last version of each key. A deletion comes without its object. */
+  readonly #versions = new Map<string, { readonly revision: number; readonly object: KubernetesObject }>();
+  /** The objects that have a generation, by UID. */
+  readonly #owners = new Map<string, OwnerCourse>();
 
   /** Handles the changes that etcd sends. Several API servers get the same ones. */
   handleEvents(events: readonly KeyEvent[], atMs: number): void {
-    for (const { type, kv, prevKv } of events) this.#add(kv, type === 'put' ? kv : prevKv, type === 'delete', atMs);
+    for (const { type, kv } of events) this.#add(kv, type === 'delete', atMs);
   }
 
   /** Handles the saved state of an etcd member, which has the objects from before a recording. */
   handleStore({ histories }: Mvcc): void {
     for (const { head } of histories.values())
-      if (!this.#revisions.has(head.key)) this.#add(head, head, false, Number.NEGATIVE_INFINITY);
+      if (!this.#versions.has(head.key)) this.#add(head, false, Number.NEGATIVE_INFINITY);
   }
 
   /** Records the address of a pod, which its container knows before the API does. */
@@ -92,11 +100,26 @@ export class ObjectCourses {
     return entryAt(this.#addresses.get(ip) ?? [], atMs)?.course;
   }
 
-  #add({ key, modRevision }: KeyValue, holder: KeyValue | undefined, isGone: boolean, atMs: number): void {
-    const object = asObject(holder?.value);
-    if (object === undefined || object.kind === 'Event' || (this.#revisions.get(key) ?? 0) >= modRevision) return;
-    this.#revisions.set(key, modRevision);
+  /** Returns the last change, up to a time, to the spec of the workload that a pod belongs to. */
+  specChangeOf({ pod }: PodCourse, atMs: number): (Revision & { readonly name: string }) | undefined {
+    const ownerOf = ({ metadata }: KubernetesObject) =>
+      this.#owners.get(metadata.ownerReferences?.find(({ controller }) => controller)?.uid ?? '');
+    const direct = ownerOf(pod);
+    const owner = (direct && ownerOf(direct.object)) ?? direct;
+    const change = entryAt(owner?.generations ?? [], atMs);
+    return change && { ...change, name: `${owner?.object.kind?.toLowerCase()}/${owner?.object.metadata.name}` };
+  }
+
+  #add({ key, modRevision, value }: KeyValue, isGone: boolean, atMs: number): void {
+    const before = this.#versions.get(key);
+    if ((before?.revision ?? 0) >= modRevision) return;
+    const object = isGone ? before?.object : asObject(value);
+    if (object === undefined || object.kind === 'Event') return;
+    this.#versions.set(key, { revision: modRevision, object });
     const when = { atMs, revision: modRevision };
+    const { uid = '', generation } = object.metadata;
+    if (generation !== undefined && object.kind !== 'Pod')
+      addIfChanged(getOrCreate(this.#owners, uid, () => ({ object, generations: [] })).generations, when, generation);
     if (object.kind === 'Pod') this.#addPod(object as Pod, isGone, when);
     else if (object.kind === 'EndpointSlice') this.#addSlice(object as EndpointSlice, isGone, when);
     else if (object.kind === 'Service') {

@@ -8,9 +8,9 @@ import { storageKey } from '../../protocol/kubernetes/storage/storage-keys.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { KvCommitted, TxnBody } from '../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
+import { isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import type { MessageDelivered, RecordedMessage, TraceRecord } from '../../protocol/trace/records.ts';
 import { RecentMap } from '../export/recent-map.ts';
-import { isWrite, type WriteBody } from '../whatif/outside-inputs.ts';
 import type { OutsideEvent, OutsideEvents } from './outside-events.ts';
 
 /** Who has written a version of an object, and what led to that. */

@@ -1,9 +1,10 @@
 /** The faults and changes that came from outside into a recorded run. One of them is the cause of a failed request. */
 
 import type { EngineCommand, RecordedInput } from '../../engine/core/engine-input.ts';
+import { describeWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { atOnceMs, FaultSpans } from '../../trace/fault-spans.ts';
-import { describeWrite, isFaultCommand, type WriteBody, writeGapMs } from '../whatif/outside-inputs.ts';
+import { isFaultCommand, writeGapMs } from '../whatif/outside-inputs.ts';
 
 /** A fault, a write of a client to the API, the restart of a component with new settings, or the end of a host. */
 export interface OutsideEvent {
@@ -82,10 +83,9 @@ export class OutsideEvents {
       while ((spans[first]?.fromMs ?? event.atMs) < event.momentMs - atOnceMs) first++;
       let end = first;
       while ((spans[end]?.fromMs ?? Number.POSITIVE_INFINITY) < event.atMs + atOnceMs) end++;
-      const [address] = event.command?.args ?? [];
-      const target = typeof address === 'string' ? targetOf(address) : '';
       const near = spans.slice(first, end);
-      const span = near.find(({ what }) => what.split(/[\s,:]+/).includes(target)) ?? near[0];
+      const targets = near.length > 1 ? textsIn(event.command?.args[0]).map(targetOf) : [];
+      const span = near.find(({ what }) => what.split(/[\s,:]+/).some((word) => targets.includes(word))) ?? near[0];
       event.what = span?.what ?? '';
       if (span?.toMs !== undefined && span.toMs - this.#beginMs > span.fromMs)
         event.untilMs = span.toMs - this.#beginMs;
@@ -96,4 +96,10 @@ export class OutsideEvents {
     this.all.push(event);
     return event;
   }
+}
+
+/** Returns the addresses and names in the argument of a command. */
+function textsIn(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }

@@ -1,4 +1,4 @@
-/** What has happened on the nodes of a recorded run: the runs of containers, and the forwarding tables. */
+/** What has happened on the nodes of a recorded run: the runs of containers, forwarding tables and load balancers. */
 
 import {
   applyRules,
@@ -17,6 +17,12 @@ import type { RecordedMessage, TraceRecord } from '../../protocol/trace/records.
 import type { ObjectCourses } from './object-courses.ts';
 import type { OutsideEvent } from './outside-events.ts';
 
+/** Something that has happened, and the fault or change that led to it. */
+export interface CausedEvent {
+  readonly atMs: number;
+  readonly origin: OutsideEvent | undefined;
+}
+
 /** One run of a container. */
 export interface ContainerRun {
   readonly address: string;
@@ -24,7 +30,7 @@ export interface ContainerRun {
   readonly atMs: number;
   /** When it opened its first port. */
   listenedMs?: number;
-  ended?: { readonly atMs: number; readonly origin: OutsideEvent | undefined; readonly status?: ProcessStatus };
+  ended?: CausedEvent & { readonly status?: ProcessStatus };
 }
 
 /** A rule of a node's forwarding table, and why kube-proxy could not write later ones. */
@@ -47,6 +53,10 @@ export class ProcessCourses {
   readonly lastRecordsMs = new Map<string, number>();
   /** When each node's network was started. */
   readonly networksMs = new Map<string, number[]>();
+  /** When each node's network has ended, as it does with its machine. */
+  readonly networkEnds = new Map<string, CausedEvent[]>();
+  /** The nodes that the load balancer of each Service was given. */
+  readonly balancers = new Map<string, (CausedEvent & { readonly hosts: readonly string[] })[]>();
   /** The flags of the controller manager. */
   controllerFlags: Readonly<Record<string, unknown>> = {};
   readonly #objects: ObjectCourses;
@@ -74,6 +84,7 @@ export class ProcessCourses {
     } else if (record.what === 'actor.ended') {
       const run = this.#running.get(record.address);
       if (run !== undefined) run.ended ??= { atMs, origin };
+      if (record.kind === 'network') getOrCreate(this.networkEnds, record.address, () => []).push({ atMs, origin });
       this.#running.delete(record.address);
       this.#tables.delete(record.address);
     }
@@ -114,6 +125,10 @@ export class ProcessCourses {
       if (run === undefined) return;
       if (type === 'port.listen') run.listenedMs ??= atMs;
       else run.ended ??= { atMs, origin, status: body as ProcessStatus };
+    } else if (type === 'balancer.set') {
+      const { service, hosts } = body as { service: string; hosts: readonly string[] };
+      const all = getOrCreate(this.balancers, service, () => []);
+      if (String(hosts) !== String(all.at(-1)?.hosts)) all.push({ atMs, origin, hosts });
     } else if (type === 'rules.applied' || type === 'rules.refused') {
       const known = this.#tableOf(from);
       known.refusal = (body as { message?: string }).message;

@@ -1,15 +1,20 @@
-/** Proves the cause of failed requests: the same run without it does not have them. */
+/** Proves the causes of failed requests: the same run without one of them does not have the failures. */
 
-import { MemoryTrace } from '../../trace/memory-trace.ts';
+import type { Recorder } from '../../engine/core/recorder.ts';
+import { workloadOf } from '../../lab/story/play/causes/wait-chain.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
+import type { ContainerInput } from '../../protocol/messages/container.ts';
+import type { RequestNotes } from '../../protocol/trace/request-notes.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import { runWithChange } from '../whatif/what-if.ts';
 import { withoutFault } from '../whatif/without-fault.ts';
-import { FailedRequests, type FailureGroup, type NamedEvent } from './failed-requests.ts';
+import type { FailedCall, FailedRequests, FailureGroup, NamedEvent } from './failed-requests.ts';
+import { nameOfClient } from './run-facts.ts';
 
 /** The run without one fault or change, beside the recorded one. */
 export interface Counterfactual {
   readonly event: NamedEvent;
-  /** The period that is compared: from the group's first request to its last, or to the next fault or change. */
+  /** The period that is compared: from the group's first request to its last, or to a later fault or change. */
   readonly fromMs: number;
   readonly toMs: number;
   /** How many requests of the group's client that were sent then fail, with the event and without it. */
@@ -19,61 +24,116 @@ export interface Counterfactual {
   readonly isCause: boolean;
 }
 
-/** The most runs for one group, and the share of its failures that must be gone. */
-const [triesMax, goneShare] = [8, 0.9];
+/** The most events that are tested for one group, and the share of its failures that must be gone. */
+const [eventsMax, goneShare] = [8, 0.9];
+/** Any change shifts a run a little, and fewer failures than this can come and go with that. */
+const convincingCount = 5;
 
-/** Plays the runs for the groups of one trace. */
+/** The first requests of a group, which no later fault or change can have caused. */
+interface ComparedPart {
+  readonly group: FailureGroup;
+  readonly count: number;
+  readonly firstEndMs: number;
+  readonly toMs: number;
+  readonly endedMs: number;
+}
+
+/** Plays the runs for the groups of one trace. Each run serves all groups. */
 export class Prover {
-  readonly #run: RecordedRun;
-  readonly #recorded: FailedRequests;
+  readonly #run: Pick<RecordedRun, 'header' | 'entries'>;
+  readonly #events: readonly NamedEvent[];
+  readonly #recorded: readonly FailedCall[];
+  readonly #parts: ReadonlyMap<FailureGroup, ComparedPart>;
+  /** The failures of each run, by the time of the event that it leaves out; undefined if it could not be played. */
+  readonly #played = new Map<number, readonly FailedCall[] | undefined>();
 
-  constructor(run: RecordedRun, recorded: FailedRequests) {
+  constructor(run: Pick<RecordedRun, 'header' | 'entries'>, failed: FailedRequests, groups: readonly FailureGroup[]) {
     this.#run = run;
-    this.#recorded = recorded;
+    this.#events = failed.events;
+    this.#recorded = failed.all;
+    this.#parts = new Map(groups.map((group) => [group, this.#partOf(group)]));
   }
 
   /**
-   * Leaves out the event that the trace names, and then the earlier ones, the latest first, until the failures are gone.
-   * Returns all that were tried. @throws ReplayDivergedError
+   * Leaves out the event that the trace names, and then the earlier ones, the latest first. It stops at the first cause,
+   * unless `all` are wanted. Returns those that it has tested. @throws ReplayDivergedError
    */
-  prove(group: FailureGroup): Counterfactual[] {
-    const { events } = this.#recorded;
+  prove(group: FailureGroup, wanted: 'first' | 'all'): Counterfactual[] {
+    const part = this.#parts.get(group) as ComparedPart;
     const named = group.cause ?? group.suspect;
-    const { endedMs } = this.#recorded.partOf(group, group.fromMs);
-    const others = events.filter(({ atMs }) => atMs <= endedMs && atMs !== named?.atMs).reverse();
-    const toMs = Math.min(
-      group.toMs,
-      (events.find(({ atMs }) => atMs > endedMs)?.atMs ?? Number.POSITIVE_INFINITY) - 2,
-    );
-    const tried: Counterfactual[] = [];
-    for (const event of [...(named === undefined ? [] : [named]), ...others].slice(0, triesMax)) {
-      const result = this.#playWithout(event, group, toMs);
-      if (result !== undefined) tried.push(result);
-      if (result?.isCause) break;
+    const earlier = this.#events.filter(({ atMs }) => atMs <= part.firstEndMs).reverse();
+    const isNamed = ({ atMs }: NamedEvent) => atMs === named?.atMs;
+    const others = part.count < convincingCount ? [] : earlier.filter((event) => !isNamed(event));
+    const first = part.count < convincingCount && group.cause === undefined ? [] : earlier.filter(isNamed);
+    const tested: Counterfactual[] = [];
+    for (const event of [...first, ...others].slice(0, eventsMax)) {
+      const without = getOrCreate(this.#played, event.atMs, () => this.#playWithout(event));
+      if (without !== undefined) tested.push(this.#compare(event, part, without));
+      if (wanted === 'first' && tested.at(-1)?.isCause) break;
     }
-    return tried;
+    return tested;
   }
 
-  #playWithout(event: NamedEvent, group: FailureGroup, toMs: number): Counterfactual | undefined {
-    const omitted = withoutFault('--without-fault', this.#run, event.atMs);
-    if (omitted === undefined) return undefined;
-    const { client, fromMs } = group;
-    const { count, endedMs } = this.#recorded.partOf(group, toMs);
-    const trace = new MemoryTrace(this.#run.header, 'messages');
-    const { failure } = runWithChange(
-      this.#run,
-      omitted.change,
-      { atMs: omitted.atMs, untilMs: endedMs + 1 },
-      () => trace,
-    );
-    if (failure !== undefined) return undefined;
-    const failedWith = this.#recorded.countFailed(client, fromMs, toMs, endedMs);
-    const failedWithout = new FailedRequests(trace, this.#run.header.epochMs).countFailed(
-      client,
+  #partOf(group: FailureGroup): ComparedPart {
+    const calls = group.requests.map((number) => this.#recorded[number - 1] as FailedCall);
+    const firstEndMs = calls[0]?.endedMs ?? 0;
+    const enoughMs = calls[Math.min(calls.length, 2 * convincingCount) - 1]?.endedMs ?? 0;
+    const nextMs = this.#events.find(({ atMs }) => atMs > enoughMs)?.atMs ?? Number.POSITIVE_INFINITY;
+    const early = calls.filter(({ endedMs }) => endedMs < nextMs);
+    const toMs = early.reduce((last, { sentMs }) => Math.max(last, sentMs), 0);
+    return { group, count: early.length, firstEndMs, toMs, endedMs: early.at(-1)?.endedMs ?? 0 };
+  }
+
+  #compare(
+    event: NamedEvent,
+    { group, count, toMs, endedMs }: ComparedPart,
+    without: readonly FailedCall[],
+  ): Counterfactual {
+    const { client, fromMs, failure, status } = group;
+    const [before, after] = [this.#recorded, without].map((calls) =>
+      calls.filter(
+        (call) =>
+          call.client === client && call.sentMs >= fromMs - 1 && call.sentMs <= toMs + 1 && call.endedMs <= endedMs + 1,
+      ),
+    ) as [FailedCall[], FailedCall[]];
+    const alike = (calls: readonly FailedCall[]) =>
+      calls.filter((call) => call.failure === failure && call.status === status).length;
+    // Requests that fail in another way instead are still lost.
+    const gone = Math.min(before.length - after.length, alike(before) - alike(after));
+    return {
+      event,
       fromMs,
       toMs,
-      endedMs,
-    );
-    return { event, fromMs, toMs, failedWith, failedWithout, isCause: failedWith - failedWithout >= goneShare * count };
+      failedWith: before.length,
+      failedWithout: after.length,
+      isCause: gone >= goneShare * count,
+    };
   }
+
+  #playWithout({ atMs }: NamedEvent): FailedCall[] | undefined {
+    const omitted = withoutFault('--without-fault', this.#run, atMs);
+    if (omitted === undefined) return undefined;
+    const untilMs = Math.max(...[...this.#parts.values()].map(({ endedMs }) => endedMs)) + 2;
+    const calls: FailedCall[] = [];
+    const recording = { recorder: collectFailures(calls, this.#run.header.epochMs), recordCheckpoint() {}, close() {} };
+    const { failure } = runWithChange(this.#run, omitted.change, { atMs: omitted.atMs, untilMs }, () => recording);
+    return failure === undefined ? calls : undefined;
+  }
+}
+
+/** Returns a recorder that adds the failed requests of a run to a list. */
+function collectFailures(calls: FailedCall[], epochMs: number): Recorder {
+  const workloads = new Map<string, string>();
+  return {
+    spawned({ address, kind, input }) {
+      if (kind === 'container') workloads.set(address, workloadOf(input as ContainerInput));
+    },
+    logged(address, _level, text, fields, atMs) {
+      if (text !== 'request failed') return;
+      const { isLast, serves, failure, status, tookMs } = fields as unknown as RequestNotes[typeof text];
+      if (!isLast || serves !== undefined) return;
+      const [client, endedMs] = [workloads.get(address) ?? nameOfClient(address) ?? address, atMs - epochMs];
+      calls.push({ client, failure, status, sentMs: endedMs - tookMs, endedMs });
+    },
+  };
 }

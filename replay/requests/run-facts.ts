@@ -1,13 +1,13 @@
 /** All that one reading of a trace finds out about its failed requests, and the names in which it is told. */
 
 import type { EtcdMemberState } from '../../actors/control-plane/etcd/state.ts';
-import { componentTableOf } from '../../faults/component-table.ts';
 import { nameActor } from '../../deploy/log/actor-names.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
+import { componentTableOf } from '../../faults/component-table.ts';
 import type { KeyEvent } from '../../protocol/messages/etcd.ts';
 import { clusterOf, nodeOf, unescapeToken } from '../../protocol/subjects.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
-import type { TraceRecords } from '../../trace/trace-range.ts';
+import type { TraceHeader } from '../../trace/format/header.ts';
 import { clientMatcher } from '../whatif/outside-inputs.ts';
 import { ObjectCourses } from './object-courses.ts';
 import { Origins } from './origins.ts';
@@ -33,13 +33,16 @@ export class RunFacts {
   readonly #beginMs: number;
   readonly #isClient: (address: string) => boolean;
 
-  /** Reads a trace, whose times count from `beginMs`. */
-  constructor(trace: Pick<TraceRecords, 'header' | 'records'>, beginMs: number) {
+  /** Times count from `beginMs`. */
+  constructor(header: Pick<TraceHeader, 'cluster'> | undefined, beginMs: number) {
     this.#beginMs = beginMs;
     this.events = new OutsideEvents(beginMs);
-    this.#isClient = clientMatcher([...componentTableOf(trace.header?.cluster?.addons).values()]);
+    this.#isClient = clientMatcher([...componentTableOf(header?.cluster?.addons).values()]);
     this.origins = new Origins(this.events, this.#isClient);
-    for (const record of trace.records()) this.#handleRecord(record);
+  }
+
+  /** Ends the reading. Only then are the faults known. */
+  finish(): this {
     this.events.finish((address) => this.podNameOf(address) ?? nodeOf(address) ?? address);
     for (const event of this.events.all) {
       if (event.kind !== 'fault' || event.what === '') continue;
@@ -50,6 +53,7 @@ export class RunFacts {
     const endMs = Math.max(...this.processes.lastRecordsMs.values());
     for (const [host, atMs] of this.processes.lastRecordsMs)
       if (atMs < endMs - hostSilenceMs) this.#hostEnds.set(host, this.events.addHostEnd(host, atMs));
+    return this;
   }
 
   /** Returns the faults on an actor or a machine that began in a period and had not ended before it, the latest last. */
@@ -83,8 +87,8 @@ export class RunFacts {
   /** Names an actor as its user does: a pod, a flow of traffic, a component. */
   nameOf(address: string): string {
     const [, role, name = '', , controller] = address.split('.');
-    if (role === 'client' || role === 'actor') return unescapeToken(name).replace(/^traffic_/, '');
-    if (role === 'host') return unescapeToken(address.split('.').at(-1) ?? '').replace(/^traffic_/, '');
+    const client = nameOfClient(address);
+    if (client !== undefined) return client;
     if (role === 'master' && controller !== undefined && name === 'controller-manager')
       return unescapeToken(controller);
     if (role === 'master') return name === 'dns' ? "the cluster's DNS" : (nameActor(address).component ?? name);
@@ -99,7 +103,8 @@ export class RunFacts {
     return address.split('.')[1] === 'master' ? `the ${name}` : name;
   }
 
-  #handleRecord(record: TraceRecord): void {
+  /** Handles the next record. */
+  handleRecord(record: TraceRecord): void {
     const atMs = record.clockMs - this.#beginMs;
     if (this.cluster === '' && record.what === 'message.sent') this.cluster = clusterOf(record.message.from);
     this.origins.handleRecord(record, atMs);
@@ -110,4 +115,12 @@ export class RunFacts {
     this.processes.handleRecord(record, atMs, this.origins.current);
     this.tries.handleRecord(record, atMs);
   }
+}
+
+/** Returns the name of a client outside the cluster, such as a flow of traffic; undefined for other actors. */
+export function nameOfClient(address: string): string | undefined {
+  const tokens = address.split('.');
+  const name =
+    tokens[1] === 'host' ? tokens.at(-1) : tokens[1] === 'client' || tokens[1] === 'actor' ? tokens[2] : undefined;
+  return name === undefined ? undefined : unescapeToken(name).replace(/^traffic_/, '');
 }

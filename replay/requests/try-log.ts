@@ -98,8 +98,7 @@ export class TryLog {
       } else if (type === 'wait.explained') {
         const abandoned = this.#abandoned.get(`${to} ${request}`);
         if (abandoned !== undefined) abandoned.waitedFor = (body as WaitExplained['body']).waitsFor;
-      } else if (type === 'connection.release' && from === (body as Packet).flow.split('#')[0])
-        this.#ways.delete((body as Packet).flow);
+      }
       return;
     }
     const packet = type === 'packet.forward' ? (body as Packet) : undefined;

@@ -2,10 +2,11 @@
 
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
+import { isWrite } from '../../protocol/text/api-writes.ts';
 import { atOnceMs } from '../../trace/fault-spans.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';
-import { isFaultCommand, isWrite, writeGapMs } from './outside-inputs.ts';
+import { isFaultCommand, writeGapMs } from './outside-inputs.ts';
 
 /** Changes nothing. */
 const idleInput: EngineInput = { do: 'place', args: ['outside', {}] };

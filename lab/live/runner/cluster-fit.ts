@@ -18,6 +18,7 @@ import type { Story } from '../../story/format/story.ts';
 import type { LiveRun } from '../../story/outcome.ts';
 import { allActions } from '../../story/story-actions.ts';
 import { clusterSpecOf, nodeGroupsOf } from '../../story/story-cluster.ts';
+import { allConditions } from '../../story/story-conditions.ts';
 import type { HostDescription } from '../story-protocol.ts';
 import type { FoundCluster } from './live-site.ts';
 
@@ -55,6 +56,8 @@ export function findMisfits(story: Story, found: FoundCluster): Misfit[] {
   if (story.date !== undefined) refuse('date', 'a story cannot set the clock of a live cluster', inVirtualTime);
   if (story.cluster?.servers !== undefined)
     refuse('cluster.servers', 'a live cluster calls real servers, not functions of a story', inVirtualTime);
+  if (allConditions(story).some(({ log }) => log !== undefined && log.addon === undefined))
+    refuse('log', 'the hosts of a live cluster do not send the logs of containers to a story', inVirtualTime);
   if (story.cluster?.fastForward) refuse('cluster.fastForward', fastForwardIsVirtual, inVirtualTime);
   if (hosts.some(({ speed }) => speed === 'max'))
     refuse('story', 'no runner can follow a cluster at speed max', 'set a number: troupe cluster speed 10');

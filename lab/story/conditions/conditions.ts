@@ -3,6 +3,8 @@
 import type { ConditionResult } from '../../invariants/condition-result.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Condition } from '../format/condition.ts';
+import type { ExpectationResult, RequestWindow } from '../outcome.ts';
+import { mainCauseOf } from '../play/causes/cause-counts.ts';
 import type { ConditionContext, RunContext } from '../play/run-context.ts';
 import type { StoryValidator } from '../validation/story-validator.ts';
 import { parseMs } from '../value-formats.ts';
@@ -22,6 +24,7 @@ import {
 import { endpoints } from './endpoints.ts';
 import { event } from './event.ts';
 import { is } from './is.ts';
+import { log } from './log.ts';
 import { messages } from './messages.ts';
 import { nodes } from './nodes.ts';
 import { played } from './played.ts';
@@ -41,6 +44,7 @@ export const conditionDefinitions = {
   answers,
   traffic,
   event,
+  log,
   messages,
   played,
   cel,
@@ -58,10 +62,13 @@ export function conditionParts(condition: Condition): ConditionPart[] {
 /** Checks that everything a condition names exists. */
 export function checkCondition(validator: StoryValidator, path: YamlPath, condition: Condition): void {
   checkParts(conditionParts(condition), validator, path);
-  const { over, traffic, cel } = condition;
-  if (over === undefined || traffic !== undefined || /\btraffic\b/.test(cel ?? '')) return;
+  if (condition.over === undefined || usesTraffic(condition)) return;
   const what = '"over" sets the time window for traffic, but this condition does not use traffic';
   validator.refuse([...path, 'over'], what, 'remove it', 'key');
+}
+
+function usesTraffic({ traffic, cel }: Condition): boolean {
+  return traffic !== undefined || /\btraffic\b/.test(cel ?? '');
 }
 
 /** Describes a condition in words. */
@@ -89,9 +96,28 @@ export function evaluateCondition(
   sinceMs: number,
   isClaim = false,
 ): ConditionResult {
-  const { over } = condition;
-  const requests = { fromMs: over === undefined ? 0 : context.engine.now() - parseMs(over), countsOverdue: !isClaim };
+  const requests = windowOf(context, condition, isClaim);
   return evaluateParts(conditionParts(condition), context, { answersMs: sinceMs, requests });
+}
+
+function windowOf({ engine }: ConditionContext, { over }: Condition, isClaim: boolean): RequestWindow {
+  return { fromMs: over === undefined ? 0 : engine.now() - parseMs(over), countsOverdue: !isClaim };
+}
+
+/** Returns the failed requests that a condition counts now, as a part of its result. */
+export function lostBy(
+  context: ConditionContext,
+  condition: Condition,
+  isClaim = false,
+): Pick<ExpectationResult, 'lost'> {
+  if (!usesTraffic(condition)) return {};
+  const { meter, engine, startMs } = context;
+  const { of, during } = condition.traffic ?? {};
+  const measured = meter.measured(of, during, context, windowOf(context, condition, isClaim));
+  if (measured.failed === 0) return {};
+  const { from = startMs, to = engine.now() } = measured.span ?? {};
+  const flows = of === undefined ? [...meter.names] : [of];
+  return { lost: { flows, fromMs: from - startMs, toMs: to + 1000 - startMs, cause: mainCauseOf(measured) } };
 }
 
 /** Returns what can change the result of a condition. That of a function can grow with each call. */

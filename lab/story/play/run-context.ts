@@ -28,6 +28,7 @@ import type { ClusterView } from './cluster-view.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultPhases } from './fault-phases.ts';
 import type { HttpProbes } from './http-probes.ts';
+import type { LogSearches } from './log-search.ts';
 import type { RunningPods } from './pod-counts.ts';
 import type { ResolvedAction } from './run-reporter.ts';
 import type { StoryAssumptions } from './story-assumptions.ts';
@@ -126,6 +127,7 @@ export interface RunContext extends ActionContext {
   /** Returns whether an API server serves, so that a user could see anything. */
   readonly isServed: () => boolean;
   readonly messageCounter: MessageCounter;
+  readonly logs: LogSearches;
   /** Returns the names that expressions can use. */
   readonly vocabulary: () => CelEnvironment;
   /** Returns a function that the story refers to. */

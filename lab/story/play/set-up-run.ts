@@ -23,6 +23,7 @@ import type { PreparedStory } from '../prepared-story.ts';
 import { clusterSpecOf, nodeGroupsOf } from '../story-cluster.ts';
 import { allConditions } from '../story-conditions.ts';
 import { definitionsOf, kindsOf } from '../story-kinds.ts';
+import { addonEvents } from '../timeline/addon-events.ts';
 import { CertificateEvents } from '../timeline/certificates.ts';
 import { exitsIn } from '../timeline/container-exits.ts';
 import { timelineEventOf } from '../timeline/events.ts';
@@ -37,6 +38,7 @@ import { ChangePlayback } from './change-playback.ts';
 import { ClusterView, slicesResource } from './cluster-view.ts';
 import { EventLog } from './event-log.ts';
 import { HttpProbes } from './http-probes.ts';
+import { LogSearches } from './log-search.ts';
 import { RunningPods } from './pod-counts.ts';
 import type { RunContext, RunSite } from './run-context.ts';
 import type { RunObserver } from './run-observer.ts';
@@ -116,6 +118,7 @@ export function setUpRun(
   const programErrors = new ProgramErrors();
   engine.record({
     logged: (address, level, message, fields, atMs) => {
+      warnings.crashLogs.handleLog(address, message);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.
       const election =
@@ -129,6 +132,9 @@ export function setUpRun(
       if (timelineEvent !== undefined) tell(timelineEvent);
     },
   });
+  const { addons = [] } = cluster.spec;
+  if (reporter !== silentReporter && addons.some(({ components }) => components.length > 0))
+    engine.record(addonEvents(addons, startMs, tell));
   const context: RunContext = {
     site,
     engine,
@@ -155,6 +161,7 @@ export function setUpRun(
     random: storyRandom(seed, engine),
     changes: new ChangePlayback(cluster, applied, tell, kinds),
     messageCounter: new MessageCounter(),
+    logs: new LogSearches(),
     names: new Map(),
     engineFaults: new EngineFaults(engine),
     chosen: new Map(),

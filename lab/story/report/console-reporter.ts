@@ -16,7 +16,7 @@ import { printAssumptions } from './assumption-lines.ts';
 import { isIncomplete, printChanges, printLosses } from './drill-lines.ts';
 import { describeImpact } from './impact-sentence.ts';
 import { measureCells } from './measure-rows.ts';
-import { printCrashLogs, printWarnings } from './warning-lines.ts';
+import { printCrashLogs, printWarnings, printWhy } from './warning-lines.ts';
 
 /** Options of the console reporter. */
 export interface ConsoleReporterOptions {
@@ -119,6 +119,7 @@ function printVerdict({ print, width, colours }: TextOutput, outcome: RunOutcome
   const counts = `${messages.toLocaleString('en-US')} messages in ${formatElapsed(virtualMs)} of virtual time`;
   if (verdicts.length > 0 || stop !== undefined || violations.length > 0) print('');
   const { assumptions, live } = outcome;
+  printWhy(paper, outcome.why);
   printCrashLogs(paper, outcome.crashLogs);
   // Of a strict story each item has to be resolved or accepted, so all are shown.
   printAssumptions(paper, isStrict ? assumptions.flatMap(({ items }) => items) : linesOf(assumptions));

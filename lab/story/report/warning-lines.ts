@@ -1,4 +1,4 @@
-/** Prints what stands beside a verdict: warnings, and the last lines of containers that have crashed. */
+/** Prints what stands beside a verdict: warnings, why requests have failed, and the last lines of containers that have crashed. */
 
 import { textOnly } from '../../../engine/process/visible-text.ts';
 import { type TextOutput, wrap } from '../../../protocol/text/text-output.ts';
@@ -15,6 +15,14 @@ export function printWarnings(output: TextOutput, warnings: readonly Pick<RunWar
   const { print, width, colours } = textOnly(output);
   for (const { text } of warnings)
     for (const [i, line] of wrap(text, width - 2).entries()) print(colours.yellow(`${i === 0 ? '!' : ' '} ${line}`));
+}
+
+export function printWhy(output: TextOutput, [headline, ...reasons]: readonly string[] = []): void {
+  if (headline === undefined) return;
+  const { print, width } = textOnly(output);
+  for (const line of wrap(headline, width)) print(line);
+  for (const reason of reasons) for (const line of wrap(reason, width - 2)) print(`  ${line}`);
+  print('');
 }
 
 export function printCrashLogs(output: TextOutput, logs: readonly CrashLog[] = []): void {

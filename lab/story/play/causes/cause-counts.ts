@@ -1,5 +1,7 @@
 /** The causes of failed requests: their words, and how they are counted. */
 
+import type { FailureKind } from '../../../../protocol/messages/traffic.ts';
+
 /** Why a request has failed. */
 export interface FailureCause {
   readonly kind: keyof CauseCounts;
@@ -55,4 +57,32 @@ export function describeCauses(name: string, failed: number, { waits = {}, error
     .sort(([, a], [, b]) => b - a)
     .map(([text, share]) => `${Math.round(share * 100)}% ${text}`);
   return parts.length === 0 ? [] : [`${name}: of the failed requests, ${parts.join(', ')}`];
+}
+
+const kindWords: Readonly<Record<FailureKind, string>> = {
+  timeout: 'timed out',
+  refused: 'were refused',
+  unreachable: 'found their server unreachable',
+  dns: 'failed in DNS',
+  'no-port': 'found no free local port',
+  'http-error': 'got a server error',
+  'client-error': 'got a client error',
+};
+
+/** Returns the most common cause of failed requests, or else their most common kind, in words that complete "requests". */
+export function mainCauseOf({
+  waits = {},
+  errors = {},
+  failures,
+}: CauseCounts & { failures: Partial<Record<FailureKind, number>> }): string {
+  const explained = (counts: object) => Object.values(counts).reduce((sum, count) => sum + count, 0);
+  const named = { timeout: explained(waits), 'http-error': explained(errors) } as Partial<Record<string, number>>;
+  const all = [
+    ...Object.entries(waits).map(([text, count]) => [`waited for ${text}`, count] as const),
+    ...Object.entries(errors).map(([text, count]) => [`failed because ${text}`, count] as const),
+    ...Object.entries(failures).map(
+      ([kind, count]) => [kindWords[kind as FailureKind], count - (named[kind] ?? 0)] as const,
+    ),
+  ];
+  return all.sort(([, a], [, b]) => b - a)[0]?.[0] ?? '';
 }

@@ -102,7 +102,8 @@ export class ClaimChecker {
       yield* untilTrue(stage, () => this.#hasStayed(claim), parseMs(within) + stableMs);
       const { name, weight, seen, trueSinceMs } = claim;
       const atMs = (trueSinceMs ?? stage.engine.now()) - stage.startMs;
-      results.push({ expected: name, weight, holds: this.#hasStayed(claim), seen, atMs });
+      const holds = this.#hasStayed(claim);
+      results.push({ expected: name, weight, holds, seen, atMs, ...(!holds && claim.lostNow()) });
     }
     return results;
   }
@@ -131,8 +132,7 @@ export class ClaimChecker {
   #alwaysResult({ name, weight, violation, evaluations, firstTrue, seen }: WatchedClaim): ExpectationResult {
     const { startMs, engine } = this.context;
     const result = { expected: name, weight, holds: true, atMs: engine.now() - startMs };
-    if (violation !== undefined)
-      return { ...result, holds: false, seen: violation.seen, atMs: violation.atMs - startMs };
+    if (violation !== undefined) return { ...result, holds: false, ...violation, atMs: violation.atMs - startMs };
     if (evaluations === 0) return { ...result, seen: 'there was no moment at which to check it' };
     if (firstTrue === undefined) return { ...result, holds: false, seen: `it never became true: ${seen}` };
     return { ...result, seen: `true at all ${evaluations.toLocaleString('en-US')} checks` };

@@ -6,8 +6,10 @@ import {
   describeCondition,
   evaluateCondition,
   fetchResults,
+  lostBy,
 } from '../../conditions/conditions.ts';
 import type { Claim, Condition } from '../../format/condition.ts';
+import type { ExpectationResult } from '../../outcome.ts';
 import type { ConditionContext } from '../run-context.ts';
 import { ConditionWatcher } from './condition-watcher.ts';
 
@@ -32,7 +34,7 @@ export class WatchedClaim {
   /** When it first held, in a phase that counts. */
   firstTrue: TimedObservation | undefined;
   /** When it first stopped holding, in a phase that counts. */
-  violation: TimedObservation | undefined;
+  violation: (TimedObservation & Pick<ExpectationResult, 'lost'>) | undefined;
   /** Since when it has held without a break, in ms since the epoch; undefined while it does not. */
   trueSinceMs: number | undefined;
   private latest: ConditionResult = { holds: false, seen: 'not checked yet' };
@@ -59,6 +61,11 @@ export class WatchedClaim {
     return this.latest.seen;
   }
 
+  /** Returns the failed requests that it counts now. */
+  lostNow(): Pick<ExpectationResult, 'lost'> {
+    return lostBy(this.context, this.condition, true);
+  }
+
   #evaluate(): void {
     const outlook = this.context;
     const condition = this.condition;
@@ -77,7 +84,7 @@ export class WatchedClaim {
     this.evaluations++;
     if (holds) this.firstTrue ??= { atMs, seen: this.seen };
     else if (this.wasEverTrue && this.violation === undefined) {
-      this.violation = { atMs, seen: this.seen };
+      this.violation = { atMs, seen: this.seen, ...this.lostNow() };
       this.warn?.(this.name, this.seen);
     }
   }

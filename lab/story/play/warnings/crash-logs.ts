@@ -1,5 +1,6 @@
 /** Keeps the last lines that crashed containers have printed, since a story has no `kubectl logs`. */
 
+import { programLogged } from '../../../../protocol/container-program.ts';
 import type { Message } from '../../../../protocol/message.ts';
 import type { ProcessExited } from '../../../../protocol/messages/container.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
@@ -10,7 +11,7 @@ import type { ContainerExit } from '../../timeline/container-exits.ts';
 /** How many containers are shown, with how many lines, and how much of each line. */
 const [containersMax, linesMax, lineLengthMax] = [5, 10, 300];
 
-/** The last lines of a described program, which tell no more than its exit code. */
+/** The last lines that Troupe writes for a program, which tell no more than its exit code. */
 const madeUpEnd = /^(exiting|fatal: exit status \d+)$/;
 
 /** Returns the lines of a log that tell why its program has ended. Go prints the reason of a panic above the stacks. */
@@ -25,12 +26,20 @@ export class CrashLogs {
   /** By the UID of the pod and the name of the container. The status of the pod tells of an exit later. */
   private readonly printed = new Map<string, Map<string, readonly string[]>>();
   private readonly crashes = new Map<string, CrashLog>();
+  /** The containers in which a user's program has printed something. */
+  private readonly ownPrograms = new Set<string>();
+
+  handleLog(address: string, message: string): void {
+    if (message === programLogged) this.ownPrograms.add(address);
+  }
 
   /** Handles a message that was sent. */
   handleMessage(message: Message): void {
     if (message.type !== 'process.exited') return;
     const [, , , , uid = '', , container = ''] = message.from.split('.');
-    const lines = lastLinesOf((message as ProcessExited).body.log?.lines ?? []);
+    const all = (message as ProcessExited).body.log?.lines ?? [];
+    const isMadeUp = madeUpEnd.test(all.at(-1)?.text ?? '');
+    const lines = lastLinesOf(!isMadeUp ? all : this.ownPrograms.delete(message.from) ? all.slice(0, -1) : []);
     const texts = lines.map(({ text }) => text.slice(0, lineLengthMax));
     const ofPod = this.printed.get(uid) ?? new Map<string, readonly string[]>();
     this.printed.set(uid, ofPod.set(unescapeToken(container), texts));
@@ -38,7 +47,7 @@ export class CrashLogs {
 
   handleCrash(workload: string, { metadata }: Pod, { container, end }: ContainerExit): void {
     const lines = this.printed.get(metadata.uid ?? '')?.get(container) ?? [];
-    if (lines.length === 0 || madeUpEnd.test(lines.at(-1) ?? '')) return;
+    if (lines.length === 0) return;
     const key = `${metadata.namespace} ${workload} ${container}`;
     // The latest crashes come last.
     this.crashes.delete(key);

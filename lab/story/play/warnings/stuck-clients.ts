@@ -1,6 +1,7 @@
 /** Finds the add-ons and programs that cannot do their work: the API server refuses them, or they log errors. */
 
-import type { AddonComponent, AddonModule } from '../../../../cluster/extensions/typescript/addon-module.ts';
+import { addonAt } from '../../../../cluster/extensions/typescript/addon-at.ts';
+import type { AddonModule } from '../../../../cluster/extensions/typescript/addon-module.ts';
 import type { LogLevel } from '../../../../protocol/actor.ts';
 import { findResource, groupResource, resourceKinds } from '../../../../protocol/kubernetes/resources.ts';
 import { groupBy } from '../../../../protocol/multimap.ts';
@@ -32,17 +33,17 @@ export class StuckClients {
   /** When the last role or binding was written, and the definition of each custom resource, in ms since the epoch. */
   private rolesWrittenMs = Number.NEGATIVE_INFINITY;
   private readonly definedMs = new Map<string, number>();
-  private readonly addons: readonly AddonComponent[];
+  private readonly modules: readonly AddonModule[];
 
   constructor(modules: readonly AddonModule[]) {
-    this.addons = modules.flatMap(({ components }) => components);
+    this.modules = modules;
   }
 
   handleLog(address: string, level: LogLevel, message: string, fields: object | undefined, atMs: number): void {
     if (message === refusalMessage) this.#addRefusal(fields as LoggedRefusal, atMs);
     else if (message === toleratedMessage)
       for (const [key, { from }] of this.refusals) if (from === address) this.refusals.delete(key);
-    const addon = level === 'error' ? this.#addonAt(address) : undefined;
+    const addon = level === 'error' ? addonAt(this.modules, address) : undefined;
     if (addon === undefined) return;
     const counts = this.errors.get(addon) ?? new Map<string, number>();
     this.errors.set(addon, counts);
@@ -74,7 +75,7 @@ export class StuckClients {
   }
 
   #addRefusal({ from, user, verb, resource, isForbidden }: LoggedRefusal, atMs: number): void {
-    const addon = this.#addonAt(from);
+    const addon = addonAt(this.modules, from);
     // The API server makes the calls for the HTTP requests of pods.
     const isInPod = podOf(from) !== undefined || from.split('.')[2] === 'apiserver';
     // Kubernetes's own components report their trouble in Events.
@@ -87,14 +88,6 @@ export class StuckClients {
     if (known !== undefined) Object.assign(known, { from, count: known.count + 1, lastMs: atMs });
     else if (this.refusals.size < refusalsMax)
       this.refusals.set(key, { from, client, verb, resource, isForbidden, countMin, count: 1, lastMs: atMs });
-  }
-
-  /** Returns the user's add-on that an actor is a part of. */
-  #addonAt(address: string): string | undefined {
-    const [, role, second, third, fourth] = address.split('.');
-    const place = role === 'master' ? 'control-plane' : role === 'node' ? 'nodes' : 'outside';
-    const tokens = role === 'node' ? [third] : role === 'host' ? [third, fourth] : [second];
-    return this.addons.find(({ on, token }) => on === place && tokens.includes(token))?.name;
   }
 }
 

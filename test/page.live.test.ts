@@ -2,12 +2,13 @@
 
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { hasNatsServer, NatsServer } from '../engine/nats/testing/server.ts';
+import { workload } from '../lab/story/testing/small-stories.ts';
 import { PageServer } from '../page/server/page-server.ts';
 import { type ClusterChange, packPodState } from '../page/snapshot/cluster-change.ts';
 import { findFaintTexts } from '../page/testing/faint-texts.ts';
@@ -298,6 +299,35 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
     await browser.clickOn(button('Back to the original run'));
     await browser.waitFor('document.querySelector(".changed") === null');
   });
+
+  test.each([1440, 390])(
+    'a failed story leads to its verdict, a request, a lost message and a log, at %i px',
+    async (width) => {
+      const story = join(folder, 'dead-node.yaml');
+      const traffic = [
+        { name: 'users', to: 'http://web/', rate: '2/s', node: 'node-2', client: 'python-requests', timeout: '1s' },
+      ];
+      const manifests = workload('web', { kind: 'Pod', pod: { nodeName: 'node-1' } });
+      const fields = { cluster: { nodes: 2 }, manifests, traffic, story: [{ at: '20s', crash: 'node-1' }], end: '30s' };
+      writeFileSync(story, JSON.stringify({ name: 'a dead node', ...fields, expect: [{ traffic: { failed: 0 } }] }));
+      const url = await start(/http:\S+(?=\s)/, 'run', story, '--page');
+      await browser.resize(width, 844);
+      await browser.goTo(`${url}&at=19000`, `${button('Failed at 0:30.0')} !== undefined`);
+      await browser.waitFor('document.querySelector(".node")?.getBoundingClientRect().top < 450');
+      await browser.clickOn('document.querySelector(".node .pod")');
+      await browser.waitFor('document.querySelector(".pod-log pre")?.textContent.includes("GET / 200")');
+      await browser.evaluate(`${button('Failed at 0:30.0')}.click()`);
+      await browser.waitFor('location.hash.includes("&at=30000")');
+      await browser.waitFor('document.querySelector(".events .wrong")?.textContent.includes("its machine is off")');
+      for (const name of ['Failures', 'Follow a request']) {
+        await browser.waitFor(`${button(name)} !== undefined`);
+        await browser.evaluate(`${button(name)}.click()`);
+      }
+      await browser.waitFor('document.querySelector(".sequence [data-is=lost]") !== null');
+      expect(await text('.failure-reasons')).toContain('Cause: power off node-1 at 0:20.0.');
+      await browser.resize(1440, 900);
+    },
+  );
 
   test('a sync is a chart of its stages, and each stage is a moment to go to', async () => {
     const trace = join(folder, 'syncs.troupe');

@@ -2,11 +2,12 @@
 
 import type { EmbeddedRunHead } from '../exported/embedded-run.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
-import { isFindRequest } from '../snapshot/recording-requests.ts';
+import { type FailuresAnswer, isFailuresRequest, isFindRequest } from '../snapshot/recording-requests.ts';
 import { groupMembers, selectedAddress } from '../snapshot/selected-address.ts';
 import { readEmbedded } from './data-elements.ts';
 import type { RunListener, RunSource } from './message-source.ts';
 import { hasEvents, loadEvents } from './messages/event-loading.ts';
+import { showOutcome } from './outcome/run-outcome.ts';
 
 /** Gives the page one of the runs of its file. */
 export class EmbeddedRun implements RunSource {
@@ -25,10 +26,11 @@ export class EmbeddedRun implements RunSource {
   /** Shows a run of this file from its beginning. */
   async open(name: string): Promise<void> {
     this.name = name;
-    const { run, track, chunks } = await readEmbedded<EmbeddedRunHead>('run', Number(name));
+    const { run, track, chunks, outcome } = await readEmbedded<EmbeddedRunHead>('run', Number(name));
     this.#listener.connected(true);
     this.#listener.hello(run, track, chunks, true, []);
     this.#listener.end();
+    showOutcome(outcome);
   }
 
   async loadChunk(number: number): Promise<void> {
@@ -57,6 +59,7 @@ export class EmbeddedRun implements RunSource {
   }
 
   async request(request: unknown): Promise<unknown> {
+    if (hasEvents && isFailuresRequest(request)) return readEmbedded<FailuresAnswer>('failures', request.number ?? 0);
     if (!hasEvents || !isFindRequest(request)) return { error: 'this is an exported file: its run is read-only' };
     return { found: (await loadEvents()).findMoment(request) };
   }

@@ -2,12 +2,15 @@
 
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
+import { ofVisitors } from '../snapshot/service-calls.ts';
 import { FindBox } from './find-box.tsx';
 import { sumForVisitors } from './headline/failing-requests.ts';
+import { hasVerdict } from './outcome/outcome-offers.ts';
+import { isOutcomeClosed, judgementsOf, outcome } from './outcome/run-outcome.ts';
 import { PartButtons } from './page-parts.tsx';
 import { showUnready, unreadyCount } from './reasons/unready-list.tsx';
-import { isConnected, playhead, run, shownMs, showRun, snapshotVersion, trackVersion } from './viewer.ts';
-import { formatCount, formatShare } from './words.ts';
+import { isConnected, playhead, run, shownMs, showRun, snapshotVersion, stayAt, trackVersion } from './viewer.ts';
+import { formatCount, formatShare, formatTime } from './words.ts';
 
 const darkPreferred = matchMedia('(prefers-color-scheme: dark)');
 const theme = signal(darkPreferred.matches ? 'dark' : 'light');
@@ -49,6 +52,7 @@ export function Header() {
       <p class="name">
         <b>{isUnnamed ? 'Troupe' : name}</b> {about}, seed {seed}
       </p>
+      <VerdictButton />
       <Sums />
       {run.value?.change !== undefined && (
         <p class="changed">
@@ -62,11 +66,23 @@ export function Header() {
       <FindBox />
       <nav aria-label="Page">
         <PartButtons />
-        <button type="button" aria-pressed={isProjected.value} title="Larger text (p)" onClick={toggleProjector}>
+        <button
+          type="button"
+          class="wide-only"
+          aria-pressed={isProjected.value}
+          title="Larger text (p)"
+          onClick={toggleProjector}
+        >
           Projector
         </button>
         <ThemeButton />
-        <button type="button" aria-label="Keys" title="Keys (?)" onClick={() => (showsKeys.value = true)}>
+        <button
+          type="button"
+          class="wide-only"
+          aria-label="Keys"
+          title="Keys (?)"
+          onClick={() => (showsKeys.value = true)}
+        >
           ?
         </button>
       </nav>
@@ -83,6 +99,27 @@ export function ThemeButton() {
   );
 }
 
+/** Draws the verdict of the story. A click goes to its first failure, or to its end. */
+function VerdictButton() {
+  const ended = outcome.value;
+  if (ended === undefined || !hasVerdict()) return null;
+  const atMs = ended.passed ? ended.virtualMs : (judgementsOf(ended)[0]?.atMs ?? ended.virtualMs);
+  const show = () => {
+    isOutcomeClosed.value = false;
+    stayAt(atMs);
+  };
+  return (
+    <button
+      type="button"
+      class={`verdict-button ${ended.passed ? '' : 'wrong'}`}
+      title={`Go to ${formatTime(atMs)}`}
+      onClick={show}
+    >
+      {ended.passed ? 'Passed' : `Failed at ${formatTime(atMs)}`}
+    </button>
+  );
+}
+
 /** What the API says, and how many really run. */
 function Sums() {
   snapshotVersion.value;
@@ -94,6 +131,9 @@ function Sums() {
   const pods = readyPods + podCounts.starting + podCounts['not ready'];
   const missing = [...reasons.values()].reduce((sum, reason) => sum + (reason.missing ?? 0), 0);
   const { answered, failed } = sumForVisitors(requests, shownMs.value);
+  // A Service's card counts its own requests, so the header says whose it counts.
+  const whose =
+    requests.size < 2 ? '' : ofVisitors([...requests.values()].flat()).length > 0 ? ' for visitors' : ' in all';
   return (
     <dl class="sums">
       <Sum isWrong={ready < nodes.size || down > 0} value={`${formatCount(ready)}/${formatCount(nodes.size)}`}>
@@ -108,7 +148,7 @@ function Sums() {
       </Sum>
       {answered + failed > 0 && (
         <Sum isWrong={failed > 0} value={formatShare(answered, answered + failed)}>
-          answered
+          answered{whose}
         </Sum>
       )}
     </dl>

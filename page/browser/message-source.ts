@@ -11,7 +11,7 @@ import type {
   ServerMessage,
 } from '../snapshot/page-messages.ts';
 import type { TrackContent } from '../snapshot/run-track.ts';
-import { runAssumptions } from './outcome/run-assumptions.ts';
+import { showOutcome } from './outcome/run-outcome.ts';
 import type { TerminalSource } from './terminal/terminal-source.ts';
 
 /** What a source tells the page. */
@@ -94,8 +94,8 @@ export abstract class MessageSource implements RunSource {
       case 'end':
         to.end();
         break;
-      case 'assumptions':
-        runAssumptions.value = message.assumptions;
+      case 'verdict':
+        showOutcome(message.outcome);
         break;
       case 'actor':
         to.actor(message);

@@ -2,11 +2,11 @@
 
 import { offersFirstMinute } from './first-minute/offer.ts';
 import { graphOffer } from './graph/graph-offer.ts';
-import { runAssumptions } from './outcome/run-assumptions.ts';
+import { assumptionsOffer, outcomeOffer } from './outcome/outcome-offers.ts';
 import type { PagePart } from './page-part.ts';
 import { playedStory } from './share/played-story.ts';
 import { isStart } from './start/start-state.ts';
-import { crash, introduction, isPlayedInTab, outcome, refusal } from './tab-run.ts';
+import { crash, introduction, isPlayedInTab, refusal } from './tab-run.ts';
 import { connection, run } from './viewer.ts';
 
 /** All such parts. The page loads the file of one when it is first shown. */
@@ -46,16 +46,8 @@ export const offeredParts: readonly PagePart[] = [
     isOffered: () => introduction.value?.outage !== undefined || (introduction.value?.variants.length ?? 0) > 0,
     load: async () => (await import('./outcome/variant-switch.tsx')).VariantSwitch,
   },
-  {
-    place: 'stage',
-    isOffered: () => !isStart.value && outcome.value !== undefined && outcome.value.verdicts.length > 0,
-    load: async () => (await import('./outcome/story-outcome.tsx')).StoryOutcome,
-  },
-  {
-    place: 'stage',
-    isOffered: () => !isStart.value && runAssumptions.value.length > 0,
-    load: async () => (await import('./outcome/assumption-list.tsx')).RunAssumptions,
-  },
+  { ...outcomeOffer, load: async () => (await import('./outcome/story-outcome.tsx')).StoryOutcome },
+  { ...assumptionsOffer, load: async () => (await import('./outcome/assumption-list.tsx')).RunAssumptions },
   {
     place: 'stage',
     isOffered: () => refusal.value !== undefined || crash.value !== undefined,

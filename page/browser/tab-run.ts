@@ -1,21 +1,18 @@
 /** A run that a worker of this tab plays: its story, its terminal, and what the page shows of it besides the cluster. */
 
 import { signal } from '@preact/signals';
-import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { Mistake } from '../../protocol/text/input-error.ts';
 import type { Completion } from '../kubectl/kubectl-context.ts';
 import type { PageMessage } from '../snapshot/page-messages.ts';
 import type { FromTabWorker, PlayRequest, StoryIntroduction, ToTabWorker, ViewerInput } from '../tab/tab-messages.ts';
 import { MessageSource, type RunListener } from './message-source.ts';
-import { runAssumptions } from './outcome/run-assumptions.ts';
+import { isOutcomeClosed, outcome, showOutcome } from './outcome/run-outcome.ts';
 import type { CommandListener, RunningCommand, TerminalSource } from './terminal/terminal-source.ts';
 
 /** Why the last story could not be played; undefined once another one is. */
 export const refusal = signal<readonly Mistake[] | undefined>(undefined);
 /** Why the worker has failed: a bug of Troupe. */
 export const crash = signal<string | undefined>(undefined);
-/** How the story went, once its steps are over; undefined for a story that did nothing itself. */
-export const outcome = signal<RunOutcome | undefined>(undefined);
 /** What there is to say about the story that is played. */
 export const introduction = signal<StoryIntroduction | undefined>(undefined);
 /** All that was done by hand. */
@@ -87,8 +84,7 @@ export class TabRun extends MessageSource {
       case 'begun':
         refusal.value = undefined;
         crash.value = undefined;
-        outcome.value = undefined;
-        runAssumptions.value = [];
+        showOutcome(undefined);
         introduction.value = message.story;
         inputs.value = [];
         this.listener.connected(true);
@@ -102,8 +98,10 @@ export class TabRun extends MessageSource {
         this.#endCommands();
         break;
       case 'outcome':
-        if (message.hasActed) outcome.value = message.outcome;
-        runAssumptions.value = message.outcome.assumptions;
+        showOutcome(message.outcome);
+        // The viewer has watched it play, so its end is news.
+        isOutcomeClosed.value = false;
+        if (!message.hasActed) outcome.value = undefined;
         break;
       case 'inputs':
         inputs.value = message.inputs;

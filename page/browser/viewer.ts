@@ -4,7 +4,7 @@ import { batch, effect, signal } from '@preact/signals';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
 import type { ClusterChange } from '../snapshot/cluster-change.ts';
-import type { ActorEvent, ClockReading, RunDescription } from '../snapshot/page-messages.ts';
+import type { ActorEvent, ClockReading, RunDescription, ShownContainer } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { RunTrack } from '../snapshot/run-track.ts';
 import { type AddressState, formatAddress, parseAddress, type Selection } from './address-state.ts';
@@ -50,6 +50,7 @@ export const actorEvents = signal<{ address: string; events: readonly ActorEvent
 export const actorActivities = signal<readonly LoggedActivity[]>([]);
 /** The addresses of all actors of the selected node, pod or replica. */
 export const actorMembers = signal<readonly string[]>([]);
+export const podContainers = signal<readonly ShownContainer[]>([]);
 
 /** The transitions, and the messages, of the selected actor that are kept. */
 const eachMax = 200;
@@ -117,9 +118,10 @@ const listener: RunListener = {
     isComplete.value = true;
     isFollowing.value = false;
   },
-  actor({ address, events, isWhole, members, activities }) {
+  actor({ address, events, isWhole, members, activities, containers }) {
     const before = isWhole || actorEvents.value?.address !== address ? [] : actorEvents.value.events;
     actorEvents.value = { address, events: recentEvents([...before, ...events], eachMax) };
+    if (containers !== undefined) podContainers.value = containers;
     if (activities !== undefined) actorActivities.value = activities;
     if (members !== undefined && members.join() !== actorMembers.value.join()) actorMembers.value = members;
   },
@@ -283,6 +285,12 @@ export function goTo(ms: number): void {
   setDirty();
 }
 
+/** Goes to a moment, and stops there. */
+export function stayAt(atMs: number): void {
+  isPlaying.value = false;
+  goTo(atMs);
+}
+
 /** Returns to the present of a live cluster. */
 export function goLive(): void {
   isFollowing.value = true;
@@ -294,13 +302,12 @@ export function goLive(): void {
 /** Goes to the next or the last change of a kind. */
 export function step(direction: 1 | -1, isWanted: (change: ClusterChange) => boolean): void {
   const ms = playhead.neighbour(nowMs.value, direction, isWanted);
-  if (ms === undefined) return;
-  isPlaying.value = false;
-  goTo(ms);
+  if (ms !== undefined) stayAt(ms);
 }
 
 export function select(selected: Selection | undefined): void {
   actorMembers.value = [];
+  podContainers.value = [];
   follow(selected);
 }
 

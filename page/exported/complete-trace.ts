@@ -8,6 +8,7 @@ import { combineRecorders } from '../../engine/core/recorder.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { ReplayDivergedError } from '../../engine/input-replay.ts';
 import { version } from '../../engine/process/version.ts';
+import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { clusterSpecOf } from '../../lab/story/story-cluster.ts';
 import { runOnce } from '../../lab/trial/run-once.ts';
@@ -25,8 +26,12 @@ import { RecordedUses } from './recorded-uses.ts';
 /** A trace, and what else is known of its run. */
 export interface CompleteTrace {
   readonly reader: TraceReader;
-  /** The name of the story, and its sentences. Absent where they must be made of the records. */
-  readonly story?: { readonly name: string; readonly lines: readonly TrackLine[] };
+  /** The name of the story, its sentences, and its outcome if it was played to its end. Absent without a story. */
+  readonly story?: {
+    readonly name: string;
+    readonly lines: readonly TrackLine[];
+    readonly outcome: RunOutcome | undefined;
+  };
   /** What was used on the nodes; absent where the run was not played again. */
   readonly uses?: readonly ClusterChange[];
   /** Removes what was recorded for this. The given reader stays open. */
@@ -74,10 +79,10 @@ function playStory(reader: TraceReader, story: PreparedStory, toMs: number): Com
     table: () => {},
     end: () => {},
   };
-  runOnce(story, reporter, { observers: [observer], isWatched: false });
+  const { outcome } = runOnce(story, reporter, { observers: [observer], isWatched: !Number.isFinite(toMs) });
   return {
     reader: archive?.reader ?? reader,
-    story: { name: story.story.name, lines },
+    story: { name: story.story.name, lines, outcome },
     ...(uses !== undefined && { uses: uses.changes }),
     close: () => archive?.remove(),
   };

@@ -1,5 +1,8 @@
 /** A run inside an HTML file: what a server would tell the page of it. */
 
+import type { RunOutcome } from '../../lab/story/outcome.ts';
+import type { FailedRequests } from '../../replay/requests/failed-requests.ts';
+import { answerFailures } from '../rerun/shown-failures.ts';
 import type { ChunkPlace, RunDescription } from '../snapshot/page-messages.ts';
 import type { RunHistory } from '../snapshot/run-history.ts';
 import type { TrackContent } from '../snapshot/run-track.ts';
@@ -10,13 +13,31 @@ export interface EmbeddedRunHead {
   readonly run: RunDescription;
   readonly track: TrackContent;
   readonly chunks: readonly ChunkPlace[];
+  /** Absent unless the whole story was played for this file. */
+  readonly outcome?: RunOutcome | undefined;
 }
 
 /** Returns the text of a run, piece by piece. A file can have several runs, by their numbers. */
-export function* embedRun(number: number, run: RunDescription, history: RunHistory): Generator<string> {
+export function* embedRun(
+  number: number,
+  run: RunDescription,
+  history: RunHistory,
+  outcome?: RunOutcome,
+): Generator<string> {
   const chunks = history.places;
-  const head: EmbeddedRunHead = { run, track: history.track.content(), chunks };
+  const head: EmbeddedRunHead = { run, track: history.track.content(), chunks, outcome };
   yield embedJson({ run: number }, head);
   for (const chunk of chunks)
     yield embedJson({ 'run-chunk': `${number}/${chunk.number}` }, history.chunk(chunk.number));
+}
+
+/** The requests of each group that a file can show. */
+const requestsPerGroup = 10;
+
+/** Returns the groups of failed requests under the number 0, and the first requests of each under their own. */
+export function* embedFailures(failed: FailedRequests): Generator<string> {
+  const answer = answerFailures(failed, { do: 'failures' }, requestsPerGroup);
+  yield embedJson({ failures: 0 }, answer);
+  for (const number of 'groups' in answer ? answer.groups.flatMap(({ requests }) => requests) : [])
+    yield embedJson({ failures: number }, answerFailures(failed, { do: 'failures', number }));
 }

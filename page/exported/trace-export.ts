@@ -7,12 +7,14 @@ import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { drawnRecords } from '../../replay/export/drawn-records.ts';
 import { describeMissing, type ExportRequest } from '../../replay/export/export.ts';
 import { selectByCause } from '../../replay/export/export-selection.ts';
+import { FailedRequests } from '../../replay/requests/failed-requests.ts';
+import { RunFacts } from '../../replay/requests/run-facts.ts';
 import type { TraceReader } from '../../trace/trace-reader.ts';
 import { nameWith, type TraceOrigin } from '../recorded/trace-page.ts';
 import type { RunDescription, ShownAddon } from '../snapshot/page-messages.ts';
 import { type CompleteTrace, completeTrace } from './complete-trace.ts';
 import { embedJson } from './data-elements.ts';
-import { embedRun } from './embedded-run.ts';
+import { embedFailures, embedRun } from './embedded-run.ts';
 import { htmlFile } from './html-file.ts';
 import { PackedRecords } from './packed-records.ts';
 import { ReplayedActivities } from './replayed-activities.ts';
@@ -72,7 +74,8 @@ function* writePage(
   const packed = new PackedRecords({ zeroMs: startMs, fromMs });
   // The header of the complete trace, which may have more than the given one.
   const activities = reader.header && new ReplayedActivities(reader.header, startMs);
-  const watchers = activities === undefined ? [watched] : [watched, activities];
+  const facts = new RunFacts(reader.header, startMs);
+  const watchers = [watched, { handle: facts.handleRecord.bind(facts) }, ...(activities ? [activities] : [])];
   const records = drawnRecords(watchedReader(reader, watchers), { ...selection, fromMs, toMs }, causalSelection);
   const lastMs = yield* packRecords(records, packed, detailsMax, activities);
   const { history, pods } = watched.end(toMs, story?.lines);
@@ -91,7 +94,8 @@ function* writePage(
     ...(addons.length > 0 && { addons }),
   };
   yield embedJson({ records: '' }, packed.index(header?.cluster?.name ?? 'c', pods));
-  yield* embedRun(0, run, history);
+  yield* embedRun(0, run, history, story?.outcome);
+  yield* embedFailures(new FailedRequests(facts.finish()));
   yield after;
 }
 

@@ -70,9 +70,9 @@ export class LiveStoryPage {
     this.#lines.push(line);
   }
 
-  end({ assumptions }: RunOutcome): void {
+  end(outcome: RunOutcome): void {
     this.#tell(true);
-    this.#thread.tell({ is: 'assumptions', assumptions });
+    this.#thread.tell({ is: 'verdict', outcome });
     this.#thread.complete();
   }
 

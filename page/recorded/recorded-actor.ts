@@ -3,16 +3,20 @@
  * requests. The trace has the level `full`.
  */
 
+import type { AppContainerState } from '../../actors/node/container/app/state.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { SavedActor } from '../../engine/core/saved-actor.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { availableComponents } from '../../replay/rerun/recorded-addons.ts';
+import { lifeOf } from '../../replay/walk/actor-life.ts';
+import { containerLog } from '../../replay/walk/container-log.ts';
 import { TraceCursor } from '../../replay/walk/trace-cursor.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
-import type { ActorEvent, ServerMessage } from '../snapshot/page-messages.ts';
+import type { ActorEvent, ServerMessage, ShownContainer } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { groupMembers } from '../snapshot/selected-address.ts';
-import { subjectOf } from '../watch/message-subject.ts';
+import { lostEventOf, subjectOf } from '../watch/message-subject.ts';
+import { isContainer, shownContainer, unknownContainer } from '../watch/shown-containers.ts';
 
 /** The transitions, and the messages, that are returned. */
 const eachMax = 60;
@@ -44,7 +48,22 @@ export class RecordedActors {
     if (address === '') return { ...report, events: [], members: [], activities: [] };
     const events = lastEventsOf(this.#reader, address, atMs, this.#epochMs);
     const members = groupMembers(address, this.#reader.index.actors.keys());
-    return { ...report, events, members, activities: this.#activitiesOf(address, atMs) };
+    const containers = this.#containersOf(members.filter(isContainer), atMs);
+    return { ...report, events, members, activities: this.#activitiesOf(address, atMs), containers };
+  }
+
+  /** The containers handle their messages again, up to this moment. */
+  #containersOf(addresses: readonly string[], atMs: number): ShownContainer[] {
+    const cursor = this.#cursor;
+    if (cursor === undefined || addresses.length === 0) return [];
+    cursor.goTo(this.#epochMs + atMs + halfUs);
+    return addresses.flatMap((address) => {
+      const life = lifeOf(cursor, address);
+      if (life === undefined) return [];
+      if (life.actor === undefined || !life.isExact)
+        return [unknownContainer(address, 'Its log cannot be rebuilt from this trace; troupe trace walk tells why.')];
+      return [shownContainer(life.actor.state as AppContainerState, containerLog(cursor, address, false))];
+    });
   }
 
   /** The trace has only messages: the actor handles them again, up to this moment. */
@@ -100,6 +119,7 @@ function eventOf(record: TraceRecord, address: string, epochMs: number): ActorEv
   const atMs = record.clockMs - epochMs;
   if (record.what === 'actor.stepped' && record.address === address)
     return { atMs, is: 'transition', event: record.event, state: record.state };
+  if (record.what === 'message.dropped') return lostEventOf(record.message, record.receiver, record.why, address, atMs);
   if (record.what !== 'message.delivered' && record.what !== 'message.sent') return undefined;
   const { message } = record;
   const { type, from, to, body } = message;

@@ -55,7 +55,7 @@ export class StoryPage implements RunObserver {
     this.#thread.complete();
   }
 
-  /** Returns a reporter that also gives the sentences and the assumptions of the story to the page. */
+  /** Returns a reporter that also gives the sentences and the outcome of the story to the page. */
   reportingTo(reporter: RunReporter): RunReporter {
     return {
       ...reporter,
@@ -64,7 +64,7 @@ export class StoryPage implements RunObserver {
         reporter.line(line);
       },
       end: (outcome) => {
-        this.#thread.tell({ is: 'assumptions', assumptions: outcome.assumptions });
+        this.#thread.tell({ is: 'verdict', outcome });
         reporter.end(outcome);
       },
     };

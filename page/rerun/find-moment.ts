@@ -1,7 +1,7 @@
 /** Finds the next message of a type, or the next transition of an actor, in a trace. */
 
 import type { TraceRecords } from '../../trace/trace-range.ts';
-import type { FindRequest, FoundMoment } from '../snapshot/recording-requests.ts';
+import { type FindRequest, type FoundMoment, lostMessages } from '../snapshot/recording-requests.ts';
 
 /** How far before the moment the last state of an actor is looked for at first, in ms. */
 const nearMs = 20_000;
@@ -17,11 +17,13 @@ export function findMoment(reader: TraceRecords, request: FindRequest, epochMs: 
 }
 
 function findMessage(reader: TraceRecords, type: string, fromMs: number, epochMs: number): FoundMoment | undefined {
-  for (const record of reader.records({ fromMs, kinds: ['message.delivered'] })) {
-    if (record.what !== 'message.delivered' || record.message.type !== type || !isAfter(record.clockMs, fromMs))
-      continue;
+  const kind = type === lostMessages ? 'message.dropped' : 'message.delivered';
+  for (const record of reader.records({ fromMs, kinds: [kind] })) {
+    if (record.what !== kind || !isAfter(record.clockMs, fromMs)) continue;
     const { message, receiver, clockMs } = record;
-    return { atMs: clockMs - epochMs, message: { type, from: message.from, to: receiver } };
+    if (record.what === 'message.delivered' && message.type !== type) continue;
+    const shown = record.what === 'message.dropped' ? `${message.type}, lost: ${record.why}` : type;
+    return { atMs: clockMs - epochMs, message: { type: shown, from: message.from, to: receiver } };
   }
   return undefined;
 }

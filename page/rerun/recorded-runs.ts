@@ -1,13 +1,14 @@
 /** A recorded run, and the runs that the viewer makes of it by changing one thing. */
 
 import { ReplayDivergedError, type RunCheckpoint } from '../../engine/input-replay.ts';
+import { type FailedRequests, readFailedRequests } from '../../replay/requests/failed-requests.ts';
 import type { RecordedSetUp, RunRecording } from '../../trace/run-recorder.ts';
 import type { TraceRecords } from '../../trace/trace-range.ts';
 import { RecordedActors } from '../recorded/recorded-actor.ts';
 import { watchTrace } from '../recorded/watch-trace.ts';
 import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import type { ServerMessage } from '../snapshot/page-messages.ts';
-import type { ChangeRequest, FindRequest, RecordingAnswer } from '../snapshot/recording-requests.ts';
+import type { ChangeRequest, FailuresRequest, FindRequest, RecordingAnswer } from '../snapshot/recording-requests.ts';
 import { selectedAddress } from '../snapshot/selected-address.ts';
 import { watchOptionsOf } from '../watch/node-patience.ts';
 import { RunSentences } from '../watch/run-sentences.ts';
@@ -15,6 +16,7 @@ import { RunWatcher } from '../watch/run-watcher.ts';
 import { changeRun, type RunInputs } from './change-run.ts';
 import { findMoment } from './find-moment.ts';
 import { movedSentences } from './moved-sentences.ts';
+import { answerFailures } from './shown-failures.ts';
 
 /** A run whose trace has everything, with what the page is told of it. */
 interface WatchedRun {
@@ -53,6 +55,7 @@ export class RecordedRuns {
   readonly #recordings: Recordings;
   #first: (WatchedRun & { readonly lastedMs: number }) | undefined;
   readonly #changed: WatchedRun[] = [];
+  #failed: { readonly key: string; readonly all: FailedRequests } | undefined;
 
   constructor(recordings: Recordings) {
     this.#recordings = recordings;
@@ -62,6 +65,17 @@ export class RecordedRuns {
   find(run: number, request: FindRequest): RecordingAnswer {
     const trace = run === 0 ? this.#recordings.openTrace() : this.#changed[run - 1]!.trace;
     return { found: findMoment(trace, request, trace.header?.epochMs ?? 0) };
+  }
+
+  /** Explains the failed requests of a run. @throws TraceError, ReplayDivergedError */
+  failures(run: number, request: FailuresRequest): RecordingAnswer {
+    const trace = run === 0 ? this.#recordings.openTrace() : this.#changed[run - 1]!.trace;
+    if (trace.header?.leavesOutPackets)
+      return { error: 'flight recorders keep no packets, so requests cannot be followed' };
+    // A run that goes on is longer than the last time.
+    const key = `${run} ${trace.span?.toMs}`;
+    if (this.#failed?.key !== key) this.#failed = { key, all: readFailedRequests(trace, trace.header?.epochMs ?? 0) };
+    return answerFailures(this.#failed.all, request);
   }
 
   /** Returns the last events of what is selected in a run. */

@@ -1,12 +1,15 @@
 /** Follows one actor for the page: its transitions and its messages. */
 
+import type { AppContainerState } from '../../actors/node/container/app/state.ts';
 import type { ActivitySource } from '../../engine/activity-log.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { Message } from '../../protocol/message.ts';
-import type { ActorEvent, ServerMessage } from '../snapshot/page-messages.ts';
+import type { ActorEvent, ServerMessage, ShownContainer } from '../snapshot/page-messages.ts';
 import { recentEvents } from '../snapshot/recent-events.ts';
 import { groupMembers, groupOf } from '../snapshot/selected-address.ts';
-import { subjectOf } from '../watch/message-subject.ts';
+import { lostEventOf, subjectOf } from '../watch/message-subject.ts';
+import { isContainer, runningContainer, unknownContainer } from '../watch/shown-containers.ts';
 
 /** The transitions, and the messages, that are told at once; of more, only their number. */
 const eachMax = 50;
@@ -15,6 +18,8 @@ const keptMax = 1000;
 
 /** What is needed of a run: an engine has it. */
 export interface TappedRun extends Pick<Engine, 'epochMs' | 'now' | 'record' | 'actors'> {
+  /** Absent where the actors run on other hosts. */
+  selfOf?: Engine['selfOf'];
   inspectActor(address: string): { readonly stateValue?: unknown } | undefined;
 }
 
@@ -31,9 +36,14 @@ export class ActorTap {
   /** The last state; a step that leads to the same one is no transition. */
   #state: unknown;
   readonly #activities: ActivitySource;
+  readonly #engine: TappedRun;
+  /** The containers as they were seen last, also those that have ended since, and when that was, in ms. */
+  readonly #containers = new Map<string, ShownContainer>();
+  #readMs = Number.NEGATIVE_INFINITY;
 
   constructor(engine: TappedRun, address: string, activities: ActivitySource) {
     this.#activities = activities;
+    this.#engine = engine;
     this.#address = address;
     this.#epochMs = engine.epochMs;
     const group = groupOf(address);
@@ -51,6 +61,10 @@ export class ActorTap {
       sent: (message, atMs) => {
         if (message.from === address) this.#addMessage('sent', message, message.to, atMs);
       },
+      dropped: (message, receiver, why, atMs) => {
+        const event = lostEventOf(message, receiver, why, address, atMs - this.#epochMs);
+        if (event !== undefined) this.#add(event);
+      },
       delivered: (message, receiver, atMs) => {
         if (receiver === address) this.#addMessage('received', message, message.from, atMs);
         else if (message.options?.via?.includes(address)) this.#addMessage('passed', message, receiver, atMs);
@@ -61,14 +75,22 @@ export class ActorTap {
   /** Returns what has happened since the last call; undefined for nothing. */
   take(): ServerMessage | undefined {
     const activities = this.#activities.take();
-    if (this.#events.length === 0 && !this.#hasNewMembers && activities === undefined) return undefined;
+    const containers = this.#readContainers();
+    if (this.#events.length === 0 && !this.#hasNewMembers && (activities ?? containers) === undefined) return undefined;
     const events = recentEvents(this.#events, eachMax);
     const members = this.#hasNewMembers ? { members: [...this.#members].sort() } : {};
     const more = this.#more + this.#events.length - events.length;
     this.#events = [];
     this.#more = 0;
     this.#hasNewMembers = false;
-    const report = { is: 'actor', address: this.#address, events, more, ...members } as const;
+    const report = {
+      is: 'actor',
+      address: this.#address,
+      events,
+      more,
+      ...members,
+      ...(containers && { containers }),
+    } as const;
     return activities === undefined ? report : { ...report, activities };
   }
 
@@ -82,6 +104,27 @@ export class ActorTap {
   stop(): void {
     this.#activities.stop();
     this.#stop();
+  }
+
+  /** Returns the containers of the pod if they have changed. They are read once in a second of the run. */
+  #readContainers(): ShownContainer[] | undefined {
+    const engine = this.#engine;
+    if (engine.now() - this.#readMs < 1000) return undefined;
+    this.#readMs = engine.now();
+    const before = [...this.#containers.values()];
+    for (const address of [...this.#members].filter(isContainer)) {
+      if (engine.selfOf === undefined)
+        this.#containers.set(
+          address,
+          unknownContainer(address, 'It runs on another host; kubectl logs shows its log.'),
+        );
+      const self = engine.inspectActor(address) && engine.selfOf?.(address);
+      if (self === undefined) continue;
+      const state = self.state as AppContainerState;
+      this.#containers.set(address, runningContainer(state, self.monotonic() - state.startedMs));
+    }
+    const now = [...this.#containers.values()];
+    return deepEqual(before, now) ? undefined : now;
   }
 
   #addMessage(is: 'sent' | 'received' | 'passed', message: Message, peer: string, atMs: number): void {

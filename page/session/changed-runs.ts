@@ -1,12 +1,12 @@
 /** The runs that viewers have made of a recorded run by changing one thing, and the search in all of them. */
 
 import type { RunDescription, ServerMessage } from '../snapshot/page-messages.ts';
-import type { ChangeRequest, FindRequest } from '../snapshot/recording-requests.ts';
+import type { ChangeRequest, FailuresRequest, FindRequest } from '../snapshot/recording-requests.ts';
 import { RunHistory } from '../snapshot/run-history.ts';
 import type { RecordingPlayer } from './recording-player.ts';
 
 /** What is asked of the recording of a run. */
-export type RecordingQuestions = Pick<RecordingPlayer, 'find' | 'describe' | 'change' | 'onChanges'>;
+export type RecordingQuestions = Pick<RecordingPlayer, 'find' | 'failures' | 'describe' | 'change' | 'onChanges'>;
 
 /** A run that pages can show. */
 export interface ServedRun {
@@ -41,6 +41,10 @@ export class ChangedRuns {
 
   find(run: number, request: FindRequest): Promise<unknown> {
     return this.#player.find(run, request);
+  }
+
+  failures(run: number, request: FailuresRequest): Promise<unknown> {
+    return this.#player.failures(run, request);
   }
 
   describe(run: number, selected: string, atMs: number): Promise<ServerMessage | undefined> {

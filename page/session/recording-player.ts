@@ -4,6 +4,7 @@ import type { ClusterChange, TrackLine } from '../snapshot/cluster-change.ts';
 import type { ChangedRun, ServerMessage } from '../snapshot/page-messages.ts';
 import type {
   ChangeRequest,
+  FailuresRequest,
   FindRequest,
   FoundMoment,
   FromRecording,
@@ -43,6 +44,11 @@ export class RecordingPlayer {
   async find(run: number, request: FindRequest): Promise<FoundMoment | undefined> {
     const answer = await this.#ask({ run, ...request });
     return 'found' in answer ? answer.found : undefined;
+  }
+
+  /** @throws Error where the recording cannot be read */
+  failures(run: number, request: FailuresRequest): Promise<RecordingAnswer> {
+    return this.#ask({ run, ...request });
   }
 
   /** Plays the run again with a change. @throws Error with what is wrong in it */

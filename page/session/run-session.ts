@@ -51,7 +51,7 @@ export class RunSession {
   #isComplete = false;
   #clock: ClockReading | undefined;
   /** Pages that are opened later get this too. */
-  #assumptions: ServerMessage | undefined;
+  #verdict: ServerMessage | undefined;
 
   constructor(options: RunSessionOptions) {
     this.#options = options;
@@ -63,7 +63,7 @@ export class RunSession {
     this.#pages.set(page, 0);
     this.#introduce(page);
     if (this.#clock !== undefined) page.send({ is: 'clock', clock: this.#clock });
-    if (this.#assumptions !== undefined) page.send(this.#assumptions);
+    if (this.#verdict !== undefined) page.send(this.#verdict);
     this.#options.onPages?.(this.#pages.size);
   }
 
@@ -103,7 +103,7 @@ export class RunSession {
 
   /** Sends something to all pages. */
   tell(message: ServerMessage): void {
-    if (message.is === 'assumptions') this.#assumptions = message;
+    if (message.is === 'verdict') this.#verdict = message;
     for (const page of this.#pages.keys()) page.send(message);
   }
 
@@ -173,6 +173,7 @@ export class RunSession {
     if (isRecordingRequest(request) && changedRuns !== undefined) {
       if (!this.#isComplete && run.source !== 'live') throw new Error('the run is still in progress');
       if (request.do === 'find') return { found: await changedRuns.find(this.#shownBy(page).number, request) };
+      if (request.do === 'failures') return await changedRuns.failures(this.#shownBy(page).number, request);
       if (!isReadOnly) return await changedRuns.change({ run, history: this.history }, request);
     }
     if (isReadOnly) throw new Error('this page is read-only: it was opened with --page-read-only');

@@ -4,6 +4,8 @@
 export interface DrawnState {
   readonly path: string;
   readonly box: readonly [x: number, y: number, width: number, height: number];
+  /** Set for the states in which the chart starts. */
+  readonly isInitial?: true;
 }
 
 /** An arrow between two states. */
@@ -12,6 +14,8 @@ export interface DrawnTransition {
   readonly to: string;
   /** What triggers it. */
   readonly events: readonly string[];
+  /** The guard of the first of them, in small charts. */
+  readonly guard?: string;
   /** The middle of the name of its event; absent where that goes without saying. */
   readonly label?: readonly [x: number, y: number];
   readonly points: readonly (readonly [x: number, y: number])[];
@@ -24,3 +28,6 @@ export interface ChartDrawing {
   readonly states: readonly DrawnState[];
   readonly transitions: readonly DrawnTransition[];
 }
+
+/** A chart with at most this many states always shows its names and guards. */
+export const smallChartStates = 8;

@@ -3,7 +3,7 @@
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { LoggedActivity } from '../../engine/activity-log.ts';
 import type { OfferedButton } from '../../faults/commands/fault-buttons.ts';
-import type { AssumptionSummary } from '../../lab/assumptions/assumption.ts';
+import type { RunOutcome } from '../../lab/story/outcome.ts';
 import type { ChartDrawing } from './chart-drawing.ts';
 import type { ClusterChange } from './cluster-change.ts';
 import type { TrackContent } from './run-track.ts';
@@ -85,15 +85,15 @@ export interface ClockReading {
 /** A transition or a message of an actor, for the panel of what is selected. */
 export interface ActorEvent {
   readonly atMs: number;
-  /** `passed`: the actor is on the way of a message, which only its receiver handles. */
-  readonly is: 'transition' | 'received' | 'sent' | 'passed';
+  /** `passed`: the actor is on the way of a message, which only its receiver handles. `lost`: one from it or for it. */
+  readonly is: 'transition' | 'received' | 'sent' | 'passed' | 'lost';
   /** The event of a transition, or the type of a message. */
   readonly event: string;
   /** The state value after a transition. */
   readonly state?: unknown;
   /** The other end of a message; of one that passes, its receiver. */
   readonly peer?: string;
-  /** What a message is about, in a few words. */
+  /** What a message is about, in a few words; for a lost one also why. */
   readonly about?: string;
   /** The number of a message whose causes and effects can be shown. */
   readonly number?: number;
@@ -110,6 +110,17 @@ export interface ActorReport {
   readonly members?: readonly string[];
   /** The syncs or requests that it works on, and its last ones; absent where they are as before. */
   readonly activities?: readonly LoggedActivity[];
+  /** The containers of the same pod; absent where they are as before. */
+  readonly containers?: readonly ShownContainer[];
+}
+
+/** What a container has logged, and what its program knows. */
+export interface ShownContainer {
+  readonly name: string;
+  /** The last lines of its latest run, or why they are unknown. */
+  readonly log: readonly string[] | { readonly unknown: string };
+  /** The state of a user's program in TypeScript, as YAML. */
+  readonly state?: string;
 }
 
 /** From the server. */
@@ -130,8 +141,8 @@ export type ServerMessage =
   | { readonly is: 'clock'; readonly clock: ClockReading }
   /** The run has ended: no more changes follow. */
   | { readonly is: 'end' }
-  /** What the story has not simulated. */
-  | { readonly is: 'assumptions'; readonly assumptions: readonly AssumptionSummary[] }
+  /** The story is over. */
+  | { readonly is: 'verdict'; readonly outcome: RunOutcome }
   | ({ readonly is: 'actor' } & ActorReport)
   | { readonly is: 'answer'; readonly id: number; readonly answer: unknown };
 

@@ -1,5 +1,6 @@
 /** What the page asks of the recording of a run, and the messages of the thread that answers. */
 
+import type { FailedRequest, FailureGroup } from '../../replay/requests/failed-requests.ts';
 import type { ClusterChange, TrackLine } from './cluster-change.ts';
 import type { ChangedRun, ServerMessage } from './page-messages.ts';
 
@@ -11,6 +12,20 @@ export interface FindRequest {
   readonly message?: string;
   readonly transition?: string;
 }
+
+/** Stands for every lost message, in place of a type. */
+export const lostMessages = 'lost';
+
+/** Asks for the groups of failed requests, or for the one request with a number. */
+export interface FailuresRequest {
+  readonly do: 'failures';
+  readonly number?: number;
+}
+
+/** The largest groups and the count of all failed requests, or one request. */
+export type FailuresAnswer =
+  | { readonly failed: number; readonly groups: readonly FailureGroup[] }
+  | { readonly request: FailedRequest | undefined };
 
 /** Plays the run again with a change. Exactly one of the last three fields is set. */
 export interface ChangeRequest {
@@ -55,6 +70,7 @@ export interface RecordingTask {
 /** To the thread. `run` is 0 for the recorded run. */
 export type ToRecording = { readonly id: number; readonly run: number } & (
   | FindRequest
+  | FailuresRequest
   | ChangeRequest
   | { readonly do: 'describe'; readonly selected: string; readonly atMs: number }
 );
@@ -68,12 +84,22 @@ export type FromRecording =
 export type RecordingAnswer =
   | { readonly error: string }
   | { readonly found: FoundMoment | undefined }
+  | FailuresAnswer
   | { readonly changed: ChangedRun; readonly lines: readonly TrackLine[] }
   | { readonly actor: ServerMessage };
 
 /** Returns whether a request of the page is for the recording. */
-export function isRecordingRequest(request: unknown): request is FindRequest | ChangeRequest {
-  return isFindRequest(request) || (request as Partial<ChangeRequest> | undefined)?.do === 'whatif';
+export function isRecordingRequest(request: unknown): request is FindRequest | FailuresRequest | ChangeRequest {
+  return (
+    isFindRequest(request) ||
+    isFailuresRequest(request) ||
+    (request as Partial<ChangeRequest> | undefined)?.do === 'whatif'
+  );
+}
+
+/** Returns whether a request of the page is about failed requests. */
+export function isFailuresRequest(request: unknown): request is FailuresRequest {
+  return (request as Partial<FailuresRequest> | undefined)?.do === 'failures';
 }
 
 /** Returns whether a request of the page is to find a moment. */

@@ -50,6 +50,12 @@ export class RunRecording implements RecordingQuestions {
     return this.#player.find(run, request);
   };
 
+  readonly failures: RecordingPlayer['failures'] = (run, request) => {
+    // The numbers of requests stay as the list has them.
+    if (run === 0 && request.number === undefined) this.#sendNew();
+    return this.#player.failures(run, request);
+  };
+
   readonly describe: RecordingPlayer['describe'] = (run, selected, atMs) => {
     if (run === 0 && atMs > this.#knownMs) this.#sendNew();
     return this.#player.describe(run, selected, atMs);

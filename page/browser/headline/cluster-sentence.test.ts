@@ -142,7 +142,8 @@ test('a sentence counts with the time, forward and backward', () => {
 
 test.each([
   [1, 4, '1 in 4 requests fails'],
-  [24, 100, '1 in 4 requests fails'],
+  [24, 100, '24% of the requests fail'],
+  [5, 40, '1 in 8 requests fails'],
   [1, 2, '1 in 2 requests fails'],
   [67, 100, '2 in 3 requests fail'],
   [9, 10, '9 in 10 requests fail'],

@@ -8,9 +8,8 @@ import { type DescribedCluster, shortReason } from './unready-pods.ts';
 
 /** The requests that count are those of the last seconds, in ms. */
 const recentMs = 10_000;
-const largestDivisor = 10;
 /** The wholes of shares: `1 in 4`. */
-const divisors = [2, 3, 4, 5, largestDivisor];
+const divisors = [2, 3, 4, 5, 6, 7, 8, 9, 10];
 
 /** Describes the requests that fail now; undefined where all are answered. */
 export function describeFailures({ requests, reasons }: DescribedCluster, atMs: number): string | undefined {
@@ -87,18 +86,15 @@ export function sumRecent(counts: readonly RequestCount[], atMs: number): Reques
   return sumOf(counts.filter((count) => isRecent(count, atMs)));
 }
 
-/** Writes a share in the words that are grasped at once: `1 in 4 requests fails`. */
+/** Writes a share in the words that are grasped at once, `1 in 4 requests fails`, if they agree with its percentage. */
 export function describeShare(failed: number, all: number, to: string): string {
   const share = failed / all;
   if (failed === all) return `every request${to} fails`;
-  if (share < 1 / (2 * largestDivisor)) return `${Math.max(1, Math.round(share * 100))}% of the requests${to} fail`;
-  if (share > 1 - 1 / (2 * largestDivisor)) return `nearly every request${to} fails`;
-  let best: readonly [number, number] = [1, 2];
-  for (const whole of divisors) {
-    const part = Math.min(whole - 1, Math.max(1, Math.round(share * whole)));
-    // A larger divisor has to be clearly better.
-    if (Math.abs(part / whole - share) < Math.abs(best[0] / best[1] - share) - 0.03) best = [part, whole];
-  }
-  const [part, whole] = best;
+  if (share > 0.95) return `nearly every request${to} fails`;
+  const whole = divisors.find(
+    (one) => Math.round(share * one) > 0 && Math.abs(Math.round(share * one) / one - share) < 0.005,
+  );
+  if (whole === undefined) return `${Math.max(1, Math.round(share * 100))}% of the requests${to} fail`;
+  const part = Math.round(share * whole);
   return `${part} in ${whole} requests${to} ${part === 1 ? 'fails' : 'fail'}`;
 }

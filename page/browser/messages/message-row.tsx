@@ -22,6 +22,7 @@ export function MessageRow({
         <time>{formatExactTime(events.atUs[event]!).slice(0, -3)}</time>
         <span>
           {events.typeOf(event)} {events.topicOf(event)}
+          {events.lossOf(event) !== '' && <b class="wrong"> ✗ lost: {events.lossOf(event)}</b>}
         </span>
         <small>
           {from}

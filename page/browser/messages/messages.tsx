@@ -4,6 +4,7 @@ import { signal } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { countBefore } from '../../../protocol/binary-search.ts';
 import { getOrCreate } from '../../../protocol/memoize.ts';
+import { lostMessages } from '../../snapshot/recording-requests.ts';
 import { nowMs, run, snapshotVersion } from '../viewer.ts';
 import { formatCount } from '../words.ts';
 import { loadEvents, openedMessage } from './event-loading.ts';
@@ -56,7 +57,7 @@ function MessageList({ events }: { events: RecordedEvents }) {
         <input
           type="search"
           aria-label="Find messages"
-          placeholder="object.create pods -kubelet"
+          placeholder="object.create pods -kubelet, or lost"
           autocomplete="off"
           value={text}
           onInput={(event) => (searchText.value = event.currentTarget.value)}
@@ -109,6 +110,7 @@ function wordTest(pattern: string, isExcluded: boolean): (events: RecordedEvents
     const isMatch =
       has(events.typeOf(event)) ||
       has(events.topicOf(event)) ||
+      (events.lossOf(event) !== '' && (pattern === lostMessages || has(events.lossOf(event)))) ||
       actors.some((actor) => actor !== undefined && (has(actor[0]) || has(actor[1])));
     return isMatch !== isExcluded;
   };

@@ -4,7 +4,7 @@ import type { LoggedActivity } from '../../../engine/activity-log.ts';
 import { countBefore } from '../../../protocol/binary-search.ts';
 import { type EventIndex, eventRoles, lifeRole, logRole, timerRole } from '../../exported/record-tables.ts';
 import type { ActorEvent } from '../../snapshot/page-messages.ts';
-import type { FindRequest, FoundMoment } from '../../snapshot/recording-requests.ts';
+import { type FindRequest, type FoundMoment, lostMessages } from '../../snapshot/recording-requests.ts';
 import { activitiesBefore, type RecordTables } from './recorded-activities.ts';
 
 /** Stand for a missing event: there is none, or it is not in the file. */
@@ -214,13 +214,15 @@ export class RecordedEvents {
     const wanted = this.index.types.indexOf(type);
     let next = noEvent;
     for (let i = 0; i < this.count; i++) {
-      if (this.#columns.type[i] !== wanted || !this.isMessage(i) || this.#why[i] !== 0) continue;
+      const isLost = this.#why[i] !== 0;
+      if (type === lostMessages ? !isLost : this.#columns.type[i] !== wanted || !this.isMessage(i) || isLost) continue;
       const arrivedUs = this.arrivedUs[i]!;
       if (isAfter(arrivedUs, afterMs) && (next < 0 || arrivedUs < this.arrivedUs[next]!)) next = i;
     }
     if (next < 0) return undefined;
     const [from, to] = [this.senderOf(next)[0], this.receiverOf(next)?.[0] ?? ''];
-    return { atMs: this.arrivedUs[next]! / 1000, message: { type, from, to } };
+    const shown = type === lostMessages ? `${this.typeOf(next)}, lost: ${this.lossOf(next)}` : type;
+    return { atMs: this.arrivedUs[next]! / 1000, message: { type: shown, from, to } };
   }
 
   #lastMessagesOf(actor: number, atMs: number): ActorEvent[] {
@@ -228,19 +230,21 @@ export class RecordedEvents {
     for (let i = this.countBefore(atMs) - 1; i >= 0 && messages.length < lastMax; i--) {
       const is = this.#roleIn(i, actor);
       if (is === undefined) continue;
-      const [peer = ''] = (is === 'received' ? this.senderOf(i) : this.receiverOf(i)) ?? [];
+      const [peer = ''] = (this.#receiver[i] === actor ? this.senderOf(i) : this.receiverOf(i)) ?? [];
       const receivedUs = is === 'sent' ? this.atUs[i]! : this.arrivedUs[i]!;
       if (!(receivedUs <= atMs * 1000)) continue;
-      const what = { event: this.typeOf(i), peer, about: this.topicOf(i), number: i };
+      const about = is === 'lost' ? `${this.topicOf(i)} (${this.lossOf(i)})` : this.topicOf(i);
+      const what = { event: this.typeOf(i), peer, about, number: i };
       messages.push({ atMs: receivedUs / 1000, is, ...what });
     }
     return messages;
   }
 
-  /** Returns what an actor does with a message; undefined where it has no part in it, or where the message was lost. */
-  #roleIn(event: number, actor: number): 'sent' | 'received' | 'passed' | undefined {
-    if (this.#columns.actor[event] === actor) return 'sent';
-    if (this.#why[event] !== 0) return undefined;
+  /** Returns what an actor does with a message; undefined where it has no part in it. */
+  #roleIn(event: number, actor: number): ActorEvent['is'] | undefined {
+    const isSender = this.#columns.actor[event] === actor;
+    if (this.#why[event] !== 0) return isSender || this.#receiver[event] === actor ? 'lost' : undefined;
+    if (isSender) return 'sent';
     if (this.#receiver[event] === actor) return 'received';
     return this.#wayOf(event).includes(actor) ? 'passed' : undefined;
   }

@@ -2,13 +2,20 @@
 
 import { type AssumptionSummary, linesOf } from '../../../lab/assumptions/assumption.ts';
 import { assumptionsHeading, effectHeading } from '../../../lab/assumptions/wording.ts';
-import { runAssumptions } from './run-assumptions.ts';
+import { narrowPage } from '../element-size.ts';
+import { runAssumptions } from './run-outcome.ts';
 
 /** Draws assumptions, each with the name by which a story accepts it. */
-export function AssumptionList({ assumptions }: { readonly assumptions: readonly AssumptionSummary[] }) {
+export function AssumptionList({
+  assumptions,
+  isOpen = true,
+}: {
+  readonly assumptions: readonly AssumptionSummary[];
+  readonly isOpen?: boolean;
+}) {
   if (assumptions.length === 0) return null;
   return (
-    <details class="assumptions" open>
+    <details class="assumptions" open={isOpen}>
       <summary>{assumptionsHeading}</summary>
       <dl>
         {linesOf(assumptions).map(({ name, text, effect }) => (
@@ -22,7 +29,7 @@ export function AssumptionList({ assumptions }: { readonly assumptions: readonly
   );
 }
 
-/** Draws the assumptions of the story that the page shows. */
+/** Draws the assumptions of the story that the page shows. A phone has room only for their heading. */
 export function RunAssumptions() {
-  return <AssumptionList assumptions={runAssumptions.value} />;
+  return <AssumptionList assumptions={runAssumptions.value} isOpen={!narrowPage.matches} />;
 }

@@ -1,17 +1,19 @@
-/** Says whether the story of this tab has passed, once its steps are over. The cluster lives on below. */
+/** Says whether the story has passed, once its steps are over. */
 
 import { verdictSuffix } from '../../../lab/assumptions/wording.ts';
 import { describeImpact } from '../../../lab/story/report/impact-sentence.ts';
+import { showFailures } from '../failures/failure-state.ts';
 import { experiments, fileOf, playedStory } from '../share/played-story.ts';
-import { outcome } from '../tab-run.ts';
-import { goTo } from '../viewer.ts';
+import { isPlayedInTab } from '../tab-run.ts';
+import { stayAt } from '../viewer.ts';
 import { formatTime } from '../words.ts';
+import { isOutcomeClosed, judgementsOf, outcome } from './run-outcome.ts';
 
 /** Draws the result, with each expectation and what came out. */
 export function StoryOutcome() {
   const ended = outcome.value;
   if (ended === undefined) return null;
-  const { passed, verdicts, stop, impact, warnings = [] } = ended;
+  const { passed, verdicts, impact, warnings = [], crashLogs = [] } = ended;
   const held = verdicts.filter(({ holds }) => holds).length;
   const question = experiments.value.find(({ name }) => fileOf(name) === playedStory.value?.name)?.question;
   return (
@@ -19,28 +21,40 @@ export function StoryOutcome() {
       <header>
         <h2>{passed ? `The story passed${verdictSuffix(ended, ', ')}` : 'The story failed'}</h2>
         <span>
-          {held} of {verdicts.length} expectations are met. The cluster keeps running.
+          {held} of {verdicts.length} expectations are met.{isPlayedInTab() && ' The cluster keeps running.'}
         </span>
-        <button type="button" onClick={() => (outcome.value = undefined)}>
+        <button type="button" onClick={() => (isOutcomeClosed.value = true)}>
           Close
         </button>
       </header>
       {question !== undefined && <p class="question">{question}</p>}
       {impact !== undefined && <p class="impact">Impact in this run: {describeImpact(impact)}.</p>}
-      {stop !== undefined && <p>{stop.what}</p>}
       {warnings.map(({ text }) => (
         <p key={text}>Warning: {text}</p>
       ))}
       <ul>
-        {verdicts.map(({ expected, seen, holds, atMs }) => (
-          <li key={expected}>
-            <button type="button" title={`Go to ${formatTime(atMs)}`} onClick={() => goTo(atMs)}>
+        {judgementsOf(ended).map(({ expected, seen, holds, atMs }) => (
+          <li key={expected} class={holds ? 'held' : ''}>
+            <button type="button" title={`Go to ${formatTime(atMs)}`} onClick={() => stayAt(atMs)}>
               <span>{holds ? '✓' : '✗'}</span> {expected}
               <small>{seen}</small>
             </button>
           </li>
         ))}
       </ul>
+      {crashLogs.slice(-1).map(({ pod, exitCode, lines }) => (
+        <details key={pod}>
+          <summary>
+            {pod} exited with {exitCode}: {lines.at(-1)}
+          </summary>
+          <pre class="content">{lines.join('\n')}</pre>
+        </details>
+      ))}
+      {verdicts.some(({ lost }) => lost !== undefined) && (
+        <button type="button" class="link" onClick={showFailures}>
+          Why did requests fail?
+        </button>
+      )}
     </section>
   );
 }

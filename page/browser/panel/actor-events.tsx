@@ -56,11 +56,12 @@ function Transition({ event, before }: { event: ActorEvent; before: ActorEvent |
   );
 }
 
-const arrows = { sent: '↗', received: '↘', passed: '→' } as const;
+const arrows = { sent: '↗', received: '↘', passed: '→', lost: '✗ lost:' } as const;
+const directions = { sent: 'to', received: 'from', passed: 'forwards to', lost: 'with' } as const;
 
 function Message({ event: { atMs, is, event, peer = '', about, number } }: { event: ActorEvent }) {
   return (
-    <li>
+    <li class={is === 'lost' ? 'wrong' : ''}>
       <time>{formatTime(atMs)}</time>
       <p>
         {is !== 'transition' && arrows[is]}{' '}
@@ -73,7 +74,7 @@ function Message({ event: { atMs, is, event, peer = '', about, number } }: { eve
         )}{' '}
         {about}
         <small>
-          {is === 'received' ? 'from' : is === 'sent' ? 'to' : 'forwards to'} <Peer address={peer} />
+          {is !== 'transition' && directions[is]} <Peer address={peer} />
         </small>
       </p>
     </li>

@@ -1,7 +1,12 @@
 /** The drawing of a statechart, and of the stages of a sync or a request. */
 
 import { signal } from '@preact/signals';
-import type { ChartDrawing, DrawnState, DrawnTransition } from '../../snapshot/chart-drawing.ts';
+import {
+  type ChartDrawing,
+  type DrawnState,
+  type DrawnTransition,
+  smallChartStates,
+} from '../../snapshot/chart-drawing.ts';
 import { describeEvent, labelOf } from '../../snapshot/state-text.ts';
 import { loadCharts } from '../run-source.ts';
 
@@ -109,12 +114,13 @@ const readableWidthMax = 460;
 /** Draws a whole chart in the panel. One that is too large to be read there is an overview, with its active states in words. */
 export function PanelChart({ drawing, position }: Omit<ShownChart, 'title'>) {
   const { active, isOver = false } = position;
-  const isOverview = drawing.width > readableWidthMax;
+  const isWide = drawing.width > readableWidthMax;
+  const isOverview = isWide && drawing.states.length > smallChartStates;
   const innermost = [...active].filter((path) => ![...active].some((other) => other.startsWith(`${path}.`)));
   return (
     <figure
-      class={isOverview ? 'panel-chart overview' : 'panel-chart'}
-      style={{ maxWidth: `${drawing.width / 16}rem` }}
+      class={`panel-chart ${isOverview ? 'overview' : isWide ? 'scrolled' : ''}`}
+      style={{ maxWidth: `${drawing.width / 16}rem`, '--width': drawing.width }}
     >
       <ChartView drawing={drawing} position={position} />
       {isOverview && !isOver && (
@@ -129,7 +135,7 @@ export function PanelChart({ drawing, position }: Omit<ShownChart, 'title'>) {
 }
 
 function StateBox({
-  state: { path, box },
+  state: { path, box, isInitial },
   isActive,
   isParent,
   isPassed,
@@ -143,6 +149,12 @@ function StateBox({
   return (
     <g class={`state ${isActive ? 'active' : ''} ${isParent ? 'parent' : ''} ${isPassed ? 'passed' : ''}`}>
       <rect x={x} y={y} width={width} height={height} rx={isParent ? 8 : height / 2} />
+      {isInitial && (
+        <g class="initial">
+          <circle cx={x - 6} cy={y - 7} r={3.5} />
+          <path d={`M${x - 6} ${y - 7}L${x + 4} ${y + 3}`} marker-end="url(#head)" />
+        </g>
+      )}
       <text x={isParent ? x + 12 : x + width / 2} y={y + 17} text-anchor={isParent ? 'start' : 'middle'}>
         {path.slice(path.lastIndexOf('.') + 1)}
       </text>
@@ -157,13 +169,19 @@ interface ArrowProps {
 }
 
 function Arrow({ transition, kind, label }: ArrowProps) {
-  const labelAt = transition.label;
+  const [labelAt, { guard }] = [transition.label, transition];
+  const isGuarded = guard !== undefined && (kind !== 'taken' || label === describeEvent(transition.events[0] ?? ''));
   return (
     <g class={`arrow ${kind}`}>
       <path d={`M${transition.points.map((point) => point.join(' ')).join('L')}`} marker-end="url(#head)" />
       {labelAt !== undefined && (
-        <text x={labelAt[0]} y={labelAt[1] + 4} text-anchor="middle">
+        <text x={labelAt[0]} y={labelAt[1] + (isGuarded ? -2 : 4)} text-anchor="middle">
           {label}
+          {isGuarded && (
+            <tspan x={labelAt[0]} dy={13}>
+              [{guard}]
+            </tspan>
+          )}
         </text>
       )}
     </g>

@@ -2,6 +2,9 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TrackLine } from '../../snapshot/cluster-change.ts';
+import { hasEmbedded } from '../data-elements.ts';
+import { FailureList } from '../failures/failure-list.tsx';
+import { areFailuresShown, hideFailures, showFailures } from '../failures/failure-state.ts';
 import { hasEvents } from '../messages/event-loading.ts';
 import { Messages } from '../messages/messages.tsx';
 import { areMessagesOpen, closeMessages } from '../messages/open-message.ts';
@@ -20,7 +23,8 @@ export function Panel() {
   const showsMessages = areMessagesOpen.value;
   const showsWhatIf = whatIfMs.value !== undefined && !showsMessages;
   const showsUnready = isUnreadyShown() && !showsMessages && !showsWhatIf;
-  const isOther = showsMessages || showsWhatIf || showsUnready;
+  const showsFailures = areFailuresShown() && !showsMessages && !showsWhatIf && !showsUnready;
+  const isOther = showsMessages || showsWhatIf || showsUnready || showsFailures;
   const showsSelection = selected !== undefined && closedFor !== selected && !isOther;
   const unready = unreadyCount();
   const tab = (name: string, isShown: boolean, open: () => void) => (
@@ -31,12 +35,17 @@ export function Panel() {
       onClick={() => {
         closeMessages();
         hideUnready();
+        hideFailures();
         open();
       }}
     >
       {name}
     </button>
   );
+  const openFailures = () => {
+    whatIfMs.value = undefined;
+    showFailures();
+  };
   const openFor = (closed: unknown) => () => {
     setClosedFor(closed);
     whatIfMs.value = undefined;
@@ -47,6 +56,7 @@ export function Panel() {
       <div role="tablist">
         {tab('What happened', !showsSelection && !isOther, openFor(selected))}
         {(unready > 0 || showsUnready) && tab(`Not ready ${unready}`, showsUnready, showUnready)}
+        {(hasFailures() || showsFailures) && tab('Failures', showsFailures, openFailures)}
         {hasEvents && tab('Messages', showsMessages, () => (areMessagesOpen.value = true))}
         {selected !== undefined && tab(titleOf(selected), showsSelection, openFor(undefined))}
         {whatIfMs.value !== undefined && tab('What if', showsWhatIf, () => {})}
@@ -57,6 +67,8 @@ export function Panel() {
         <WhatIf />
       ) : showsUnready ? (
         <UnreadyList />
+      ) : showsFailures ? (
+        <FailureList />
       ) : showsSelection ? (
         <SelectionDetails selected={selected} />
       ) : (
@@ -64,6 +76,12 @@ export function Panel() {
       )}
     </aside>
   );
+}
+
+/** Returns whether the run has failed requests, and could explain them. The runs in the report of a lab cannot. */
+function hasFailures(): boolean {
+  trackVersion.value;
+  return (hasEvents || !hasEmbedded('run')) && track.parts.some(([, failed]) => failed > 0);
 }
 
 /** The sentences that are drawn around the present one. */

@@ -19,6 +19,7 @@ import { ActorEvents } from './actor-events.tsx';
 import { describeActor, isMainActor, type NamedActor } from './actor-names.ts';
 import { BreakIt } from './break-it.tsx';
 import { CallList } from './call-list.tsx';
+import { PodLogs } from './pod-logs.tsx';
 import { StatechartSection } from './statechart.tsx';
 
 /** Returns the name of a selection. */
@@ -41,6 +42,7 @@ export function SelectionDetails({ selected }: { selected: Selection }) {
       </section>
       <Why selected={selected} />
       <ActiveFaults selected={selected} />
+      {selected.is === 'pod' && <PodLogs />}
       <ActorChoice />
       <ActivitySection />
       <StatechartSection />

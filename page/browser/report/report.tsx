@@ -10,6 +10,9 @@ import { EmbeddedRun } from '../embedded-run.ts';
 import { graphPart } from '../graph/run-graph.tsx';
 import { Header } from '../header.tsx';
 import { KeyHelp, listenToKeys } from '../keys.tsx';
+import { RunAssumptions } from '../outcome/assumption-list.tsx';
+import { assumptionsOffer, outcomeOffer } from '../outcome/outcome-offers.ts';
+import { StoryOutcome } from '../outcome/story-outcome.tsx';
 import { offerParts } from '../page-parts.tsx';
 import { Panel } from '../panel/panel.tsx';
 import { drawLines, Stage } from '../stage/stage.tsx';
@@ -168,7 +171,11 @@ async function showReport(root: Element): Promise<void> {
 }
 
 const root = document.querySelector('.root')!;
-offerParts([graphPart]);
+offerParts([
+  { ...outcomeOffer, load: async () => StoryOutcome },
+  { ...assumptionsOffer, load: async () => RunAssumptions },
+  graphPart,
+]);
 if (hasEmbedded('check')) render(<CheckPage report={await readEmbedded('check')} />, root);
 else if (document.body.classList.contains('report')) await showReport(root);
 else {

@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals';
 import type { StepGoal, TimeAnswer, TimeRequest } from '../../../deploy/live/time-control.ts';
-import type { FindRequest, FoundMoment } from '../../snapshot/recording-requests.ts';
+import { type FindRequest, type FoundMoment, lostMessages } from '../../snapshot/recording-requests.ts';
 import {
   actorEvents,
   awaitedMs,
@@ -11,11 +11,11 @@ import {
   goLive,
   goTo,
   isFollowing,
-  isPlaying,
   isReadOnly,
   nowMs,
   request,
   run,
+  stayAt,
   step,
 } from '../viewer.ts';
 
@@ -44,6 +44,7 @@ export const messageTypes = [
   'raft.vote',
   'raft.append',
   'packet.forward',
+  lostMessages,
 ] as const;
 
 const secondMs = 1000;
@@ -72,7 +73,9 @@ export async function goToNextEvent(): Promise<void> {
 }
 
 export async function goToNextMessage(): Promise<void> {
-  if (isFollowing.value) await stepCluster({ message: messageType.value });
+  if (isFollowing.value && messageType.value === lostMessages)
+    stepProblem.value = 'lost messages are found only in the past of a recorded run';
+  else if (isFollowing.value) await stepCluster({ message: messageType.value });
   else await find({ message: messageType.value }, `no more ${messageType.value} messages`);
 }
 
@@ -125,9 +128,4 @@ async function stepCluster(until: StepGoal): Promise<void> {
   stepProblem.value = error ?? (isCutShort ? 'it has not happened yet: press again to continue' : '');
   const atMs = now - (run.value?.epochMs ?? 0);
   reachedMessage.value = message && { atMs, ...message };
-}
-
-function stayAt(atMs: number): void {
-  isPlaying.value = false;
-  goTo(atMs);
 }

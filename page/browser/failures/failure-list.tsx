@@ -1,0 +1,150 @@
+/** The failed requests of the whole run, grouped by cause, and one of them with its way. */
+
+import { useEffect, useState } from 'preact/hooks';
+import { shellQuote } from '../../../protocol/text/shell-quote.ts';
+import { mermaidLines } from '../../../replay/export/sequence-diagram.ts';
+import { reasonLines } from '../../../replay/requests/cause-words.ts';
+import type { FailedRequest, FailureGroup, Reasons } from '../../../replay/requests/failed-requests.ts';
+import type { FailuresAnswer } from '../../snapshot/recording-requests.ts';
+import { Command } from '../command.tsx';
+import { hasEvents } from '../messages/event-loading.ts';
+import { isComplete, request, run, stayAt } from '../viewer.ts';
+import { formatCount, formatTime } from '../words.ts';
+import { SequenceView } from './sequence-view.tsx';
+
+type Answer = FailuresAnswer | { readonly error: string };
+
+/** Returns the answer for a request's number, or for the groups; undefined until it is there. */
+function useFailures(number?: number): Answer | undefined {
+  const [answer, setAnswer] = useState<Answer>();
+  useEffect(() => {
+    let isWanted = true;
+    void request({ do: 'failures', number }).then((given) => isWanted && setAnswer(given as Answer));
+    return () => {
+      isWanted = false;
+    };
+  }, [number, run.value, isComplete.value]);
+  return answer;
+}
+
+/** Draws the tab. */
+export function FailureList() {
+  if (hasEvents || run.value?.recording !== undefined) return <Groups key={run.value} />;
+  return (
+    <p class="hint">
+      Requests are followed in a recording, and this run has none. Record one with <code>--record run.troupe</code>, and
+      open it with <code>troupe trace walk run.troupe --page</code>.
+    </p>
+  );
+}
+
+function Groups() {
+  const answer = useFailures();
+  const [opened, setOpened] = useState<FailureGroup>();
+  if (answer === undefined) return <p class="hint">Reading the recording…</p>;
+  if (!('groups' in answer)) return <p class="hint">{'error' in answer && answer.error}</p>;
+  if (opened !== undefined) return <OneOfGroup group={opened} close={() => setOpened(undefined)} />;
+  const { file, madeBy } = run.value?.recording ?? {};
+  return (
+    <div class="details failures">
+      <p class="hint">
+        {answer.failed === 0
+          ? 'No request has failed for its client. The timeline also counts tries that were retried.'
+          : `${formatCount(answer.failed)} failed in the whole run, after all retries.`}
+      </p>
+      {answer.groups.map((group) => (
+        <section key={group.requests[0]}>
+          <h3>{group.headline}</h3>
+          <ReasonList reasons={group} />
+          <button type="button" onClick={() => setOpened(group)}>
+            Follow a request
+          </button>
+        </section>
+      ))}
+      {file !== undefined && answer.failed > 0 && (
+        <section>
+          <p>This tests the causes by reruns without them:</p>
+          {madeBy !== undefined && <Command text={madeBy} />}
+          <Command text={`troupe trace why ${shellQuote(file)} --prove`} />
+        </section>
+      )}
+    </div>
+  );
+}
+
+function ReasonList({ reasons }: { reasons: Reasons }) {
+  const lines = reasonLines(reasons);
+  const { cause } = reasons;
+  return (
+    <ol class="failure-reasons">
+      {lines.map((line, i) => (
+        <li key={line}>
+          {cause !== undefined && i === lines.length - 1 ? (
+            <button type="button" class="link" onClick={() => stayAt(cause.atMs)}>
+              {line}
+            </button>
+          ) : (
+            line
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function OneOfGroup({ group: { requests }, close }: { group: FailureGroup; close: () => void }) {
+  const [place, setPlace] = useState(0);
+  const answer = useFailures(requests[place]);
+  const shown = answer !== undefined && 'request' in answer ? answer.request : undefined;
+  useEffect(() => {
+    if (shown?.way[0] !== undefined) stayAt(shown.way[0].atMs);
+  }, [shown]);
+  return (
+    <div class="details failures">
+      <nav aria-label="Failed requests">
+        <button type="button" class="link" onClick={close}>
+          All failed requests
+        </button>
+        <button type="button" disabled={place === 0} onClick={() => setPlace(place - 1)}>
+          Previous
+        </button>
+        <button type="button" disabled={place === requests.length - 1} onClick={() => setPlace(place + 1)}>
+          Next
+        </button>
+      </nav>
+      {shown !== undefined && <RequestDetails shown={shown} />}
+    </div>
+  );
+}
+
+function RequestDetails({ shown }: { shown: FailedRequest }) {
+  const { headline, way, diagram } = shown;
+  return (
+    <>
+      <section>
+        <h3>{headline}</h3>
+        <ReasonList reasons={shown} />
+      </section>
+      <section>
+        <SequenceView diagram={diagram} />
+        <button type="button" onClick={() => navigator.clipboard?.writeText(mermaidLines(diagram).join(''))}>
+          Copy as Mermaid
+        </button>
+      </section>
+      <section>
+        <h3>Hop by hop</h3>
+        <ol class="happened messages">
+          {way.map(({ atMs, depth, from, to, what, isLost }, i) => (
+            <li key={i} class={isLost || to === '' ? 'bad' : ''} style={{ paddingLeft: `${depth * 0.8}rem` }}>
+              <button type="button" onClick={() => stayAt(atMs)}>
+                <time>{formatTime(atMs)}</time>
+                <span>{what}</span>
+                <small>{to === '' ? from : `${from} ${isLost ? '✗' : '→'} ${to}`}</small>
+              </button>
+            </li>
+          ))}
+        </ol>
+      </section>
+    </>
+  );
+}

@@ -1,0 +1,37 @@
+/** The outcome of the page's story. It is known when the story is over. */
+
+import { signal } from '@preact/signals';
+import type { AssumptionSummary } from '../../../lab/assumptions/assumption.ts';
+import type { RunOutcome } from '../../../lab/story/outcome.ts';
+import { narrowPage } from '../element-size.ts';
+
+export const outcome = signal<RunOutcome | undefined>(undefined);
+/** Whether its details are closed. */
+export const isOutcomeClosed = signal(false);
+/** The assumptions; a cluster without steps has them too. */
+export const runAssumptions = signal<readonly AssumptionSummary[]>([]);
+
+/** Shows an outcome, or none. Its details are open if there is something to act on, and room for them. */
+export function showOutcome(ended: RunOutcome | undefined): void {
+  outcome.value = ended;
+  isOutcomeClosed.value = narrowPage.matches || (ended?.passed === true && ended.warnings === undefined);
+  runAssumptions.value = ended?.assumptions ?? [];
+}
+
+/** Something that was judged. */
+export interface Judgement {
+  readonly expected: string;
+  readonly seen: string;
+  readonly holds: boolean;
+  readonly atMs: number;
+}
+
+/** Returns the expectations, the violated invariants and an early stop: first what has failed, the earliest first. */
+export function judgementsOf({ verdicts, invariants, stop }: RunOutcome): Judgement[] {
+  const others = [
+    ...(invariants?.violations ?? []).map(({ invariant, what, atMs }) => ({ expected: invariant, seen: what, atMs })),
+    ...(stop === undefined ? [] : [{ expected: 'the story could not continue', seen: stop.what, atMs: stop.atMs }]),
+  ];
+  const failed = [...verdicts.filter(({ holds }) => !holds), ...others.map((one) => ({ ...one, holds: false }))];
+  return [...failed.sort((a, b) => a.atMs - b.atMs), ...verdicts.filter(({ holds }) => holds)];
+}

@@ -1,0 +1,54 @@
+/** What the page shows of a container: the end of its log, and the state of a user's program. */
+
+import { stringify } from 'yaml';
+import { composeLog } from '../../actors/node/container/app/log-lines.ts';
+import { readableLine } from '../../actors/node/container/app/request-line.ts';
+import type { AppContainerState } from '../../actors/node/container/app/state.ts';
+import type { LogLine } from '../../protocol/messages/streaming.ts';
+import { unescapeToken } from '../../protocol/subjects.ts';
+import { asJson } from '../../protocol/trace/as-json.ts';
+import type { ShownContainer } from '../snapshot/page-messages.ts';
+
+/** The most lines of a log, and the most characters of a line and of a state. */
+const [linesMax, lineLengthMax, stateLengthMax] = [100, 1000, 20_000];
+
+export function isContainer(address: string): boolean {
+  return /\.pod\.[^.]+\.container\.[^.]+$/.test(address);
+}
+
+/** Returns a container with these lines of its log. */
+export function shownContainer(
+  { input, programs, plan }: AppContainerState,
+  lines: readonly LogLine[],
+): ShownContainer {
+  const log = lines.slice(-linesMax).map(({ text }) => text.slice(0, lineLengthMax));
+  const { program, go } = plan?.workload ?? {};
+  const own =
+    program === undefined || go !== undefined ? undefined : (programs?.[program] as { own?: unknown } | undefined)?.own;
+  if (own === undefined) return { name: input.config.name, log };
+  const text = stringify(JSON.parse(asJson(own)));
+  return {
+    name: input.config.name,
+    log,
+    state: text.length > stateLengthMax ? `${text.slice(0, stateLengthMax)}…` : text,
+  };
+}
+
+/** Returns a container that runs now, and has done so for some ms. */
+export function runningContainer(state: AppContainerState, ageMs: number): ShownContainer {
+  const { input, plan, log = [], startedAt } = state;
+  const lines = log.slice(-linesMax).map(readableLine);
+  const facts = {
+    config: input.config,
+    image: input.workload,
+    servesFromMs: plan?.servesFromMs,
+    startedAt,
+    untilMs: ageMs,
+  };
+  return shownContainer(state, startedAt === 0 ? lines : composeLog(facts, lines));
+}
+
+/** Returns a container whose state is not known. `unknown` says why. */
+export function unknownContainer(address: string, unknown: string): ShownContainer {
+  return { name: unescapeToken(address.slice(address.lastIndexOf('.') + 1)), log: { unknown } };
+}

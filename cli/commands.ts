@@ -8,6 +8,7 @@ const cluster: CommandTable = {
     formerly: 'host',
     load: () => import('./cluster/join.ts'),
   },
+  token: { summary: 'Makes join tokens and revokes machines', load: () => import('./cluster/token.ts') },
   hosts: { summary: 'Lists the hosts and their health', formerly: 'hosts', load: () => import('./cluster/hosts.ts') },
   actors: {
     summary: 'Lists the actors and their states',
@@ -100,7 +101,7 @@ export const rootCommand: FoundCommand = rootOf({
     cluster: {
       summary: 'Controls a live cluster',
       description:
-        'Controls a cluster that troupe up started, on one host or several. join, hosts and actors need a cluster on NATS.',
+        'Controls a cluster that troupe up started, on one host or several. join, token, hosts and actors need a cluster on NATS.',
       parts: cluster,
     },
   },

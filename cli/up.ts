@@ -5,12 +5,15 @@ import type { ControlPlane } from '../cluster/cluster-spec.ts';
 import { loadManifests, ManifestError } from '../cluster/manifests/manifests.ts';
 import type { InitialCluster } from '../deploy/hosts/cluster-document.ts';
 import { parseRoles, type RoleRequest } from '../deploy/hosts/role-claims.ts';
+import { natsOptionsOf } from '../deploy/join/machine-keys.ts';
+import type { NatsOptions } from '../engine/nats/credentials.ts';
 import type { StoryCluster } from '../lab/story/format/story.ts';
 import { dnsManifestsOf, nodeGroupsOf, withLargePodNetwork } from '../lab/story/story-cluster.ts';
 import { checkDrillOptions, defaultTraceOf, drillArgs } from './drill/drill-options.ts';
 import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from './hosts/host-options.ts';
 import type { HostOptions } from './hosts/host-session.ts';
 import { partArg, partOfNodes } from './hosts/node-part.ts';
+import { parseServeNats, serveNatsArg } from './hosts/serve-nats-option.ts';
 import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './live/cluster-options.ts';
 import { explainError, explainErrors } from './live/expected-errors.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
@@ -47,7 +50,8 @@ export const command = defineCommand({
   troupe up --control-plane 3 --speed 10  highly available, at ten times real time
   troupe up --apply manifests/ --port 0   with your manifests, on any free port
   troupe up --story priorities --hide     a drill: find and fix an outage with kubectl
-  troupe up --nats nats://127.0.0.1:4222  other machines can join: troupe cluster join
+  troupe up --serve-nats 10.0.0.1         prints the line with which other machines join
+  troupe up --nats nats://10.0.0.1:4222   on several machines, with your own NATS
 `,
   args: {
     ...under('cluster', {
@@ -95,6 +99,7 @@ export const command = defineCommand({
       reach: option('HOST', 'Another machine that webhooks and forwarded traffic may reach; may be repeated'),
     }),
     ...under('NATS', {
+      'serve-nats': serveNatsArg,
       ...natsArgs,
       name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
       part: partArg,
@@ -119,6 +124,7 @@ export const command = defineCommand({
   async run({ args, rawArgs }) {
     checkDrillOptions(args);
     const { story } = args;
+    const isHost = (isOnNats(args) || args['serve-nats'] !== undefined) && story === undefined;
     // A drill is always recorded, by default with just enough for a rerun.
     const isRecordedByDefault = story !== undefined && args.record === undefined;
     const recorded = isRecordedByDefault ? { record: defaultTraceOf(story), level: args.level ?? 'inputs' } : args;
@@ -158,12 +164,11 @@ export const command = defineCommand({
       metrics: parseMetricsAddress(args.metrics),
       listen: args.listen,
       advertise: parseAdvertisedHost(args.advertise),
-      page: parsePageAccess(args, isAtTerminal(args) && !isOnNats(args) && story === undefined),
+      page: parsePageAccess(args, isAtTerminal(args) && !isHost && story === undefined),
     };
     const describe = (cluster: ReadyCluster) => {
       if (args.json === true) printJson(JSON.stringify(cluster));
     };
-    const isHost = isOnNats(args) && story === undefined;
     const first = isHost ? await firstHostOptions(options, args, repeatedValues(rawArgs, 'role')) : undefined;
     const logOptions = {
       fields: { host: first?.host ?? hostname() },
@@ -173,7 +178,7 @@ export const command = defineCommand({
     return runWithLog(args, logOptions, async (commandOutput) => {
       const output = { ...commandOutput, ready: () => {}, describe };
       for (const name of first === undefined ? (['name', 'role', 'part'] as const) : [])
-        if (args[name] !== undefined) output.warn(`--${name} has no effect without --nats`);
+        if (args[name] !== undefined) output.warn(`--${name} has no effect without --nats or --serve-nats`);
       const endsWithInput = args['end-with-stdin'] === true;
       if (story !== undefined) {
         const { runDrill } = await import('./drill/run-drill.ts');
@@ -209,12 +214,15 @@ async function runFirstHost(
   const show = async (access: PageAccess, kubeconfig: string) => {
     const { showHosts } = await import('./live/show-hosts.ts');
     const answer = async (request: unknown) => session.answer?.(request);
-    const served = await showHosts(access, { name: host.cluster, nats: host.nats, kubeconfig, answer }, output.warn);
+    const { operator } = session.server?.served ?? {};
+    const nats = operator === undefined ? (host.nats as NatsOptions) : natsOptionsOf(operator, 'cluster', '');
+    const served = await showHosts(access, { name: host.cluster, nats, kubeconfig, answer }, output.warn);
     output.print(`page  ${served.url}`);
     return served;
   };
   const describe = (cluster: ReadyCluster) => {
-    output.describe?.(cluster);
+    const join = session.server?.joinLine;
+    output.describe?.({ ...cluster, ...(join !== undefined && { join }) });
     if (page === undefined || cluster.kubeconfig === undefined) return;
     const shown = show(page, cluster.kubeconfig);
     shown.catch((error: Error) => output.warn(`the page cannot be served: ${error.message}`));
@@ -229,7 +237,7 @@ async function runFirstHost(
   // The page ends first: its hosts still answer then.
   const ending = new AbortController();
   signal.addEventListener('abort', () => close().finally(() => ending.abort(signal.reason)), { once: true });
-  const session = new HostSession(host, { ...output, describe }, ending.signal);
+  const session: InstanceType<typeof HostSession> = new HostSession(host, { ...output, describe }, ending.signal);
   try {
     await session.run();
   } finally {
@@ -240,7 +248,7 @@ async function runFirstHost(
 /** Returns the options of the first host of a cluster on NATS. @throws UsageError for what hosts cannot do */
 async function firstHostOptions(
   options: UpOptions,
-  args: NatsArgs & { name?: string | undefined; part?: string | undefined },
+  args: NatsArgs & { readonly [Name in 'name' | 'part' | 'serve-nats']?: string | undefined },
   roles: readonly string[],
 ): Promise<HostOptions> {
   const { speed } = options;
@@ -257,8 +265,9 @@ async function firstHostOptions(
     const fix = 'record the hosts with troupe trace record --level full, then use troupe trace export --format xstate';
     throw new UsageError('--inspect cannot be used with NATS: it would show only the actors of this host', fix);
   }
-  const host = args.name ?? (await defaultHostName(args));
-  const nats = parseNatsOptions(args, `troupe up ${host}`);
+  const toServe = parseServeNats(args);
+  const host = args.name ?? (toServe === undefined ? await defaultHostName(args) : hostname());
+  const nats = toServe ?? parseNatsOptions(args, `troupe up ${host}`);
   const { requested, ...first } = decideFirstHost(options, roles);
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
   const isNodeCountDefault =

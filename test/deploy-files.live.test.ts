@@ -61,6 +61,10 @@ test.skipIf(!isInstalled('nats-server') || !isInstalled('openssl', 'version'))(
       join(scratch, 'users.conf'),
       writeUsers(users, () => nkeys.createUser().getPublicKey()),
     );
+    writeFileSync(
+      join(scratch, 'lab-users.conf'),
+      writeUsers(users, () => nkeys.createUser().getPublicKey(), 'labs'),
+    );
     run('nats-server', '-t', '-c', join(scratch, 'nats-server.conf'));
   },
 );

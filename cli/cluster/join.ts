@@ -1,12 +1,14 @@
 /** `troupe cluster join`: joins a cluster on NATS, and runs nodes, replicas of its control plane, or both. */
 
+import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { parseRoles } from '../../deploy/hosts/role-claims.ts';
+import { type JoinedMachine, natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import { nodeGroupsOf } from '../../lab/story/story-cluster.ts';
-import { findCluster } from '../hosts/find-cluster.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { accessArgs, addonArg, nodeArgs, noWaitArg, quietArg, storageArgs } from '../hosts/host-options.ts';
-import { HostSession } from '../hosts/host-session.ts';
+import { type HostOptions, HostSession } from '../hosts/host-session.ts';
 import { parseNodeGroup } from '../hosts/node-group.ts';
 import { partArg, partOfNodes } from '../hosts/node-part.ts';
 import { parseClusterOptions } from '../live/cluster-options.ts';
@@ -14,11 +16,13 @@ import { explainErrors } from '../live/expected-errors.ts';
 import { parseAdvertisedHost } from '../live/listen-address.ts';
 import { metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { untilSignal } from '../live/until-signal.ts';
+import { findCluster } from '../nats/find-cluster.ts';
 import { defaultHostName } from '../nats/host-name.ts';
-import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
+import { joinArgs, noRoleError, parseJoinLine, provideMachine } from '../nats/join-line.ts';
+import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
-import { logArgs, runWithLog } from '../shared/command-log.ts';
+import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
 import { parsePort } from '../shared/ports.ts';
 import { parseRecordingOptions, recordingArgs } from '../shared/recording.ts';
 import { repeatedValues } from '../shared/repeated-options.ts';
@@ -30,8 +34,11 @@ const nodeOptions = ['prefix', 'zones', 'labels', 'cpu', 'memory', 'gpus', 'pods
 /** The command. */
 export const command = defineCommand({
   description:
-    'Joins a cluster that troupe up --nats started, with nodes or a part of its control plane. Ctrl-C or troupe down stops the host. A control-plane host has a data folder by default. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
+    'Joins a cluster that troupe up started with --serve-nats or --nats, with nodes or a part of its control plane. Ctrl-C or troupe down stops the host. A control-plane host has a data folder by default. Exit code: 0 stopped on request, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
+
+  troupe cluster join 10.0.0.1:4222 --token …  the line that troupe up --serve-nats prints
+  troupe cluster join 10.0.0.1:4222            restarts that host
 
   export NATS_URL=nats://10.0.0.1:4222
   troupe cluster join --nodes 500 --zones a,b  500 more nodes in two zones
@@ -41,6 +48,7 @@ export const command = defineCommand({
   troupe cluster join --name c --take-over b   replaces host b, which is gone for good
 `,
   args: {
+    ...joinArgs,
     ...under('host', {
       cluster: option('NAME', 'The name of the cluster, if NATS has several'),
       name: option('NAME', 'The name of this host (default: that of its NATS key, or of the machine)'),
@@ -55,8 +63,8 @@ export const command = defineCommand({
     ...under('node', {
       config: input(option('FILE', 'Takes the nodes from the "cluster:" section of a story, in place of --nodes')),
       part: partArg,
-      nodes: option('N', 'The number of nodes on this host'),
-      prefix: option('NAME', 'The prefix of node names (default: node-)'),
+      nodes: option('N', 'The number of nodes on this host (default: none; 3 with a token and no --role)'),
+      prefix: option('NAME', 'The prefix of node names (default: node-; NAME- with a token)'),
       zones: option('NAMES', 'The names of the zones to spread the nodes over, comma-separated'),
       labels: option('LABELS', 'Node labels, such as disk=ssd,tier=front'),
       ...nodeArgs,
@@ -72,8 +80,8 @@ export const command = defineCommand({
     ...under('output', { quiet: quietArg, ...recordingArgs, ...flightArgs, ...logArgs, ...metricsArgs }),
   },
   async run({ args, rawArgs }) {
-    const name = args.name ?? (await defaultHostName(args));
-    const nats = parseNatsOptions(args, `troupe host ${name}`);
+    const line = parseJoinLine(args, ['nodes', 'control', 'operator']);
+    const source = line ?? (await parseOwnNats(args));
     const modules = [...new Set(repeatedValues(rawArgs, 'addon').map((path) => readAddonModule(path)))];
     const roles = explainErrors(() => parseRoles(repeatedValues(rawArgs, 'role').join(','), modules));
     if (args.config !== undefined && args.nodes !== undefined)
@@ -81,13 +89,14 @@ export const command = defineCommand({
     const ofFile =
       args.config && nodeGroupsOf(parseClusterOptions({ config: args.config, set: [] }, undefined).requested);
     const nodes = partOfNodes(ofFile || (args.nodes === undefined ? [] : [parseNodeGroup(args)]), args.part);
+    const takeOver = repeatedValues(rawArgs, 'take-over');
+    const asksNothing = (args.nodes ?? args.config) === undefined && roles.length + takeOver.length === 0;
+    const firstNodes = line !== undefined && asksNothing ? [parseNodeGroup({ ...args, nodes: '3' })] : undefined;
+    if (line?.token?.role === 'nodes' && roles.length > 0) throw noRoleError('this token');
     const options = {
-      nats,
-      host: name,
       roles,
       modules,
-      nodes,
-      takeOver: repeatedValues(rawArgs, 'take-over'),
+      takeOver,
       releasesAtEnd: args['release-on-exit'] === true,
       port: parsePort(args.port ?? '0'),
       listen: args.listen,
@@ -102,18 +111,58 @@ export const command = defineCommand({
       waitsForNodes: !isTurnedOff(args, 'wait'),
       metrics: parseMetricsAddress(args.metrics),
     };
-    const logOptions = { fields: { host: name }, secrets: secretsOf(args), isQuiet: args.quiet === true };
+    const logOptions = {
+      fields: 'nats' in source ? { host: source.host } : {},
+      secrets: secretsOf(args),
+      isQuiet: args.quiet === true,
+    };
     return runWithLog(args, logOptions, (output) =>
       untilSignal(
         async (signal) => {
-          for (const option of args.nodes === undefined ? nodeOptions : [])
+          for (const option of args.nodes === undefined && firstNodes === undefined ? nodeOptions : [])
             if (args[option] !== undefined) output.warn(`--${option} has no effect without --nodes`);
-          const find = { inboxPrefix: inboxOf(name), warn: output.warn };
-          const cluster = args.cluster ?? (await findCluster(nats, signal, find));
-          await new HostSession({ ...options, cluster }, { ...output, ready: () => {} }, signal).run();
+          const run = (host: Omit<HostOptions, keyof typeof options>) =>
+            new HostSession({ ...options, ...host }, { ...output, ready: () => {} }, signal).run();
+          if ('nats' in source) {
+            const find = { inboxPrefix: inboxOf(source.host), warn: output.warn };
+            const cluster = args.cluster ?? (await findCluster(source.nats, signal, find));
+            return run({ ...source, cluster, nodes });
+          }
+          const machine = await provideMachine(source, 'nodes', output, signal);
+          const { role, cluster } = machine;
+          const host = machine.name;
+          if (role === 'operator') return printOperatorHint(machine, output);
+          if (role === 'nodes' && roles.length > 0) throw noRoleError(`the key of ${host}`);
+          if ((args.cluster ?? cluster) !== cluster)
+            throw new UsageError(`the cluster at ${machine.server} is ${cluster}`, 'omit --cluster');
+          output.log.bind({ host });
+          // A story needs its nodes under the names that it gives them.
+          const named = (groups: readonly NodeGroup[]) =>
+            ofFile ? groups : groups.map((group) => ({ ...group, prefix: args.prefix ?? `${host}-` }));
+          const nats = natsOptionsOf(machine, 'cluster', `troupe host ${host}`);
+          return run({
+            nats,
+            host,
+            cluster,
+            admittedAs: role === 'control' ? role : 'nodes',
+            nodes: named(nodes),
+            firstNodes: firstNodes && named(firstNodes),
+          });
         },
         { log: output.log },
       ),
     );
   },
 });
+
+async function parseOwnNats(args: NatsArgs & { name?: string | undefined }) {
+  const host = args.name ?? (await defaultHostName(args));
+  return { host, nats: parseNatsOptions(args, `troupe host ${host}`) };
+}
+
+function printOperatorHint({ server, cluster }: JoinedMachine, { advise }: CommandOutput): void {
+  advise(`This machine is an operator of cluster ${cluster}. To use it:`);
+  advise('');
+  advise(`  export NATS_URL=${shellQuote(server)}`);
+  advise('  troupe cluster hosts');
+}

@@ -33,8 +33,8 @@ export function checkDrillOptions(args: Readonly<Record<string, unknown>>): void
   const described = clusterOptions.find(isGiven);
   if (described !== undefined)
     refuse(`--${described}`, 'the story describes the cluster', 'omit it, or use --set, such as --set cluster.nodes=5');
-  if (isGiven('nats'))
-    refuse('--nats', 'a drill runs in one process', 'omit it, or use troupe run STORY --nats URL on running hosts');
+  for (const name of ['nats', 'serve-nats'].filter(isGiven))
+    refuse(`--${name}`, 'a drill runs in one process', 'omit it, or use troupe run STORY --nats URL on running hosts');
   if (isGiven('data-dir'))
     refuse('--data-dir', 'a drill begins with a new cluster', 'omit it; the trace keeps what has happened');
   if (args.speed === 'max') refuse('--speed max', 'nobody could act in time', 'give a number, such as 10');

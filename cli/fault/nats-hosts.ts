@@ -4,9 +4,10 @@ import { readCluster } from '../../deploy/hosts/cluster-admin.ts';
 import { hostsIn } from '../../deploy/hosts/document-inventory.ts';
 import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
 import { connectNats } from '../../engine/nats/nats-client.ts';
-import { chooseCluster } from '../hosts/find-cluster.ts';
 import type { RunArgs } from '../live/find-runs.ts';
-import { type NatsArgs, parseNatsOptions } from '../nats/options.ts';
+import { chooseCluster } from '../nats/find-cluster.ts';
+import { operatorNatsOptions } from '../nats/operator-options.ts';
+import type { NatsArgs } from '../nats/options.ts';
 import { printWarning } from '../shared/terminal.ts';
 import type { ClusterAccess } from './fault-client.ts';
 
@@ -14,7 +15,7 @@ const connectionName = 'troupe fault';
 
 /** Connects to the hosts of the chosen cluster. @throws NatsConnectionError, HostsError, InputError */
 export async function connectOverNats(args: RunArgs & NatsArgs, signal: AbortSignal): Promise<ClusterAccess> {
-  const options = parseNatsOptions(args, connectionName);
+  const options = operatorNatsOptions(args, connectionName);
   const cluster = await chooseCluster(args, options, signal);
   const link = await connectNats({
     ...options,

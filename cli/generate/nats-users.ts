@@ -23,30 +23,33 @@ export const command = defineCommand({
 
   troupe generate files  writes deploy/nats/users.yaml: list your hosts there
   troupe generate nats-users deploy/nats/users.yaml users
-                         writes users/users.conf, and users/NAME.nk for each user
+                         writes users.conf, lab-users.conf and each user's NAME.nk
 `,
   args: {
     file: positional('The file that lists the users'),
     folder: positional('The folder to write to'),
-    overwrite: flag('Replaces an existing users.conf; keys are never replaced'),
+    overwrite: flag('Replaces an existing users.conf and lab-users.conf; keys are never replaced'),
   },
   run({ args }) {
     const { file, folder } = args;
     refuseExtra(args._, 2);
     const users = readUsers(file);
     const keys = users.map((user) => keyOf(user, folder));
-    const text = writeUsers(users, (name) => keys[users.findIndex((user) => user.name === name)]?.publicKey ?? '');
-    const config = join(folder, 'users.conf');
+    const publicKeyOf = (name: string) => keys[users.findIndex((user) => user.name === name)]?.publicKey ?? '';
+    const [config, labConfig] = [join(folder, 'users.conf'), join(folder, 'lab-users.conf')];
+    const labUsers = users.filter(({ isForLabs }) => isForLabs).length;
     const newKeys = keys.filter(({ isNew }) => isNew);
     writeFiles(
       [
-        { path: config, content: Buffer.from(text), mode: 0o644 },
+        { path: config, content: Buffer.from(writeUsers(users, publicKeyOf)), mode: 0o644 },
+        { path: labConfig, content: Buffer.from(writeUsers(users, publicKeyOf, 'labs')), mode: 0o644 },
         ...newKeys.map(({ path, seed }) => ({ path, content: seed, mode: 0o600 })),
       ],
       { overwrites: args.overwrite === true, fix: 'replace it with --overwrite; all keys are kept' },
     );
     for (const { user, path } of newKeys) printLine(`${path}  the key of ${user}: --nats-nkey ${path}`);
-    printLine(`${config}  for the NATS servers: ${plural(users.length, 'user', 'users')}`);
+    printLine(`${config}  for the NATS servers: ${plural(users.length - labUsers, 'user', 'users')}`);
+    printLine(`${labConfig}  for their account of labs: ${plural(labUsers, 'user', 'users')}`);
     return 0;
   },
 });

@@ -1,8 +1,24 @@
 /** `troupe generate systemd`: writes the files with which systemd runs `troupe up` or `troupe cluster join` on this machine. */
 
+import { hostname } from 'node:os';
+import { posix } from 'node:path';
+import { checkToken } from '../../deploy/join/join-server.ts';
+import { formatServerAddress, formatToken } from '../../deploy/join/join-token.ts';
+import { findServerProgram } from '../../deploy/join/server-process.ts';
 import { readCredentials } from '../../engine/nats/credentials.ts';
+import { shellQuote } from '../../protocol/text/shell-quote.ts';
 import { command as join } from '../cluster/join.ts';
+import { parseServeNats } from '../hosts/serve-nats-option.ts';
+import { explainError, explainErrors } from '../live/expected-errors.ts';
 import { defaultHostName } from '../nats/host-name.ts';
+import {
+  defaultMachineName,
+  type JoinArgs,
+  type JoinLine,
+  joinArgs,
+  noRoleError,
+  parseJoinLine,
+} from '../nats/join-line.ts';
 import { isOnNats, type NatsArgs, natsArgs, parseNatsOptions } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { type CliCommand, type CommandGroup, flag, option, under } from '../shared/cli-command.ts';
@@ -14,11 +30,14 @@ import { typedOptions } from './systemd/typed-options.ts';
 
 const examples = `EXAMPLES
 
+  troupe generate systemd up --serve-nats 10.0.0.1
+  troupe generate systemd host 10.0.0.1:4222 --token …
   troupe generate systemd up --nats nats://10.0.0.1:4222 --control-plane 3 --listen 0.0.0.0
   troupe generate systemd host --nats nats://10.0.0.1:4222 --nodes 500
   systemctl enable --now troupe-host@NAME
 
-The service runs in /var/lib/troupe/NAME, so use absolute paths. NATS key files are copied.
+The service runs in /var/lib/troupe/NAME, so use absolute paths. NATS key files are copied,
+and a token is kept where only root can read it.
 `;
 
 /** The options besides those of the command that becomes a service. */
@@ -44,19 +63,27 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
     examples,
     args: definitions,
     async run({ args, rawArgs }) {
-      const given = args as NatsArgs & { name?: string; root?: string; overwrite?: boolean; role?: string };
+      const given = args as NatsArgs &
+        JoinArgs & { 'serve-nats'?: string; 'data-dir'?: string; root?: string; overwrite?: boolean; role?: string };
       if (args['end-with-stdin'] === true)
         throw new UsageError('--end-with-stdin would stop the service immediately', 'omit it');
       // What is wrong with an option, an address or a key is said now, and not in the journal.
       checkValues(name, args as Record<string, string | undefined>, rawArgs);
-      if (name === 'host' || isOnNats(given)) readCredentials(parseNatsOptions(given, name));
-      const service = given.name ?? (await defaultHostName(given));
-      const options = typedOptions(definitions, rawArgs);
-      const isOwn = (option: string) => option in natsArgs || option in ownArgs || option === 'name';
-      const words = options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words);
+      const line = name === 'host' ? parseJoinLine(given, ['nodes', 'control']) : undefined;
+      const serves = parseServeNats(given) !== undefined;
+      const usesOwnNats = line === undefined && !serves;
+      if (usesOwnNats && (name === 'host' || isOnNats(given))) readCredentials(parseNatsOptions(given, name));
+      if (serves && given.root === undefined) explainErrors(findServerProgram);
+      const access = line ? await tokenVariables(line, given) : usesOwnNats ? natsVariables(given) : noVariables;
+      const service = given.name ?? (line ? defaultMachineName() : serves ? hostname() : await defaultHostName(given));
+      const options = typedOptions(definitions, rawArgs, given.server);
+      const isOwn = (option: string) =>
+        option in natsArgs || option in ownArgs || option === 'name' || (name === 'host' && option in joinArgs);
+      const address = line === undefined ? [] : [formatServerAddress(line.address)];
+      const words = [...address, ...options.filter((one) => !isOwn(one.name)).flatMap((one) => one.words)];
       // `host`, and the options as they were typed: the service must still start after a rollback to an earlier release.
       const files = serviceFiles(
-        { name: service, words: [name, ...words, ...missingPaths(name, given, options)], ...natsVariables(given) },
+        { name: service, words: [name, ...words, ...missingPaths(name, given, options)], ...access },
         given.root,
       );
       writeFiles(files, { overwrites: given.overwrite === true, fix: 'replace it with --overwrite' });
@@ -66,6 +93,9 @@ function serviceCommand(name: 'up' | 'host', command: CliCommand): CliCommand {
       printLine(
         `start it: systemctl ${isUpdate ? `daemon-reload; systemctl restart ${unit}` : `enable --now ${unit}`}`,
       );
+      const folder = posix.resolve(`/var/lib/troupe/${service}`, given['data-dir'] ?? 'host');
+      if (serves)
+        printLine(`then get the line for other machines: troupe cluster token --data-dir ${shellQuote(folder)}`);
       return 0;
     },
   };
@@ -78,6 +108,20 @@ function missingPaths(command: string, { role }: { role?: string }, options: rea
   return Object.entries(paths)
     .filter(([name]) => !options.some((one) => one.name === name))
     .flatMap(([name, path]) => [`--${name}`, path]);
+}
+
+const noVariables = { variables: {}, files: {} };
+
+/** Returns the token as an environment variable. The service joins with it, and so makes its keys itself. */
+async function tokenVariables({ address, token }: JoinLine, { role, root }: { role?: string; root?: string }) {
+  if (token === undefined)
+    throw new UsageError(
+      'the service needs a token to join',
+      'add --token; troupe cluster token makes one on the first host',
+    );
+  if (token.role === 'nodes' && role !== undefined) throw noRoleError('this token');
+  if (root === undefined) await checkToken(address, token).catch((error) => Promise.reject(explainError(error)));
+  return { ...noVariables, variables: { TROUPE_TOKEN: formatToken(token) } };
 }
 
 /** Returns the options for NATS as environment variables: a command line can be seen by all users of a machine. */

@@ -19,12 +19,15 @@ import { LiveHost } from '../../deploy/hosts/live-host.ts';
 import { Membership } from '../../deploy/hosts/membership.ts';
 import { checkNoNodes } from '../../deploy/hosts/node-claims.ts';
 import type { parseRoles } from '../../deploy/hosts/role-claims.ts';
+import { requestNodes, whenRevoked } from '../../deploy/join/join-server.ts';
+import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import { type RunFile, runFolder } from '../../deploy/live/run-file.ts';
 import { publishCopies } from '../../deploy/nats/cluster-keys.ts';
 import { HostsError } from '../../deploy/nats/hosts-error.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import { inboxOf } from '../../deploy/nats/permissions.ts';
 import type { DiskFolder } from '../../engine/disk/folder.ts';
+import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
 import type { NatsOptions } from '../../engine/nats/credentials.ts';
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
 import { currentCode } from '../../engine/process/code-version.ts';
@@ -50,11 +53,15 @@ import { handOver } from './hand-over.ts';
 import { describeBridgeRefusal, openHostBridge } from './host-bridge.ts';
 import type { OpenGateway } from './host-gateway.ts';
 import { serveStories } from './host-stories.ts';
+import type { FirstHostServer } from './serve-nats.ts';
+import type { NatsToServe } from './serve-nats-option.ts';
 
 /** The parsed options of a host. */
 export interface HostOptions extends GatewayFiles, ListenOptions {
   readonly metrics?: MetricsAddress | undefined;
-  readonly nats: NatsOptions;
+  readonly nats: NatsOptions | NatsToServe;
+  /** The role with which a token has admitted it to a served NATS. */
+  readonly admittedAs?: 'nodes' | 'control';
   readonly cluster: string;
   readonly host: string;
   /** The cluster to create if it does not exist yet. */
@@ -63,6 +70,8 @@ export interface HostOptions extends GatewayFiles, ListenOptions {
   /** The modules that the options name. */
   readonly modules: readonly AddonModule[];
   readonly nodes: readonly NodeGroup[];
+  /** The nodes of a host that is new to the cluster, in place of `nodes`. */
+  readonly firstNodes?: readonly NodeGroup[] | undefined;
   /** The user gave no number of nodes. */
   readonly isNodeCountDefault?: boolean;
   /** The seed that the user gave. */
@@ -87,7 +96,9 @@ export interface HostOptions extends GatewayFiles, ListenOptions {
 export class HostSession extends LiveSession<HostOptions> {
   /** Answers a request about the whole cluster, as on the control socket, once the host runs. */
   answer: ((request: unknown) => unknown) | undefined;
-  /** Another process has taken over the part of this host, so it does not leave the cluster at the end. */
+  /** The NATS server that this host has started, if any. */
+  server: FirstHostServer | undefined;
+  /** Another process has taken over the part of this host, or its key is revoked, so it does not leave the cluster at the end. */
   #isLost = false;
 
   protected override async runUntilSignal(): Promise<void> {
@@ -95,8 +106,7 @@ export class HostSession extends LiveSession<HostOptions> {
     log.bind({ cluster: this.options.cluster });
     prepareHeapFor(this.#nodesMax());
     const monitor = await this.openMonitor();
-    const link = await this.#connect();
-    const { state, folder } = this.#claimData();
+    const { nats, link, state, folder } = await this.#openNats();
     const membership = await this.#join(link, folder);
     for (const file of [state, folder?.lock]) file?.update({ foundedAt: membership.document.foundedAt });
     const disks = await this.#openDisks(membership, folder);
@@ -119,16 +129,18 @@ export class HostSession extends LiveSession<HostOptions> {
     this.atEnd(() => handOver(host, membership));
     tracer?.attach(host.liveCluster.engine);
     const gateway = await this.#openGateway(link, host, state, folder, tracer);
-    const running = host.start().catch((error) => {
-      this.#isLost = error instanceof HostsError && error.code === 'lost';
+    const revoked = this.options.admittedAs ? [whenRevoked(link, nats)] : [];
+    const running = Promise.race([host.start(), ...revoked]).catch((error) => {
+      this.#isLost = (error instanceof HostsError && error.code === 'lost') || error instanceof NatsConnectionError;
       throw error;
     });
-    this.atEnd(openHostBridge({ client: link, nats: this.options.nats, host, membership, warn }));
-    this.atEnd(serveStories(link, host, print));
+    this.atEnd(openHostBridge({ client: link, nats, host, membership, warn }));
+    this.atEnd(serveStories(link, host, print, this.options.admittedAs === 'nodes'));
     const access = this.#accessTo(host, gateway);
     this.answer = (request) => answerForCluster({ nats: link.nats, membership, host, client: access.link }, request);
     await this.#serveControl(state, membership, host);
     this.#observe(monitor, membership, host, gateway, access.link);
+    await this.server?.printJoinLine();
     await this.serve(
       running,
       { ...access, dataVersion: disks.size > 0 ? folder?.version : undefined },
@@ -160,10 +172,25 @@ export class HostSession extends LiveSession<HostOptions> {
     monitor.setCheck('apiserver', () => findApiFailure(client, liveCluster.cluster.apiserver));
   }
 
-  async #connect(): Promise<NatsClient> {
+  /** Connects to NATS and locks the data folder. A server of this host keeps its data there, so it starts in between. */
+  async #openNats() {
+    const [given, host] = [this.options.nats, this.options.host];
+    if ('servers' in given) return { nats: given, link: await this.#connect(given), ...this.#claimData() };
+    const { state, folder } = this.#claimData();
+    const { FirstHostServer } = await import('./serve-nats.ts');
+    const server = new FirstHostServer(given, (folder as HostFolder).path, this.options, this.output);
+    this.atEnd(() => server.served.stop());
+    await server.served.start();
+    this.server = server;
+    for (const file of [state, folder?.lock]) file?.update({ servedNats: server.access });
+    const nats = natsOptionsOf(server.served.host, 'cluster', `troupe up ${host}`);
+    return { nats, link: await this.#connect(nats), state, folder };
+  }
+
+  async #connect(nats: NatsOptions): Promise<NatsClient> {
     const { print, warn } = this.output;
     const link = await connectNats({
-      ...this.options.nats,
+      ...nats,
       inboxPrefix: inboxOf(this.options.host),
       noEcho: true,
       signal: this.signal,
@@ -181,12 +208,13 @@ export class HostSession extends LiveSession<HostOptions> {
 
   /** Locks the data folder for this process, and writes the file by which other commands find it. */
   #claimData(): { state: RunFile; folder: HostFolder | undefined } {
-    const { cluster, host, roles, dataDir } = this.options;
+    const { cluster, host, roles, dataDir, nats } = this.options;
     const path = resolve(dataDir ?? join(runFolder(), 'hosts', cluster, host));
     // A host that comes back gets the roles it had, whatever it asks for. So an existing folder is always used.
     // What a host of the control plane keeps there outlives a loss of the data of NATS.
     const keeps = ['etcd', 'apiserver'];
-    const isKept = existsSync(path) || roles.some((role) => role === 'control-plane' || keeps.includes(role.component));
+    const hasData = roles.some((role) => role === 'control-plane' || keeps.includes(role.component));
+    const isKept = existsSync(path) || hasData || 'listen' in nats;
     return this.claim({ cluster, ...(isKept && { dataDir: path }) }, (state) =>
       dataDir !== undefined || isKept ? new HostFolder(path, { cluster, host }, version(), state) : undefined,
     );
@@ -194,6 +222,7 @@ export class HostSession extends LiveSession<HostOptions> {
 
   async #join(client: NatsClient, folder: HostFolder | undefined): Promise<Membership> {
     const { cluster, host, newCluster, roles, nodes, isNodeCountDefault, seed, takeOver, releasesAtEnd } = this.options;
+    const { firstNodes, admittedAs } = this.options;
     const saved = folder?.readDocument();
     const wantsNoNodes = nodes.length === 0 && isNodeCountDefault === false;
     const membership = await Membership.join(natsStore(client.nats, client.clock), {
@@ -201,11 +230,12 @@ export class HostSession extends LiveSession<HostOptions> {
       host,
       code: currentCode(version()),
       addons: this.options.modules,
-      request: { roles, nodes, isNodeCountDefault, takeOver, data: folder?.memberData() ?? {} },
+      request: { roles, nodes, firstNodes, isNodeCountDefault, takeOver, data: folder?.memberData() ?? {} },
       ...(newCluster !== undefined && { initialCluster: newCluster }),
       ...(folder !== undefined && { copy: folder }),
       checkClaim: async (entry) => {
         if (wantsNoNodes) checkNoNodes(host, entry.nodes);
+        if (admittedAs || this.server !== undefined) await requestNodes(client.nats, host, entry.nodes);
         await checkKeyRights(client.nats, cluster, host, entry);
       },
       onLoss: async () => {
@@ -214,7 +244,7 @@ export class HostSession extends LiveSession<HostOptions> {
       },
     });
     this.atEnd(async () => {
-      if (this.#isLost) return;
+      if (this.#isLost) return membership.lease.stop();
       await membership.leave({ release: releasesAtEnd }).catch((error) => this.output.warn((error as Error).message));
     });
     const { entry, document } = membership;
@@ -309,7 +339,8 @@ export class HostSession extends LiveSession<HostOptions> {
       seed: document.seed,
       version: version(),
     });
-    await this.serveControl(state.control, status, this.answer);
+    // Only the control socket makes tokens; the page does not.
+    await this.serveControl(state.control, status, (request) => this.server?.answer(request) ?? this.answer?.(request));
   }
 
   #accessTo({ liveCluster: { cluster, engine }, part }: LiveHost, gateway: OpenGateway | undefined) {

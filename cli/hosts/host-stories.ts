@@ -7,10 +7,15 @@ import { StoryService, storiesSubject } from '../../lab/live/story-service.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 
 /** Answers the runners of stories. Returns a function that ends it. */
-export function serveStories({ nats }: NatsClient, host: LiveHost, print: (line: string) => void): () => void {
+export function serveStories(
+  { nats }: NatsClient,
+  host: LiveHost,
+  print: (line: string) => void,
+  hasFixedNodes: boolean,
+): () => void {
   const { liveCluster, faults, counters, transport } = host;
   const { cluster } = liveCluster;
-  const stories = new StoryService({ cluster, faults, counters, print });
+  const stories = new StoryService({ cluster, faults, counters, hasFixedNodes, print });
   const subscription = serveJson(nats, storiesSubject(cluster.spec.name, faults.host), (text) => {
     // The users and the traffic of a story have these addresses.
     transport.addLocalPattern(`${hostAddress(cluster.spec.name, faults.host, 'actor')}.*`);

@@ -24,7 +24,8 @@ import type { LabWorkers } from '../../lab/workers/run-on-workers.ts';
 import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
-import { type NatsArgs, natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
+import { operatorNatsOptions } from '../nats/operator-options.ts';
+import { type NatsArgs, natsArgs, secretsOf } from '../nats/options.ts';
 import { badValue, conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, positional, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
@@ -152,7 +153,7 @@ export const command = defineCommand({
 
 /** NATS_URL alone does not send a lab to workers: it is there for clusters of several hosts. */
 function parseWorkers(args: NatsArgs, included: readonly string[]): LabRunOptions['workers'] {
-  if (args.nats !== undefined) return { nats: parseNatsOptions(args, 'troupe lab run'), included };
+  if (args.nats !== undefined) return { nats: operatorNatsOptions(args, 'troupe lab run', 'labs'), included };
   if (included.length === 0) return undefined;
   throw new UsageError('--include needs --nats', 'add --nats URL, or omit it');
 }

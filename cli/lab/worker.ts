@@ -1,10 +1,12 @@
 /** `troupe lab worker`: plays the seeds of labs that run with `--nats`, on all cores of this machine. */
 
 import { hostname } from 'node:os';
+import { natsOptionsOf } from '../../deploy/join/machine-keys.ts';
 import type { NatsClient, NatsEvent, NatsOptions } from '../../engine/nats/nats-client.ts';
 import { type MetricsAddress, metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { SystemdNotifier } from '../live/systemd-notifier.ts';
 import { untilSignal } from '../live/until-signal.ts';
+import { type JoinLine, joinArgs, parseJoinLine, provideMachine } from '../nats/join-line.ts';
 import { natsArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
 import { defineCommand, option, under } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
@@ -17,10 +19,12 @@ export const command = defineCommand({
     'Runs the seeds of labs that were started with --nats. On Ctrl-C it hands back unfinished seeds. Exit code: 0 stopped on request or idle, 1 failed or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab worker --nats nats://10.0.0.1:4222         on each worker machine
+  troupe lab worker 10.0.0.1:4222 --token …             the line of troupe cluster token worker
+  troupe lab worker --nats nats://10.0.0.1:4222         with your own NATS
   troupe lab run guestbook --nats nats://10.0.0.1:4222  uses all workers there
 `,
   args: {
+    ...joinArgs,
     ...under('worker', {
       name: option('NAME', "The name of this worker (default: the machine's name)"),
       jobs: jobsArg,
@@ -32,12 +36,13 @@ export const command = defineCommand({
   },
   async run({ args }) {
     const name = args.name ?? hostname();
-    const nats = parseNatsOptions(args, `troupe lab worker ${name}`);
+    const line = parseJoinLine(args, ['worker']);
+    const source = line ?? parseNatsOptions(args, `troupe lab worker ${name}`);
     const cores = parseJobs(args.jobs);
     const idle = args['idle-timeout'];
     const idleMaxMs = idle === undefined ? undefined : parseDurationOption('idle-timeout', idle);
-    const worker = { name, cores, idleMaxMs, nats, metrics: parseMetricsAddress(args.metrics) };
-    return runWithLog(args, { fields: { worker: name }, secrets: secretsOf(args) }, (output) =>
+    const worker = { name, cores, idleMaxMs, source, metrics: parseMetricsAddress(args.metrics) };
+    return runWithLog(args, { fields: line ? {} : { worker: name }, secrets: secretsOf(args) }, (output) =>
       untilSignal((signal) => runWorker(worker, output, signal), { log: output.log }),
     );
   },
@@ -48,7 +53,7 @@ interface WorkerOptions {
   readonly name: string;
   readonly cores: number;
   readonly idleMaxMs: number | undefined;
-  readonly nats: NatsOptions;
+  readonly source: NatsOptions | JoinLine;
   readonly metrics: MetricsAddress | undefined;
 }
 
@@ -60,7 +65,8 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
   const { checkLabRights } = await import('../../lab/workers/lab-queue.ts');
   const { WorkerCounts } = await import('../../lab/workers/worker-counts.ts');
   const { ProcessMonitor } = await import('../live/serve-metrics.ts');
-  const { name, cores, idleMaxMs, nats, metrics } = options;
+  const { whenRevoked } = await import('../../deploy/join/join-server.ts');
+  const { cores, idleMaxMs, source, metrics } = options;
   const { print } = output;
   const onEvent = ({ what, text }: NatsEvent) => (what === 'closed' ? undefined : print(text));
   const monitor = await ProcessMonitor.open(metrics, output);
@@ -68,14 +74,22 @@ async function runWorker(options: WorkerOptions, output: CommandOutput, signal: 
   let client: NatsClient | undefined;
   monitor.setCheck('nats', () => (client?.isConnected === true ? undefined : 'there is no connection'));
   try {
+    const machine = 'address' in source ? await provideMachine(source, 'worker', output, signal) : undefined;
+    const { name } = machine ?? options;
+    const nats = machine ? natsOptionsOf(machine, 'labs', `troupe lab worker ${name}`) : (source as NatsOptions);
+    if (machine !== undefined) output.log.bind({ worker: name });
     client = await connectNats({ ...nats, signal, onEvent });
+    const revoked = new AbortController();
+    if (machine !== undefined) whenRevoked(client, nats).catch((error) => revoked.abort(error));
     await checkLabRights(client.nats);
     const counts = new WorkerCounts();
     monitor.addMetrics(() => counts.metrics());
     monitor.exportMetrics({ 'service.name': 'troupe-lab-worker', 'service.instance.id': name });
     notifier.begin();
     print(`worker ${name} is waiting for labs, with ${cores === 1 ? '1 core' : `${cores} cores`}`);
-    await runLabWorker(client, { name, cores, signal, idleMaxMs, onNotice: print, counts });
+    const ending = AbortSignal.any([signal, revoked.signal]);
+    await runLabWorker(client, { name, cores, signal: ending, idleMaxMs, onNotice: print, counts });
+    revoked.signal.throwIfAborted();
   } catch (error) {
     // The signal came before there was a connection.
     if (client !== undefined || !signal.aborted) throw error;

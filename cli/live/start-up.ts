@@ -30,6 +30,8 @@ export interface ReadyCluster {
   readonly nodes?: number;
   readonly speed?: number | 'max';
   readonly version?: string;
+  /** With `--serve-nats`: the command that adds a machine. */
+  readonly join?: string;
   /** The process. SIGINT ends it. */
   readonly pid: number;
 }

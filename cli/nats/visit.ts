@@ -1,9 +1,10 @@
 /** Connects a command to a cluster on NATS for a few requests, and disconnects afterwards. */
 
 import { connectNats, type NatsClient } from '../../engine/nats/nats-client.ts';
-import { type ClusterChoice, chooseCluster } from '../hosts/find-cluster.ts';
 import { untilSignal } from '../live/until-signal.ts';
-import { type NatsArgs, parseNatsOptions } from './options.ts';
+import { type ClusterChoice, chooseCluster } from './find-cluster.ts';
+import { operatorNatsOptions } from './operator-options.ts';
+import type { NatsArgs } from './options.ts';
 
 /** The timeout for connecting to NATS, in ms: short, as a user is waiting. */
 const natsTimeoutMs = 5_000;
@@ -18,7 +19,7 @@ export async function withCluster(
   command: string,
   visit: (link: NatsClient, cluster: string, signal: AbortSignal) => Promise<number>,
 ): Promise<number> {
-  const nats = parseNatsOptions(args, command);
+  const nats = operatorNatsOptions(args, command);
   let code = 0;
   const ended = await untilSignal(async (signal) => {
     const cluster = await chooseCluster(args, nats, signal);

@@ -8,9 +8,9 @@ import { localHost } from '../../faults/make-inventory.ts';
 import type { StoryHosts } from '../../lab/live/play-live.ts';
 import { decodeAnswer, encodeRequest, storiesSubject } from '../../lab/live/story-service.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
-import { chooseCluster } from '../hosts/find-cluster.ts';
-import { findRun, noRunMessage } from '../live/find-runs.ts';
-import { parseNatsOptions } from '../nats/options.ts';
+import { findRun, findRuns, noRunMessage } from '../live/find-runs.ts';
+import { chooseCluster } from '../nats/find-cluster.ts';
+import { operatorNatsOptions } from '../nats/operator-options.ts';
 import { type ClusterArgs, isOverNats } from '../nats/reach-cluster.ts';
 
 const command = 'troupe run';
@@ -25,16 +25,18 @@ export interface ConnectedHosts extends StoryHosts {
 
 /** Connects to the hosts. @throws InputError if there is no cluster; NatsConnectionError, HostsError */
 export function connectStoryHosts(args: ClusterArgs, signal: AbortSignal): Promise<ConnectedHosts> {
-  return isOverNats(args) ? connectOverNats(args, signal) : connectLocally(args);
+  return isOverNats(args) ? connectOverNats(args, signal) : connectLocally(args, signal);
 }
 
-async function connectLocally(args: ClusterArgs): Promise<ConnectedHosts> {
+async function connectLocally(args: ClusterArgs, signal: AbortSignal): Promise<ConnectedHosts> {
   const run = findRun(args, command);
   if (run === undefined) {
     const fix = 'start one with troupe up --config STORY, or pass the NATS servers with --nats URL';
     throw new InputError([{ file: command, what: noRunMessage(args), fix }]);
   }
   if (run.foundedAt !== undefined) {
+    const first = findRuns(args).find(({ foundedAt, servedNats }) => foundedAt === run.foundedAt && servedNats);
+    if (first !== undefined) return connectOverNats({ 'data-dir': first.dataDir }, signal);
     const fix = 'pass its NATS servers with --nats URL';
     throw new InputError([{ file: command, what: 'the cluster on this machine has several hosts', fix }]);
   }
@@ -49,7 +51,7 @@ async function connectLocally(args: ClusterArgs): Promise<ConnectedHosts> {
 }
 
 async function connectOverNats(args: ClusterArgs, signal: AbortSignal): Promise<ConnectedHosts> {
-  const options = parseNatsOptions(args, command);
+  const options = operatorNatsOptions(args, command);
   const cluster = await chooseCluster(args, options, signal);
   const link = await connectNats({ ...options, signal, connectTimeoutMs: 5_000 });
   const { nats } = link;

@@ -13,9 +13,10 @@ import { InputError } from '../../protocol/text/input-error.ts';
 import type { TraceLevel } from '../../protocol/trace/records.ts';
 import { mergedHeader, type TraceHeader } from '../../trace/format/header.ts';
 import type { MergedCounts } from '../../trace/hosts/merged-trace.ts';
-import { chooseCluster } from '../hosts/find-cluster.ts';
 import { untilSignal } from '../live/until-signal.ts';
-import { natsClusterArgs, parseNatsOptions, secretsOf } from '../nats/options.ts';
+import { chooseCluster } from '../nats/find-cluster.ts';
+import { operatorNatsOptions } from '../nats/operator-options.ts';
+import { natsClusterArgs, secretsOf } from '../nats/options.ts';
 import { UsageError } from '../shared/arguments.ts';
 import { defineCommand, option, under } from '../shared/cli-command.ts';
 import { type CommandOutput, logArgs, runWithLog } from '../shared/command-log.ts';
@@ -85,7 +86,7 @@ export const command = defineCommand({
     const sinceMs = args.since === undefined ? undefined : parseSince(args.since);
     if (sinceMs !== undefined && (args['max-bytes'] ?? args['max-age']) !== undefined)
       throw new UsageError('--since only reads the buffer in NATS', 'omit --max-bytes and --max-age');
-    const nats = parseNatsOptions(args, 'troupe record');
+    const nats = operatorNatsOptions(args, 'troupe record');
     let isAllThere = true;
     const record = async (signal: AbortSignal, output: CommandOutput) => {
       const cluster = await chooseCluster(args, nats, signal);

@@ -25,6 +25,8 @@ export interface JoinRequest {
   readonly nodes: readonly NodeGroup[];
   /** The user gave no number of nodes. A host that returns then keeps as many as it had. */
   readonly isNodeCountDefault?: boolean | undefined;
+  /** The nodes of a host that is new to the cluster, in place of `nodes`. */
+  readonly firstNodes?: readonly NodeGroup[] | undefined;
   /** Hosts that are gone, whose roles and nodes this host takes over. */
   readonly takeOver: readonly string[];
   /** The IDs of the etcd data in its data folder. */
@@ -61,13 +63,14 @@ export function addHost(
     starts: (before?.starts ?? 0) + 1,
     returns: 0,
     roles: claimRoles(claimable, host, request.roles, request.data),
-    nodes: claimNodes(
-      claimable,
-      host,
-      request.isNodeCountDefault && before ? withCountOf(before.nodes, request.nodes) : request.nodes,
-    ),
+    nodes: claimNodes(claimable, host, requestedNodes(request, before)),
   };
   return withHost(claimable, host, entry);
+}
+
+function requestedNodes(request: JoinRequest, before: HostEntry | undefined): readonly NodeGroup[] {
+  if (before === undefined) return request.firstNodes ?? request.nodes;
+  return request.isNodeCountDefault ? withCountOf(before.nodes, request.nodes) : request.nodes;
 }
 
 /** Returns the error for a second process under the name of a live host. */

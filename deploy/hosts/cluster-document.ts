@@ -197,10 +197,10 @@ export function describeRoles(roles: HostRoles, frame?: ClusterSettings): string
 }
 
 /** Describes nodes for people: `node-4..node-503 (500)`. */
-export function describeNodes(ranges: readonly NodeRange[]): string {
+export function describeNodes(ranges: readonly Omit<NodeRange, 'from'>[]): string {
   return ranges.map(describeRange).join(', ');
 }
 
-function describeRange({ prefix, first, count }: NodeRange): string {
+function describeRange({ prefix, first, count }: Omit<NodeRange, 'from'>): string {
   return count === 1 ? `${prefix}${first}` : `${prefix}${first}..${prefix}${first + count - 1} (${count})`;
 }

@@ -23,6 +23,8 @@ export interface RunState {
   readonly foundedAt?: number;
   /** Where its flight recorder writes. */
   readonly flightFolder?: string;
+  /** Of a host that serves NATS: the server's addresses, and the folder with the operator's keys. */
+  readonly servedNats?: { readonly addresses: readonly string[]; readonly keys: string };
 }
 
 /** The state without the facts that the run file adds itself. */

@@ -12,7 +12,7 @@ import {
 import { type KV, Kvm } from '@nats-io/kv';
 import type { NatsConnection } from 'nats';
 import { sleep, systemClock } from '../../engine/event-loop/clock.ts';
-import { apiPrefixOf, domainOptions } from '../../engine/nats/jetstream-domain.ts';
+import { apiPrefixOf, domainOptions, jetStreamConnectionOf } from '../../engine/nats/jetstream-domain.ts';
 import type { Bucket } from './bucket-store.ts';
 
 /** Timeout for an answer of NATS, in ms. */
@@ -156,12 +156,16 @@ function undefinedIfOutdated(error: unknown): undefined {
 
 /** Returns the manager of JetStream's streams, in the domain of the connection. @throws Error where there is no JetStream */
 export function jetStreamManager(connection: NatsConnection, { checkAPI = true } = {}): Promise<JetStreamManager> {
-  return jetstreamManager(connection, { ...domainOptions(connection), timeout: timeoutMs, checkAPI });
+  return jetstreamManager(jetStreamConnectionOf(connection), {
+    ...domainOptions(connection),
+    timeout: timeoutMs,
+    checkAPI,
+  });
 }
 
 /** Returns a client of JetStream, in the domain of the connection. */
 export function jetStreamClient(connection: NatsConnection, timeout = timeoutMs): JetStreamClient {
-  return jetstream(connection, { ...domainOptions(connection), timeout });
+  return jetstream(jetStreamConnectionOf(connection), { ...domainOptions(connection), timeout });
 }
 
 /** Returns undefined for the error "not found". @throws any other error */

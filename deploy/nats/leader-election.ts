@@ -19,6 +19,12 @@ const electionMaxMs = 20_000;
 /** The same where nobody answers for JetStream at all, which is usually not enabled then. */
 const startMaxMs = 5_000;
 
+/**
+ * The name of the server that `troupe up --serve-nats` starts, also in its certificate. It reloads its configuration for
+ * each machine that joins, and JetStream misses requests for that moment, as during an election.
+ */
+export const serverName = 'troupe-nats';
+
 /** The options of a request. */
 export interface RetryOptions {
   /** Whether it changes something. It is not repeated then where NATS may have done it. */
@@ -45,9 +51,9 @@ export async function retryWhileElecting<Result>(
       return await request();
     } catch (error) {
       const mayPass = isElecting(error) || (!isWrite && error instanceof Error && error.name === 'TimeoutError');
-      const isClustered = connection.info?.cluster !== undefined;
+      const mayPause = connection.info?.cluster !== undefined || connection.info?.server_name === serverName;
       const maxMs = hasNoResponder(error) && !isOpen ? startMaxMs : electionMaxMs;
-      if (!isClustered || !mayPass || clock.now() - startedAt > maxMs)
+      if (!mayPause || !mayPass || clock.now() - startedAt > maxMs)
         throw explainNatsError(error, connection, activity, { isOpen });
       await sleep(clock, retryDelayMs);
     }

@@ -27,9 +27,11 @@ export interface PermittedHost {
   readonly name: string;
   /** Whether the host may have replicas of the control plane. */
   readonly isControl: boolean;
-  readonly nodes: readonly string[];
+  readonly nodes: readonly string[] | 'all';
   /** The names of the users' add-ons. */
   readonly addons?: readonly string[];
+  /** Whether another user of the host has the `storeSubjects`. */
+  readonly hasStoreAccount?: boolean;
 }
 
 /** Returns the inbox prefix for the replies to a host or a client. No other host or client may subscribe to it. */
@@ -46,13 +48,26 @@ function inAllDomains(subjects: readonly string[]): string[] {
   return [...subjects, ...inDomains];
 }
 
+/** Returns the subjects of a host that lead to JetStream: its recording, its lease and the cluster's document. */
+export function storeSubjects(cluster: string, host: string): string[] {
+  const [placement, leases] = [bucketName(cluster, 'placement'), bucketName(cluster, 'leases')];
+  return [
+    ...new Set([
+      `${escapeToken(cluster)}.host.${escapeToken(host)}.trace.blocks`,
+      ...readSubjects(placement),
+      ...readSubjects(leases),
+      `$KV.${placement}.cluster`,
+      `$KV.${leases}.${escapeKey(host)}.*`,
+    ]),
+  ];
+}
+
 /** Returns the subjects that every host needs: for its messages, its services, its lease and the cluster's document. */
 function commonSubjects(
   cluster: string,
-  { name, nodes, addons = [] }: PermittedHost,
+  { name, nodes, addons = [], hasStoreAccount = false }: PermittedHost,
 ): { publish: string[]; subscribe: string[] } {
   const [c, host] = [escapeToken(cluster), escapeToken(name)];
-  const [placement, leases] = [bucketName(cluster, 'placement'), bucketName(cluster, 'leases')];
   const ofAddons = (prefix: string) => addons.flatMap((addon) => [`${prefix}.${addon}`, `${prefix}.${addon}.>`]);
   return {
     publish: [
@@ -72,18 +87,13 @@ function commonSubjects(
       `${c}.actor.*`,
       // The actors of add-ons on nodes and outside, and the subjects of add-ons.
       ...[`${c}.node.*`, `${c}.host.*`, `${c}.addon`].flatMap(ofAddons),
-      // The blocks of its recording.
-      `${c}.host.${host}.trace.blocks`,
-      ...readSubjects(placement),
-      ...readSubjects(leases),
-      `$KV.${placement}.cluster`,
-      `$KV.${leases}.${escapeKey(name)}.*`,
+      ...(hasStoreAccount ? [] : storeSubjects(cluster, name)),
     ],
     subscribe: [
       `${inboxOf(name)}.>`,
       `${c}.host.${host}.>`,
       `${c}.watch`,
-      ...nodes.map((node) => `${c}.node.${escapeToken(node)}.>`),
+      ...(nodes === 'all' ? ['*'] : nodes.map(escapeToken)).map((node) => `${c}.node.${node}.>`),
       ...ofAddons(`${c}.addon`),
     ],
   };
@@ -127,6 +137,33 @@ export function operatorPermissions(cluster: string): Permissions {
     answers: false,
   };
 }
+
+/**
+ * The permissions of a user who runs labs. A lab's stream has a new name each time, and NATS has no wildcard for a part of
+ * a name. So this user and workers can read every stream of their account, which must not be that of a cluster.
+ */
+export const labPermissions: Permissions = {
+  publish: inAllDomains(['troupe-lab.>', '_INBOX.>', '$JS.API.>', '$JS.ACK.>']),
+  subscribe: ['troupe-lab.>', '_INBOX.>'],
+  answers: false,
+};
+
+/** The permissions of a lab worker. It cannot queue a lab, which would run its code on the other workers. */
+export const workerPermissions: Permissions = {
+  publish: inAllDomains([
+    'troupe-lab.*.worker',
+    'troupe-lab.*.trial',
+    '$JS.API.INFO',
+    '$JS.API.STREAM.NAMES',
+    '$JS.API.STREAM.MSG.GET.*',
+    // Workers remove the queues of labs that have died.
+    '$JS.API.STREAM.DELETE.*',
+    '$JS.API.CONSUMER.MSG.NEXT.>',
+    '$JS.ACK.>',
+  ]),
+  subscribe: ['_INBOX.>'],
+  answers: false,
+};
 
 /** Returns the permissions of a user who only subscribes, as with `nats sub`. */
 export function readerPermissions(cluster: string): Permissions {

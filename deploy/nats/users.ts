@@ -7,17 +7,21 @@ import { dns1123Label, dns1123Subdomain } from '../../protocol/kubernetes/names.
 import {
   actorPermissions,
   hostPermissions,
+  labPermissions,
   operatorPermissions,
   type Permissions,
   type PermittedHost,
   readerPermissions,
   watcherPermissions,
+  workerPermissions,
 } from './permissions.ts';
 
 /** A user by name. The caller that writes the configuration creates the keys. */
 export interface NatsUser {
   readonly name: string;
   readonly permissions: Permissions;
+  /** Whether it belongs in the account of labs, and not in that of the cluster. */
+  readonly isForLabs?: true;
 }
 
 /** Thrown for a file of users that cannot be used: the field, what is wrong with it, and what to write instead. */
@@ -52,11 +56,13 @@ const nodesMax = 100_000;
  *   readers: [screen]
  *   watchers: [debugger]
  *   actors: [labeller]
+ *   labs: [ci]
+ *   workers: [worker-1]
  *
  * @throws UsersError; YAMLParseError with the line of the error
  */
 export function parseUsers(text: string): NatsUser[] {
-  const known = ['cluster', 'addons', 'hosts', 'operators', 'readers', 'watchers', 'actors'];
+  const known = ['cluster', 'addons', 'hosts', 'operators', 'readers', 'watchers', 'actors', 'labs', 'workers'];
   const file = fieldsOf(parseSmallYaml(text) ?? {}, 'the file', known);
   const { cluster = 'c' } = file;
   if (typeof cluster !== 'string' || !isName(cluster))
@@ -76,7 +82,7 @@ export function parseUsers(text: string): NatsUser[] {
       `"${invalidAddon}" is not the name of an add-on`,
       'write the name in its defineAddon',
     );
-  const users = [
+  const users: NatsUser[] = [
     ...hosts.map((host) => ({
       name: host.name,
       permissions: hostPermissions(cluster, { ...host, addons }, actors),
@@ -89,28 +95,39 @@ export function parseUsers(text: string): NatsUser[] {
   // Without users, a NATS server lets everybody in.
   if (users.length === 0)
     throw new UsersError('hosts', 'names nobody', 'write hosts: { control-1: { control: true } }');
+  for (const [field, permissions] of Object.entries({ labs: labPermissions, workers: workerPermissions }))
+    for (const name of namesOf(file, field)) users.push({ name, permissions, isForLabs: true });
   const names = users.map(({ name }) => name);
   const duplicate = names.find((name, i) => names.indexOf(name) !== i);
   if (duplicate !== undefined) throw new UsersError(duplicate, 'is listed twice', 'give each user a unique name');
   return users;
 }
 
-/** Formats the users, with the public part of each one's key, for a NATS server's configuration. */
-export function writeUsers(users: readonly NatsUser[], publicKeyOf: (name: string) => string): string {
-  const blocks = users.map(({ name, permissions }) => {
-    const { publish, denied = [], subscribe, answers } = permissions;
-    const allowed = denied.length === 0 ? listOf(publish) : `{ allow: ${listOf(publish)}, deny: ${listOf(denied)} }`;
-    return [
-      `  # ${name}`,
-      `  { nkey: ${publicKeyOf(name)}, permissions: {`,
-      // An empty list would allow everything.
-      `    publish: ${publish.length === 0 ? '{ deny: ">" }' : allowed}`,
-      `    subscribe: ${listOf(subscribe)}`,
-      ...(answers ? ['    allow_responses: true'] : []),
-      '  } }',
-    ].join('\n');
-  });
+/** Formats the users of one account, with the public part of each one's key, for a NATS server's configuration. */
+export function writeUsers(
+  users: readonly NatsUser[],
+  publicKeyOf: (name: string) => string,
+  account: 'cluster' | 'labs' = 'cluster',
+): string {
+  const blocks = users
+    .filter(({ isForLabs = false }) => isForLabs === (account === 'labs'))
+    .map(({ name, permissions }) => formatUser(name, publicKeyOf(name), permissions));
   return `# Who may publish and subscribe to what. Written by \`troupe generate nats-users\`.\nusers: [\n${blocks.join('\n')}\n]\n`;
+}
+
+/** Formats one entry of an account's `users`. */
+export function formatUser(name: string, publicKey: string, permissions: Permissions): string {
+  const { publish, denied = [], subscribe, answers } = permissions;
+  const allowed = denied.length === 0 ? listOf(publish) : `{ allow: ${listOf(publish)}, deny: ${listOf(denied)} }`;
+  return [
+    `  # ${name}`,
+    `  { nkey: ${publicKey}, permissions: {`,
+    // An empty list would allow everything.
+    `    publish: ${publish.length === 0 ? '{ deny: ">" }' : allowed}`,
+    `    subscribe: ${listOf(subscribe)}`,
+    ...(answers ? ['    allow_responses: true'] : []),
+    '  } }',
+  ].join('\n');
 }
 
 function listOf(subjects: readonly string[]): string {

@@ -18,3 +18,8 @@ readers: [reader]
 watchers: [watcher]
 # Each can join as the actor of its name. At the API server it is the user nats:NAME, with no rights until RBAC grants some.
 actors: [labeller]
+# These are written to FOLDER/lab-users.conf, for an account without access to the cluster.
+# troupe lab run --nats URL. Whoever runs a lab can run code on every worker.
+labs: [lab]
+# troupe lab worker
+workers: [lab-worker]

@@ -10,7 +10,7 @@ import {
   tokenAuthenticator,
   usernamePasswordAuthenticator,
 } from 'nats';
-import { NatsConnectionError } from './connection-error.ts';
+import { NatsConnectionError, type NatsErrorKind } from './connection-error.ts';
 
 /** The address of NATS and the credentials of this host. */
 export interface NatsOptions {
@@ -25,17 +25,27 @@ export interface NatsOptions {
   token?: string;
   /** A file with the seed of an nkey (`SU...`). */
   nkeyFile?: string;
+  /** The seed itself. */
+  nkeySeed?: string;
+  /** A file with the seed of a second user, in another account, for all requests to JetStream. */
+  jetStreamNkeyFile?: string;
   /** A file with a user's JWT and seed, as `nsc` writes it. */
   credsFile?: string;
   /**
    * The certificates of the authorities that may have signed the server's certificate; by default those of the system.
    */
   caFile?: string;
+  /** The same certificates, in PEM. */
+  ca?: string;
+  /** The name that the server's certificate must have; by default any of `servers`. */
+  serverName?: string;
   /** This host's own certificate and key, if the server requires them. */
   certFile?: string;
   keyFile?: string;
   /** The JetStream domain that keeps the clusters and labs; by default that of the server. */
   domain?: string;
+  /** What it means if the server refuses these credentials, or has a certificate that is not trusted. */
+  refusals?: Readonly<Partial<Record<NatsErrorKind, readonly [problem: string, fix: string]>>>;
 }
 
 /** Matches a name of a JetStream domain. */
@@ -109,7 +119,9 @@ function withoutUser(text: string): string {
   return at < 0 ? text : `${/^\w+:\/\//.exec(text)?.[0] ?? ''}${text.slice(at + 1)}`;
 }
 
-function authenticatorOf({ user, password, token, nkeyFile, credsFile }: NatsOptions): Authenticator | undefined {
+function authenticatorOf(options: NatsOptions): Authenticator | undefined {
+  const { user, password, token, nkeyFile, nkeySeed, credsFile } = options;
+  if (nkeySeed !== undefined) return nkeyAuthenticator(new TextEncoder().encode(nkeySeed));
   const methods = Object.entries({ user, token, nkeyFile, credsFile }).filter(([, value]) => value !== undefined);
   if (methods.length > 1) {
     const names = methods.map(([name]) => name).join(' and ');
@@ -143,7 +155,7 @@ function checkAuthenticator(authenticator: Authenticator, fileKind: string, file
 }
 
 function readTlsOptions(
-  { caFile, certFile, keyFile }: NatsOptions,
+  { ca, caFile, serverName, certFile, keyFile }: NatsOptions,
   isTls: boolean,
   hostnames: readonly string[],
 ): TlsOptions | undefined {
@@ -153,7 +165,8 @@ function readTlsOptions(
   }
   if (!isTls && caFile === undefined && certFile === undefined) return undefined;
   return {
-    ...identityCheckOf(hostnames),
+    ...identityCheckOf(serverName === undefined ? hostnames : [serverName]),
+    ...(ca !== undefined && { ca }),
     ...(caFile !== undefined && { ca: readText('CA', caFile) }),
     ...(certFile !== undefined && { cert: readText('certificate', certFile) }),
     ...(keyFile !== undefined && { key: readText('key', keyFile) }),

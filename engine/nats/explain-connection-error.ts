@@ -21,6 +21,7 @@ const certificateCodes = new Map([
   ['SELF_SIGNED_CERT_IN_CHAIN', 'put the certificate of its issuer in the CA file'],
   ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'put the certificate of its issuer in the CA file'],
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'put the certificate of its issuer in the CA file'],
+  ['CERT_SIGNATURE_FAILURE', 'put the certificate of its issuer in the CA file'],
   ['CERT_HAS_EXPIRED', 'it has expired: give the server a new one'],
   ['CERT_NOT_YET_VALID', 'it is not valid yet: check the clocks of both machines'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'it is for other names: connect with one of them, or give the server another one'],
@@ -80,6 +81,8 @@ function fromErrorClass(
   servers: string,
   options: { cause: unknown },
 ): NatsConnectionError {
+  // The server was too busy to wait for the credentials, or this process to send them.
+  if (/authentication timeout/i.test(reason)) return noServerError(servers, 'connection timed out', options);
   if (
     errorChain.some(
       (one) => one instanceof errors.AuthorizationError || one instanceof errors.UserAuthenticationExpiredError,

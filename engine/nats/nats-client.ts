@@ -9,7 +9,7 @@ import { NatsConnectionError } from './connection-error.ts';
 import { type NatsCredentials, type NatsOptions, readCredentials } from './credentials.ts';
 import { toNatsConnectionError, toRefusalError } from './explain-connection-error.ts';
 import { type Greeting, readGreeting } from './greeting.ts';
-import { setJetStreamDomain } from './jetstream-domain.ts';
+import { setJetStreamConnection, setJetStreamDomain } from './jetstream-domain.ts';
 import { payloadLimitOf } from './payload-limit.ts';
 import { RefusalSummary } from './refusal-summary.ts';
 
@@ -191,6 +191,19 @@ export class NatsClient {
  * @throws NatsConnectionError that says what is wrong and how to fix it, at once when retrying cannot help
  */
 export async function connectNats(options: ConnectOptions): Promise<NatsClient> {
+  const client = await openConnection(options);
+  if (options.jetStreamNkeyFile === undefined) return client;
+  try {
+    const second = await openConnection({ ...options, nkeyFile: options.jetStreamNkeyFile, onEvent: () => {} });
+    setJetStreamConnection(client.nats, second.nats);
+    return client;
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
+}
+
+async function openConnection(options: ConnectOptions): Promise<NatsClient> {
   const { onEvent = () => {}, signal, clock = systemClock, connectTimeoutMs = defaultConnectTimeoutMs } = options;
   const credentials = readCredentials(options);
   const until = clock.now() + connectTimeoutMs;
@@ -208,7 +221,8 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
       return client;
     } catch (error) {
       const problem = await explainFailure(error, credentials, greeting);
-      if (!problem.isTransient) throw problem;
+      const meaning = options.refusals?.[problem.kind];
+      if (!problem.isTransient) throw meaning ? new NatsConnectionError(problem.kind, ...meaning) : problem;
       if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);
       if (lastMessage !== problem.message) onEvent({ what: 'waiting', text: `${problem.message}; retrying` });
       lastMessage = problem.message;

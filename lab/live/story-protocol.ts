@@ -27,6 +27,8 @@ export interface StoryHost {
   readonly faults: HostFaults;
   /** Absent in a cluster that is one process. */
   readonly counters?: Pick<SharedCounters, 'open'>;
+  /** Whether NATS lets it run only the nodes that it has. */
+  readonly hasFixedNodes?: boolean;
   /** Called with a sentence when a story begins and ends. */
   readonly print: (line: string) => void;
 }
@@ -89,6 +91,8 @@ export interface HostDescription {
   readonly spec: ClusterSpec;
   /** The nodes that run here now. */
   readonly nodes: readonly NodeConfig[];
+  /** Whether a story cannot add nodes to it. */
+  readonly hasFixedNodes?: boolean;
   /** The addresses of the control plane's processes that run here. */
   readonly replicas: readonly string[];
   /** What the addresses of the add-ons outside the cluster begin with, if they run here. */

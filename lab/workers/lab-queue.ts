@@ -47,7 +47,7 @@ export async function checkLabRights(connection: NatsConnection): Promise<void> 
     .request(subjectOf('none', 'worker'), undefined, { timeout: seedTimeoutMs })
     .catch((one) => one);
   if (![error, error.cause].some((one) => one instanceof errors.PermissionViolationError)) return;
-  const fix = 'connect as a user for labs: see "Labs on workers" in docs/reference/nats.md';
+  const fix = 'use a key from "labs" or "workers" in users.yaml: see "Labs on workers" in docs/reference/nats.md';
   throw new HostsError('nats', serverOf(connection), 'does not let this user run labs', fix, { cause: error });
 }
 

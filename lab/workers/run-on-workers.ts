@@ -9,6 +9,7 @@ import type { Msg } from 'nats';
 import { jetStreamManager } from '../../deploy/nats/kv-bucket.ts';
 import { retryWhileElecting } from '../../deploy/nats/leader-election.ts';
 import { explainNatsError } from '../../deploy/nats/nats-error.ts';
+import { isInbox } from '../../engine/nats/inboxes.ts';
 import { connectNats, type NatsClient, type NatsEvent, type NatsOptions } from '../../engine/nats/nats-client.ts';
 import { currentFingerprint } from '../../engine/process/code-version.ts';
 import { version } from '../../engine/process/version.ts';
@@ -188,6 +189,8 @@ class LabOnWorkers {
   }
 
   #handleReport(message: Msg): void {
+    // A worker must not make this lab publish where the worker may not.
+    if (!isInbox(message.reply)) return;
     // An empty message only asks whether this lab is there.
     if (message.data.length === 0) message.respond();
     else {
@@ -197,6 +200,7 @@ class LabOnWorkers {
   }
 
   #handleTrial(message: Msg): void {
+    if (!isInbox(message.reply)) return;
     const bytes = this.#parts.add(message.headers, message.data);
     if (bytes !== undefined) {
       this.#order.add(deserialize(gunzipSync(bytes)) as Trial);

@@ -9,17 +9,13 @@ import {
   folderFiles,
   type ImageFile,
   programFiles,
-  textFile,
 } from '../../deploy/container/image-files.ts';
 import { troupeImageSpec } from '../../deploy/container/image-specs.ts';
 import { builtProgram } from '../built.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-/** `id` is for `troupe generate systemd`, and the last line for `certificates.sh`. */
-const tools = [
-  ...['bash', 'sleep', 'cat', 'cp', 'id', 'nats-server', 'kubectl'],
-  ...['sh', 'openssl', 'mkdir', 'rm', 'sed', 'tr', 'paste'],
-];
+/** `id` is for `troupe generate systemd`, and `sh` for `--serve-nats`. */
+const tools = ['bash', 'sh', 'sleep', 'cat', 'id', 'nats-server', 'kubectl'];
 let image: string | undefined;
 
 /** Returns the name of the image, and builds it at the first call. */
@@ -37,12 +33,6 @@ function build(): string {
       ({ path }) => !runtimePaths.has(path),
     ),
   );
-  // What the configuration of every distribution has for certificates.sh.
-  const opensslConfig = textFile(
-    'usr/lib/ssl/openssl.cnf',
-    ...['[req]', 'distinguished_name = name', 'x509_extensions = authority', '[name]'],
-    ...['[authority]', 'basicConstraints = critical, CA:true'],
-  );
   const systemctl = copyOf(join(import.meta.dirname, 'systemctl.mjs'), 'usr/bin/systemctl');
   const dataFolder: ImageFile = { path: 'var/lib', kind: 'folder', mode: 0o755 };
   const deployFiles = ['compose', 'dashboard', 'kubernetes', 'nats', 'systemd'].flatMap((name) =>
@@ -52,7 +42,7 @@ function build(): string {
     name: 'troupe-machine',
     layers: [
       runtime,
-      { files: distinct([...programs, opensslConfig, systemctl, dataFolder]) },
+      { files: distinct([...programs, systemctl, dataFolder]) },
       ...others,
       { files: [...deployFiles, ...folderFiles(join(root, 'examples'), 'opt/troupe/examples', () => false)] },
     ],

@@ -24,7 +24,6 @@ const existingServers = ['nats-1', 'nats-2', 'nats-3'];
 /** The number of nodes of a host, their names, and the folder of the examples. */
 const onMachines: readonly [written: string, here: string][] = [
   ['--nodes 100', '--nodes 10'],
-  ['node-4..node-103', 'node-4..node-13'],
   ['machine-4-100', 'machine-4-10'],
   ['machine-5-100', 'machine-5-10'],
   ['examples/', '/opt/troupe/examples/'],

@@ -3,10 +3,11 @@
 import { connectNats } from '../../../engine/nats/nats-client.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { shellQuote } from '../../../protocol/text/shell-quote.ts';
-import { chooseCluster } from '../../hosts/find-cluster.ts';
 import type { RunArgs } from '../../live/find-runs.ts';
 import { untilSignal } from '../../live/until-signal.ts';
-import { isOnNats, type NatsArgs, parseNatsOptions, secretsOf } from '../../nats/options.ts';
+import { chooseCluster } from '../../nats/find-cluster.ts';
+import { operatorNatsOptions } from '../../nats/operator-options.ts';
+import { isOnNats, type NatsArgs, secretsOf } from '../../nats/options.ts';
 import { isOverNats } from '../../nats/reach-cluster.ts';
 import { badValue, UsageError } from '../../shared/arguments.ts';
 import { type CommandOutput, runWithLog } from '../../shared/command-log.ts';
@@ -44,7 +45,7 @@ export async function runLastMinutes(args: LastArgs, rawArgs: readonly string[])
     const usesNats = from.length > 0 ? isOnNats(args) : isOverNats(args);
     const sources = await findInFolders(from.length > 0 || usesNats ? from : findLocalFolders(args));
     if (!usesNats) return takeLastMinutes({ sources, absent: new Map() }, request, signal, output);
-    const nats = parseNatsOptions(args, 'troupe record');
+    const nats = operatorNatsOptions(args, 'troupe record');
     const cluster = await chooseCluster(args, nats, signal);
     const link = await connectNats({ ...nats, signal, connectTimeoutMs: natsTimeoutMs });
     try {

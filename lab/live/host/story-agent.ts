@@ -85,7 +85,7 @@ export class StoryAgent {
   }
 
   #describe(): HostDescription {
-    const { cluster, faults } = this.#host;
+    const { cluster, faults, hasFixedNodes = false } = this.#host;
     const { engine, spec, nodes } = cluster;
     const hypervisor = cluster.outsideAddress('hypervisor');
     const versioned = ['*.master.apiserver.*', '*.node.*.kubelet'].flatMap((pattern) => engine.actors(pattern));
@@ -93,6 +93,7 @@ export class StoryAgent {
       host: faults.host,
       spec,
       nodes,
+      hasFixedNodes,
       replicas: engine.actors('*.master.*.*'),
       outside: engine.processOf(hypervisor) === '' ? undefined : hypervisor.slice(0, -'hypervisor'.length),
       ...engine.time.pace,

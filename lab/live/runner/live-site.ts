@@ -31,11 +31,14 @@ class RemoteCluster extends Cluster {
   readonly #feed: HostFeed;
   readonly #prefix: string;
   readonly #outside: string;
+  /** The hosts that cannot take new nodes. */
+  readonly #fixed: readonly string[];
 
   constructor(engine: RemoteEngine, { spec, hosts }: FoundCluster, feed: HostFeed, prefix: string) {
     super(engine, spec);
     this.#feed = feed;
     this.#prefix = prefix;
+    this.#fixed = hosts.filter(({ hasFixedNodes }) => hasFixedNodes).map(({ host }) => host);
     this.#outside = hosts.find(({ outside }) => outside !== undefined)?.outside ?? '';
     for (const node of spec.nodes) this.nodesByName.set(node.name, node);
     feed.onNodes = () => this.#readNodes();
@@ -50,10 +53,12 @@ class RemoteCluster extends Cluster {
     return this.#outside + escapeToken(name);
   }
 
-  /** The host with the fewest nodes gets it, and one without any only if no host has nodes. */
+  /** Of the hosts that may, that with the fewest nodes gets it, and one without any only if no host has nodes. */
   override addNode(node: NodeConfig, version = this.version): void {
     const load = (nodes: readonly NodeConfig[]) => nodes.length || Number.MAX_SAFE_INTEGER;
-    const [[host = ''] = []] = [...this.#feed.nodesByHost].sort(([, a], [, b]) => load(a) - load(b));
+    const [[host = ''] = []] = [...this.#feed.nodesByHost]
+      .filter(([name]) => !this.#fixed.includes(name))
+      .sort(([, a], [, b]) => load(a) - load(b));
     this.#feed.call(host, 'addNode', node, version);
     this.added.push(node.name);
     this.engine.catchUp();

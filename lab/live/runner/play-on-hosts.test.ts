@@ -48,6 +48,14 @@ expect:
     expect(next.passed).toBe(true);
   });
 
+  test('adds no node to a host whose key allows only those that it has', () => {
+    const story = storyOf('story: [{ join: 1 }, { after: 5s, join: 1 }]\nend: 15s\nexpect: [{ ready: node/node-5 }]');
+    const site = new VirtualSite(clusterSpecOf(story.story), ['a', 'b']);
+    expect(site.play(story, { keepsObjects: true }).passed).toBe(true);
+    const kubelets = site.joined.hosts.map(({ engine }) => engine.actors('c.node.*.kubelet').length);
+    expect(kubelets).toEqual([1, 1, 3]);
+  });
+
   test('leaves the objects that it has applied, but that were there before', () => {
     const site = siteFor();
     const story = storyOf(`${web}story: [{ when: { ready: all } }]`);

@@ -26,7 +26,8 @@ export class VirtualSite implements BlockingTransport {
   /** Called with each line of the timeline. */
   onLine: (text: string) => void = () => {};
 
-  constructor(spec: ClusterSpec) {
+  /** The hosts in `fixed` cannot take new nodes. */
+  constructor(spec: ClusterSpec, fixed: readonly string[] = []) {
     const parts = this.hosts.map((host, i): ClusterPart => {
       const own = (count: number) => [...Array(count).keys()].filter((replica) => replica % 3 === i);
       const addons = (spec.addons ?? []).flatMap(({ components }) =>
@@ -51,7 +52,10 @@ export class VirtualSite implements BlockingTransport {
     for (const part of parts) {
       const { engine, cluster } = makeLive(this.joined.start(part));
       const faults = new HostFaults({ engine, host: part.host, inventory: () => makeInventory(spec, parts) });
-      this.agents.set(part.host, new StoryAgent({ cluster, faults, print: () => {} }));
+      this.agents.set(
+        part.host,
+        new StoryAgent({ cluster, faults, hasFixedNodes: fixed.includes(part.host), print: () => {} }),
+      );
     }
     this.joined.runFor(5_000);
   }

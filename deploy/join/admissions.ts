@@ -1,0 +1,173 @@
+/** The tokens and machines that a served NATS knows, and the decisions that change them. All functions are pure. */
+
+import { HostsError } from '../nats/hosts-error.ts';
+import { formatTime, type MachineRole } from './join-token.ts';
+
+/** A key belongs to one NATS account, so a machine has one for each account that it uses. */
+export const keysOfRole = {
+  nodes: ['cluster', 'store'],
+  control: ['cluster'],
+  worker: ['labs'],
+  operator: ['cluster', 'labs'],
+} as const satisfies Record<MachineRole, readonly string[]>;
+export type KeyName = (typeof keysOfRole)[MachineRole][number];
+export type PublicKeys = Readonly<Partial<Record<KeyName, string>>>;
+
+/** A token, without its secret. */
+export interface IssuedToken {
+  readonly id: string;
+  readonly role: MachineRole;
+  readonly publicKey: string;
+  readonly expiresAt: number;
+  readonly isRevoked?: true;
+}
+
+/** The nodes from `prefix + first` on. */
+export interface NodeNames {
+  readonly prefix: string;
+  readonly first: number;
+  readonly count: number;
+}
+
+/** A host, lab worker or operator that may connect. */
+export interface AdmittedMachine {
+  readonly name: string;
+  readonly role: MachineRole;
+  readonly keys: PublicKeys;
+  /** The ID of the token that it came with; absent for the first host and its operator. */
+  readonly token?: string;
+  readonly joinedAt: number;
+  readonly nodes: readonly NodeNames[];
+}
+
+/** All who may connect. */
+export interface Admissions {
+  readonly tokens: readonly IssuedToken[];
+  readonly machines: readonly AdmittedMachine[];
+}
+
+/** What a machine sends with a token. */
+export interface AdmissionRequest {
+  readonly name: string;
+  /** Whether the user chose the name. Otherwise a name that is taken gets a number. */
+  readonly isNameChosen: boolean;
+  readonly keys: PublicKeys;
+}
+
+/** A name becomes the beginning of node names, with room for their numbers. */
+export const machineNameForm = /^[a-z\d](?:[a-z\d-]{0,52}[a-z\d])?$/;
+/** Each machine and each node is a part of the server's configuration, which must stay quick to load. */
+const [machinesMax, nodesMax] = [5_000, 65_533];
+
+/** The fix for any token that no longer works. */
+export const newTokenFix = 'make a new one on the first host: troupe cluster token';
+
+/** Returns a token that is still valid. @throws HostsError with the reason */
+export function validToken({ tokens }: Admissions, id: string, nowMs: number): IssuedToken {
+  const token = tokens.find((one) => one.id === id);
+  const refuse = (what: string) => new HostsError('bad-ask', `token ${id}`, what, newTokenFix);
+  if (token === undefined) throw refuse('is not known');
+  if (token.isRevoked) throw refuse('has been revoked');
+  if (nowMs >= token.expiresAt) throw refuse(`expired at ${formatTime(token.expiresAt)}`);
+  return token;
+}
+
+/** Adds a token, and forgets those that have expired. */
+export function addToken(admissions: Admissions, token: IssuedToken, nowMs: number): Admissions {
+  return { ...admissions, tokens: [...admissions.tokens.filter(({ expiresAt }) => expiresAt > nowMs), token] };
+}
+
+/**
+ * Admits a machine in the role of its token. One whose keys are known keeps its name, so a request can be repeated, and
+ * a host keeps its place in the control plane.
+ *
+ * @throws HostsError
+ */
+export function admitMachine(
+  admissions: Admissions,
+  tokenId: string,
+  request: AdmissionRequest,
+  nowMs: number,
+): { admissions: Admissions; machine: AdmittedMachine } {
+  const { role } = validToken(admissions, tokenId, nowMs);
+  const names: readonly KeyName[] = keysOfRole[role];
+  const keys: PublicKeys = Object.fromEntries(names.map((name) => [name, request.keys[name]]));
+  const wanted = Object.values(keys);
+  const known = admissions.machines.find((one) => Object.values(one.keys).some((key) => wanted.includes(key)));
+  const isPromoted = known?.role === 'nodes' && role === 'control';
+  if (known !== undefined && !isPromoted) return { admissions, machine: known };
+  const isTokenKey = admissions.tokens.some(({ publicKey }) => wanted.includes(publicKey));
+  if (new Set(wanted).size < names.length || wanted.some((key) => key === undefined) || isTokenKey)
+    throw new HostsError('bad-ask', 'the request', 'lacks keys of its own', 'use the same version of Troupe');
+  const others = admissions.machines.filter((one) => one !== known);
+  if (others.length >= machinesMax)
+    throw new HostsError('had', 'the cluster', `has ${machinesMax} machines`, 'revoke those that are gone');
+  const name = known?.name ?? freeName(others, request);
+  const machine = { name, role, keys, token: tokenId, joinedAt: nowMs, nodes: known?.nodes ?? [] };
+  return { admissions: { ...admissions, machines: [...others, machine] }, machine };
+}
+
+function freeName(machines: readonly AdmittedMachine[], { name, isNameChosen }: AdmissionRequest): string {
+  if (!machineNameForm.test(name)) {
+    const fix = 'write --name with at most 54 lower-case letters, digits and dashes';
+    throw new HostsError('bad-ask', JSON.stringify(name.slice(0, 80)), 'is not a valid name for a machine', fix);
+  }
+  const taken = new Set(machines.map((one) => one.name));
+  if (!taken.has(name)) return name;
+  if (isNameChosen) {
+    const fix = `choose another --name; to replace that machine, run on the first host: troupe cluster token --revoke ${name}`;
+    throw new HostsError('in-use', `the name ${name}`, 'belongs to another machine', fix);
+  }
+  let number = 2;
+  while (taken.has(`${name}-${number}`)) number++;
+  return `${name}-${number}`;
+}
+
+/** Gives a host these nodes in place of those it had. @throws HostsError where another machine has one of them */
+export function assignNodes(admissions: Admissions, host: string, nodes: readonly NodeNames[]): Admissions {
+  const others = admissions.machines.filter(({ name }) => name !== host);
+  const total = [...others.flatMap((one) => one.nodes), ...nodes].reduce((sum, { count }) => sum + count, 0);
+  if (total > nodesMax) throw new HostsError('had', `host ${host}`, 'asks for too many nodes', 'request fewer nodes');
+  for (const machine of others) {
+    const { name } = machine;
+    const [shared] = nodes.flatMap((own) => machine.nodes.flatMap((other) => firstShared(own, other) ?? []));
+    if (shared === undefined) continue;
+    const fix = `choose another --prefix; if ${name} is gone for good, run on the first host: troupe cluster token --revoke ${name}`;
+    throw new HostsError('had', `node ${shared}`, `belongs to the machine ${name}`, fix);
+  }
+  return { ...admissions, machines: admissions.machines.map((one) => (one.name === host ? { ...one, nodes } : one)) };
+}
+
+/** No prefix ends in a digit, so only ranges with the same prefix can share a name. */
+function firstShared(a: NodeNames, b: NodeNames): string | undefined {
+  const first = Math.max(a.first, b.first);
+  const isShared = a.prefix === b.prefix && first < Math.min(a.first + a.count, b.first + b.count);
+  return isShared ? `${a.prefix}${first}` : undefined;
+}
+
+/** What was revoked. */
+export interface Revocation {
+  readonly machine?: AdmittedMachine | undefined;
+  readonly token?: IssuedToken | undefined;
+}
+
+/**
+ * Revokes a token by its ID, or a machine by its name. A machine could join again with its token, so that goes with it.
+ *
+ * @throws HostsError
+ */
+export function revoke(admissions: Admissions, name: string, nowMs: number): Revocation & { admissions: Admissions } {
+  // A machine chooses its name, so it must not be able to shield a token.
+  const named = admissions.tokens.find(({ id }) => id === name);
+  const machine = admissions.machines.find((one) => one.name === name);
+  if (machine === undefined && named === undefined)
+    throw new HostsError('bad-ask', name, 'is neither a machine nor a token', 'troupe cluster token --list shows both');
+  if (machine !== undefined && machine.token === undefined)
+    throw new HostsError('bad-ask', name, 'belongs to the first host', 'revoke only machines that have joined');
+  const ending = admissions.tokens.filter(
+    (one) => (one === named || one.id === machine?.token) && !one.isRevoked && one.expiresAt > nowMs,
+  );
+  const tokens = admissions.tokens.map((one) => (ending.includes(one) ? { ...one, isRevoked: true as const } : one));
+  const machines = admissions.machines.filter((one) => one !== machine);
+  return { admissions: { tokens, machines }, machine, token: named ?? ending[0] };
+}

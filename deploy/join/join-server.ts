@@ -1,0 +1,186 @@
+/** What a machine does with a join line: it checks the server, makes its keys, and asks for admission and for its nodes. */
+
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
+import { connect, type DetailedPeerCertificate } from 'node:tls';
+import { type NatsConnection, nkeys } from 'nats';
+import { NatsConnectionError } from '../../engine/nats/connection-error.ts';
+import { connectNats, type NatsClient, type NatsOptions } from '../../engine/nats/nats-client.ts';
+import { DataError } from '../live/data-error.ts';
+import { HostsError, type HostsErrorCode } from '../nats/hosts-error.ts';
+import { serverName } from '../nats/leader-election.ts';
+import { hasNoResponder } from '../nats/nats-error.ts';
+import { inboxOf } from '../nats/permissions.ts';
+import { type AdmissionRequest, keysOfRole, type NodeNames, newTokenFix, type PublicKeys } from './admissions.ts';
+import {
+  fingerprintOf,
+  formatServerAddress,
+  formatTime,
+  type JoinToken,
+  type MachineRole,
+  type ServerAddress,
+  tokenIdOf,
+} from './join-token.ts';
+import { type JoinedMachine, keyFileOf, storeMachine, storePrivately } from './machine-keys.ts';
+import { requestSubject } from './server-config.ts';
+
+/** The answer to a machine that is admitted. */
+export type Admission = Pick<JoinedMachine, 'cluster' | 'name' | 'role'>;
+
+/** The answer to a request that is refused. */
+export interface JoinRefusal {
+  readonly refusal: { code: HostsErrorCode; subject: string; what: string; fix: string };
+}
+
+/** Timeouts for reaching the server, and for an answer, which includes a reload of the server, in ms. */
+const [connectTimeoutMs, answerTimeoutMs] = [10_000, 30_000];
+
+/** Joins with a token, and stores the machine in a folder. @throws HostsError, NatsConnectionError, DataError */
+export async function joinServer(
+  address: ServerAddress,
+  token: JoinToken,
+  folder: string,
+  naming: Omit<AdmissionRequest, 'keys'>,
+): Promise<JoinedMachine> {
+  const authority = await fetchAuthority(address, token);
+  // The keys are on disk before the server knows them, so that a request whose answer is lost can be repeated.
+  const admit = () => ({ ...naming, keys: provideKeys(folder, token.role) });
+  const { cluster, name, role } = await askWithToken<Admission>(address, token, authority, admit);
+  const machine = { folder, server: formatServerAddress(address), cluster, name, role, joinedAt: Date.now() };
+  storePrivately(folder, 'ca.pem', authority);
+  storeMachine(machine);
+  return machine;
+}
+
+/** Checks that a server would take a token, without joining. @throws HostsError, NatsConnectionError */
+export async function checkToken(address: ServerAddress, token: JoinToken): Promise<void> {
+  await askWithToken(address, token, await fetchAuthority(address, token), () => ({ isCheck: true }));
+}
+
+/** Returns the public keys that a role needs, and makes those that the folder lacks. @throws DataError */
+export function provideKeys(folder: string, role: MachineRole): PublicKeys {
+  const entries = keysOfRole[role].map((name) => {
+    const path = keyFileOf(folder, name);
+    if (!existsSync(path)) storePrivately(folder, `${name}.nk`, Buffer.from(nkeys.createUser().getSeed()).toString());
+    try {
+      return [name, nkeys.fromSeed(Buffer.from(readFileSync(path, 'utf8').trim())).getPublicKey()];
+    } catch {
+      throw new DataError(path, 'is not a key that this user can read', 'restore it from a backup, or remove it');
+    }
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Asks for the rights to these nodes, in place of those that the host had. @throws HostsError */
+export async function requestNodes(
+  connection: NatsConnection,
+  host: string,
+  nodes: readonly NodeNames[],
+): Promise<void> {
+  const names = nodes.map(({ prefix, first, count }) => ({ prefix, first, count }));
+  await ask(connection, requestSubject('nodes', host), names);
+}
+
+/** Rejects once the server no longer takes the key of a connection. */
+export function whenRevoked(client: NatsClient, options: NatsOptions): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    client.onEvent(({ what, text }) => {
+      if (what !== 'error' || !/authorization violation/i.test(text)) return;
+      connectNats({ ...options, connectTimeoutMs: 0 }).then(
+        (other) => other.close(),
+        (error) => error instanceof NatsConnectionError && error.kind === 'credentials' && reject(error),
+      );
+    });
+  });
+}
+
+async function askWithToken<Answer>(
+  address: ServerAddress,
+  token: JoinToken,
+  authority: string,
+  makeRequest: () => object,
+): Promise<Answer> {
+  const server = formatServerAddress(address);
+  const id = idOf(token);
+  const options = { servers: [`tls://${server}`], name: 'troupe join', serverName, ca: authority, connectTimeoutMs };
+  const client = await connectNats({ ...options, nkeySeed: token.seed, inboxPrefix: inboxOf(id) }).catch((error) => {
+    if (!(error instanceof NatsConnectionError) || error.kind !== 'credentials' || error.isTransient) throw error;
+    // The server forgets a token some time after it has expired.
+    const isExpired = token.expiresAt <= Date.now();
+    const what = isExpired ? `expired at ${formatTime(token.expiresAt)}` : `was not made by the server at ${server}`;
+    throw new HostsError('bad-ask', `token ${id}`, what, newTokenFix);
+  });
+  try {
+    return await ask(client.nats, requestSubject('admit', id), makeRequest());
+  } finally {
+    await client.close();
+  }
+}
+
+function idOf({ seed }: JoinToken): string {
+  try {
+    return tokenIdOf(nkeys.fromSeed(Buffer.from(seed)).getPublicKey());
+  } catch {
+    throw new HostsError('bad-ask', 'the token', 'has a typing error: its checksum is wrong', 'copy it again');
+  }
+}
+
+async function ask<Answer>(connection: NatsConnection, subject: string, request: object): Promise<Answer> {
+  const untilMs = performance.now() + connectTimeoutMs;
+  for (;;) {
+    try {
+      const message = await connection.request(subject, JSON.stringify(request), { timeout: answerTimeoutMs });
+      const answer = message.json<object>();
+      if (!('refusal' in answer)) return answer as Answer;
+      const { refusal } = answer as JoinRefusal;
+      throw new HostsError(refusal.code, refusal.subject, refusal.what, refusal.fix);
+    } catch (error) {
+      if (error instanceof HostsError) throw error;
+      if (!hasNoResponder(error) || performance.now() > untilMs) {
+        const fix = 'check that troupe up --serve-nats still runs there, and try again';
+        throw new HostsError('nats', `the first host at ${connection.getServer()}`, 'does not answer', fix);
+      }
+      // After a restart of NATS, the first host may connect later than this machine.
+      await new Promise((resolve) => setTimeout(resolve, 250));
+    }
+  }
+}
+
+/**
+ * Returns the certificate authority that a token pins, from the chain that the server shows. Nothing is sent over this
+ * connection: the next one verifies the server against the result.
+ *
+ * @throws HostsError
+ */
+async function fetchAuthority(address: ServerAddress, token: JoinToken): Promise<string> {
+  const server = formatServerAddress(address);
+  const refuse = (what: string, fix: string) => new HostsError('nats', `the server at ${server}`, what, fix);
+  const signal = AbortSignal.timeout(connectTimeoutMs);
+  const socket = createConnection(address).on('error', () => {});
+  const chain = new Set<DetailedPeerCertificate>();
+  try {
+    const [greeting] = await once(socket, 'data', { signal });
+    if (!/^INFO .*"tls_required": ?true/.test(String(greeting)))
+      throw refuse('is not a NATS server with TLS', 'use the address and port that troupe up --serve-nats has printed');
+    const secure = connect({ socket, rejectUnauthorized: false }).on('error', () => {});
+    await once(secure, 'secureConnect', { signal });
+    for (let one = secure.getPeerCertificate(true); one?.raw && !chain.has(one); one = one.issuerCertificate)
+      chain.add(one);
+    secure.destroy();
+  } catch (error) {
+    if (error instanceof HostsError) throw error;
+    const reason = signal.aborted ? 'no answer' : (error as Error).message || (error as NodeJS.ErrnoException).code;
+    const fix = 'check that troupe up --serve-nats runs there, and that no firewall blocks the port';
+    throw refuse(`cannot be reached (${reason})`, fix);
+  } finally {
+    socket.destroy();
+  }
+  const pinned = [...chain].find((one) => fingerprintOf(one) === token.authority);
+  if (pinned !== undefined) return new X509Certificate(pinned.raw).toString();
+  throw refuse(
+    'has another certificate authority than the token pins, so the token was not sent',
+    'check the address; if the cluster was created anew, use a new token',
+  );
+}

@@ -1,0 +1,108 @@
+/**
+ * The folder in which a machine keeps what it needs to connect to a served NATS.
+ *
+ *   machine.json   its name and role, the cluster and the server; written once it is admitted
+ *   ca.pem         the server's certificate authority
+ *   <account>.nk   its keys, which never leave the folder
+ */
+
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NatsOptions } from '../../engine/nats/credentials.ts';
+import { DataError, writeBelow } from '../live/data-error.ts';
+import { writeAtomically } from '../live/data-folder.ts';
+import { runFolder } from '../live/run-file.ts';
+import { serverName } from '../nats/leader-election.ts';
+import type { KeyName } from './admissions.ts';
+import type { MachineRole } from './join-token.ts';
+
+const format = 1;
+
+/** A machine that a server has admitted. */
+export interface JoinedMachine {
+  readonly folder: string;
+  /** `HOST:PORT`. */
+  readonly server: string;
+  readonly cluster: string;
+  readonly name: string;
+  readonly role: MachineRole;
+  readonly joinedAt: number;
+}
+
+/** Returns the folder that has a folder for each time that this user has joined a cluster. */
+export function joinedFolder(env: NodeJS.ProcessEnv = process.env): string {
+  return join(runFolder(env), 'joined');
+}
+
+/** Returns the machines that this user has joined as, the latest first. @throws DataError */
+export function joinedMachines(root: string = joinedFolder()): JoinedMachine[] {
+  const names = existsSync(root) ? readdirSync(root) : [];
+  return names.flatMap((name) => readMachine(join(root, name)) ?? []).sort((a, b) => b.joinedAt - a.joinedAt);
+}
+
+/** Reads the machine of a folder; undefined before it is admitted. @throws DataError */
+export function readMachine(folder: string): JoinedMachine | undefined {
+  const content = readVersioned(join(folder, 'machine.json'), `remove ${folder}, and join again with a token`);
+  return content && { ...(content as Omit<JoinedMachine, 'folder'>), folder };
+}
+
+/** Stores a machine in its folder. @throws DataError */
+export function storeMachine({ folder, ...machine }: JoinedMachine): void {
+  storeVersioned(folder, 'machine.json', machine);
+}
+
+/** Reads a JSON file of this format; undefined where there is none. @throws DataError with `fix` for a damaged one */
+export function readVersioned(path: string, fix: string): object | undefined {
+  if (!existsSync(path)) return undefined;
+  let content: { format?: unknown };
+  try {
+    content = Object(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (error) {
+    throw new DataError(path, `cannot be read: ${(error as Error).message}`, fix);
+  }
+  if (content.format === format) return content;
+  const what = `has format ${content.format}, but this version of Troupe reads format ${format}`;
+  throw new DataError(path, what, 'use the version that wrote it');
+}
+
+/** Stores a JSON file with its format. @throws DataError */
+export function storeVersioned(folder: string, name: string, content: object): void {
+  storePrivately(folder, name, `${JSON.stringify({ format, ...content }, undefined, 2)}\n`);
+}
+
+/** Stores a file that only its owner can read; it is durable when this returns. @throws DataError */
+export function storePrivately(folder: string, name: string, text: string): void {
+  writeBelow(folder, () => {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    writeAtomically(join(folder, name), text);
+  });
+}
+
+/** Returns the path of a machine's key. */
+export function keyFileOf(folder: string, key: KeyName): string {
+  return join(folder, `${key}.nk`);
+}
+
+/** Returns the options with which a machine connects to its cluster, or to the labs. `name` names the connection. */
+export function natsOptionsOf(machine: JoinedMachine, account: 'cluster' | 'labs', name: string): NatsOptions {
+  const { folder, server, role } = machine;
+  return {
+    servers: [`tls://${server}`],
+    name,
+    // The authority signs no other certificate, so the address may be any that leads there.
+    serverName,
+    caFile: join(folder, 'ca.pem'),
+    nkeyFile: keyFileOf(folder, account),
+    ...(role === 'nodes' && { jetStreamNkeyFile: keyFileOf(folder, 'store') }),
+    refusals: {
+      credentials: [
+        `the NATS server at ${server} refuses the key of ${machine.name}, which has been revoked`,
+        'join again with a new token; troupe cluster token makes one on the first host',
+      ],
+      tls: [
+        `the NATS server at ${server} has another certificate authority than when ${machine.name} joined`,
+        'if the cluster was created anew, join with a new token; otherwise another server has its address',
+      ],
+    },
+  };
+}

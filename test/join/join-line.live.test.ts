@@ -1,0 +1,124 @@
+/**
+ * Goal: the line that `troupe up --serve-nats` prints is all that a machine needs, also after the first one was killed.
+ *
+ * Method: the built program on loopback. Each machine is a home folder of its own.
+ */
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isRunning, ticksOf } from '../../deploy/live/run-file.ts';
+import { reservePort } from '../../engine/nats/testing/reserved-port.ts';
+import { hasNatsServer } from '../../engine/nats/testing/server.ts';
+import { builtProgram } from '../built.ts';
+import { eventually, hangLimitMs } from '../hosts/eventually.ts';
+
+describe.skipIf(!hasNatsServer)('a join line', () => {
+  const root = mkdtempSync(join(tmpdir(), 'troupe-line-'));
+  const children: ChildProcess[] = [];
+  beforeAll(() => void builtProgram(), hangLimitMs);
+  afterAll(() => {
+    for (const child of children) child.kill('SIGKILL');
+    rmSync(root, { recursive: true, maxRetries: 5 });
+  });
+
+  /** Starts a command line on a machine. */
+  function start(machine: string, line: string, variables = {}) {
+    const env = { PATH: process.env.PATH, HOME: join(root, machine), ...variables };
+    const words = line.replace(/^troupe /, '').split(' ');
+    const child = spawn(process.execPath, [join(builtProgram(), 'cli', 'main.js'), ...words], { env, cwd: root });
+    children.push(child);
+    let text = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (more) => (text += more));
+    const ended = once(child, 'close').then(([code]) => ({ code, text }));
+    const until = async (pattern: RegExp) => {
+      await eventually(`${pattern}`, () => pattern.test(text) || child.exitCode !== null || undefined);
+      expect(text).toMatch(pattern);
+      return text;
+    };
+    return { child, ended, until };
+  }
+
+  async function run(machine: string, line: string): Promise<string> {
+    const { code, text } = await start(machine, line).ended;
+    expect(code, text).toBe(0);
+    return text.trim();
+  }
+
+  const serverPid = () => JSON.parse(readFileSync(join(root, 'data', 'nats', 'process.json'), 'utf8')).pid;
+  let [address, up, line] = ['', '', ''];
+  let first: ReturnType<typeof start>;
+  let second: ReturnType<typeof start>;
+
+  test('gives a machine its name and its nodes, and no log or command line has the token', async () => {
+    address = `127.0.0.1:${await reservePort()}`;
+    up = `up --serve-nats ${address} --name a --nodes 1 --port 0 --data-dir data --log a.log`;
+    first = start('a', up);
+    line = /troupe cluster join .*/.exec(await first.until(/Ctrl-C/))?.[0] ?? '';
+    second = start('b', `${line} --name b --log b.log`);
+    expect(await second.until(/Ctrl-C/)).toContain('host b  no replica of the control plane  b-1..b-3 (3)');
+    expect(await run('a', 'cluster hosts')).toMatch(/^b +joined +- +b-1\.\.b-3/m);
+    const files = ['a.log', 'b.log', ...(process.platform === 'linux' ? [`/proc/${second.child.pid}/cmdline`] : [])];
+    for (const file of files)
+      expect(readFileSync(file.startsWith('/') ? file : join(root, file), 'utf8')).not.toContain(line.slice(-58));
+  });
+
+  test('for nodes gives no role and no worker', async () => {
+    expect((await start('x', `${line} --role etcd`).ended).text).toContain('troupe cluster token control');
+    const asWorker = line.replace('cluster join', 'lab worker');
+    expect((await start('x', asWorker).ended).text).toContain('troupe cluster token worker');
+  });
+
+  test('becomes a service whose token only root can read', async () => {
+    const asService = line.replace('cluster join', 'generate systemd host');
+    await run('x', `${asService} --name s --nodes 5 --root service`);
+    const file = join(root, 'service', 'etc', 'troupe', 's.env');
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    expect(readFileSync(file, 'utf8')).toContain(
+      `TROUPE_TOKEN=${line.split(' ').at(-1)}\nTROUPE=host ${address} --nodes 5\n`,
+    );
+  });
+
+  test('makes a worker and an operator, who runs a lab on it', async () => {
+    const token = (await run('a', 'cluster token worker')).split(' ').at(-1);
+    const worker = start('w', `lab worker ${address} --name w --jobs 1`, { TROUPE_TOKEN: token });
+    await run('o', await run('a', 'cluster token operator'));
+    const lab = await run(
+      'o',
+      `lab run guestbook --set end=5s --set story=[] --set expect=[] --seeds 1..1 --nats ${address}`,
+    );
+    expect(lab).toContain('worker w joined');
+    await run('a', 'cluster token --revoke w');
+    expect(await worker.ended).toMatchObject({ code: 1, text: expect.stringContaining('has been revoked') });
+  });
+
+  test('is not needed again: not after kill -9 of the first host, whose server ends with it, nor for more nodes', async () => {
+    const pid = serverPid();
+    const startedTicks = ticksOf(pid) ?? '';
+    first.child.kill('SIGKILL');
+    await eventually('the end of the server', () => !isRunning({ pid, startedTicks }) || undefined);
+    first = start('a', up);
+    await first.until(/start 2[\s\S]*Ctrl-C/);
+    await second.until(/reconnected/);
+    second.child.kill('SIGINT');
+    expect((await second.ended).code).toBe(0);
+    second = start('b', `cluster join ${address} --nodes 4`);
+    await second.until(/nodes ready 4\/4/);
+  });
+
+  test('of a revoked host is refused, and the host ends with the reason', async () => {
+    expect(await run('a', 'cluster token --revoke b')).toMatch(/machine b is revoked, and so is its token/);
+    expect(await second.ended).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('key of b, which has been revoked'),
+    });
+    expect((await start('b', `${line} --name b`).ended).text).toMatch(/token \w+: has been revoked/);
+    const pid = serverPid();
+    await run('a', 'down');
+    expect((await first.ended).code).toBe(0);
+    expect(isRunning({ pid })).toBe(false);
+  });
+});

@@ -1,6 +1,8 @@
 /** Crashes of machines, processes and containers, and their end. */
 
 import type { Engine } from '../../engine/engine.ts';
+import type { PauseKill } from '../../protocol/messages/container.ts';
+import { messageContent } from '../actor-faults.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { addressesOf, isPlace, type PlaceTarget } from '../fault-target.ts';
@@ -36,7 +38,11 @@ export const crashFaults = {
       if (isPlace(target)) return powerOff(context, target, id);
       const { engine } = context;
       const options = { ...(silent && { silent }), ...(loseUnsynced && { loseUnsynced }) };
-      const crashed = matchProcesses(context, target).filter((address) => engine.crash(address, options));
+      const crashed = matchProcesses(context, target).filter((address) => {
+        if (engine.summarizeActor(address)?.kind !== 'pause') return engine.crash(address, options);
+        engine.inject(address, ...messageContent<PauseKill>('pause.kill', undefined));
+        return true;
+      });
       return activeFaultOn(crashed, () => {
         for (const address of crashed) if (canStart(engine, address)) engine.restart(address);
       });
@@ -46,7 +52,8 @@ export const crashFaults = {
     heading: () => 'crash',
     endedBy: 'restart',
     impact: 'actors',
-    measure: ({ engine }) => countImpact(engine, (note) => ({ ended: note })),
+    measure: ({ engine }) =>
+      countImpact(engine, (note) => ({ ended: note, delivered: ({ type }) => type === 'pause.kill' && note() })),
     missing: 'is not running',
   }),
 

@@ -119,6 +119,8 @@ function guessProbes(
     )
       texts.push(`a probe of ${owner} asks ${withoutVersion(image)} for ${httpGet.path}, which is assumed to exist`);
   }
+  if (describedBy === 'catalogue' && /(^|\/)etcd$/.test(withoutVersion(image)) && /initial.cluster/i.test(settings))
+    texts.push(`each etcd member of ${owner} is assumed to be healthy alone; a real one needs a quorum`);
   return texts.map((text) => ({ name: 'probes', subject: owner, text }));
 }
 

@@ -18,6 +18,8 @@ export interface PauseInput {
   /** The pod's address. With host networking it is the node's. */
   ip: string;
   hostNetwork: boolean;
+  /** The names of the pod's volumes in memory. */
+  memoryVolumes?: readonly string[];
   /** ms until the pod's namespaces are ready, and until they are torn down. */
   setupMs: number;
   teardownMs?: number;
@@ -130,6 +132,9 @@ export type SignalDelivered = Message<'signal.delivered', { containerId: string 
 
 /** A process has exited. It is repeated until the runtime reaps the process. */
 export type ProcessExited = Message<'process.exited', ProcessStatus>;
+
+/** A fault kills the process of a pause container. The pod's network stays until its sandbox is stopped. */
+export type PauseKill = Message<'pause.kill', undefined>;
 
 /** Asks for the current resource usage of a container. Reply: `usage.described`. */
 export type UsageDescribe = Message<'usage.describe', undefined>;

@@ -34,6 +34,8 @@ export interface SandboxConfig {
   hostNetwork: boolean;
   hostname: string;
   names?: PodNames;
+  /** The names of the pod's volumes in memory. */
+  memoryVolumes?: readonly string[];
 }
 
 /** CPU in millicores and memory in bytes; absent for no limit or no request. */

@@ -133,6 +133,11 @@ export interface Packet {
   /** On an open connection: the client's number for the request, also in the answer. */
   exchange?: number;
   payload: Payload;
+  /**
+   * A probe's request on a new connection. If it reaches the pause container, as it does while a fault is in force, it
+   * gets only the handshake, and is sent again.
+   */
+  needsHandshake?: true;
 }
 
 /** A packet on its way: from the sender to its network, from network to network, and to the receiver. */

@@ -165,7 +165,14 @@ export type ContainerStage = 'starting' | 'blocked' | 'running' | 'finished' | '
 /** The worker of a container reports its stage and status to the worker of the pod. */
 export type ContainerReported = Message<
   'container.reported',
-  { name: string; stage: ContainerStage; status: ContainerStatus; isResizing?: true; resizeError?: string }
+  {
+    name: string;
+    stage: ContainerStage;
+    status: ContainerStatus;
+    isResizing?: true;
+    isUnlisted?: true;
+    resizeError?: string;
+  }
 >;
 
 /**

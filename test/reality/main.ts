@@ -4,10 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { parseSeedRange, seedsOf } from '../../cli/lab/seeds.ts';
 import { type ApiFigures, apiScenarios } from './api-scenario.ts';
 import { simulateApi } from './api-simulated.ts';
+import { differencesOf, simulatedFigures } from './cluster/figures.ts';
+import { generatedStories } from './cluster/generated.ts';
+import { lifeCycleStories } from './cluster/life-cycles.ts';
 import { measureCluster } from './cluster/measure.ts';
-import { clusterStories, simulateCluster } from './cluster/stories.ts';
+import { writtenStories } from './cluster/stories.ts';
 import { grpcScenarios } from './grpc-scenario.ts';
 import { simulateGrpc } from './grpc-simulated.ts';
 import { measureGrpc } from './linux/grpc.ts';
@@ -18,7 +22,7 @@ import { simulateProxy } from './proxy-simulated.ts';
 import { asMeasured, type ResponseTimes, scenarios } from './scenario.ts';
 import { simulate } from './simulated.ts';
 
-const usage = `npm run check:linux -- [WORD…] [--keep]
+const usage = `npm run check:linux -- [WORD…] [--seeds FIRST..LAST] [--keep]
 
 Sends requests to a real server under CPU limits, beside a greedy neighbour and over a network that loses packets, and
 plays the same in Troupe. It needs Linux, root, iptables and two free cores, and takes seven minutes. It makes control
@@ -32,15 +36,20 @@ need traefik and Debian's nginx with libnginx-mod-http-lua.
 
 The scenarios with "gRPC" in their names need Go. They take four more minutes.
 
-The scenarios with "cluster" in their names play stories on a whole real cluster. They take about 15 more minutes, and
+The scenarios with "cluster" in their names play stories on a whole real cluster. They take about 25 more minutes, and
 need Debian, cgroup v1, Go and micromamba. The first run downloads Kubernetes and containerd.
 
-  WORD    Only scenarios whose names contain one of the words.
-  --keep  Keeps what was measured, which npm test holds Troupe against.`;
+  WORD     Only scenarios whose names contain one of the words.
+  --seeds  The seeds of the generated applications, instead of those that are kept.
+  --keep   Keeps what was measured, which npm test holds Troupe against.`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { keep: { type: 'boolean', default: false }, help: { type: 'boolean', default: false } },
+  options: {
+    seeds: { type: 'string' },
+    keep: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
 });
 
 /** Measures a scenario on this machine, in a network namespace of its own. */
@@ -114,15 +123,18 @@ else {
       () => measureGrpc(one),
       () => simulateGrpc(one),
     );
-  const stories = clusterStories().filter(isChosen);
+  const generated =
+    values.seeds === undefined ? generatedStories() : generatedStories([...seedsOf(parseSeedRange(values.seeds))]);
+  const stories = [...writtenStories(), ...lifeCycleStories(), ...generated].filter(isChosen);
   const canStart = stories.length > 0 && areInstalled(clusterTools);
   const figures = canStart ? await measureCluster(stories) : {};
-  for (const one of stories)
-    compare(
-      one.name,
-      clusterTools,
-      () => figures[one.name] ?? {},
-      () => ({ failed: simulateCluster(one) }),
-    );
+  for (const one of stories) {
+    const real = figures[one.name] ?? {};
+    const simulated = () => {
+      const ours = simulatedFigures(one, real);
+      return { ...ours, differences: differencesOf(real, ours) };
+    };
+    compare(one.name, clusterTools, () => real, simulated);
+  }
   if (values.keep) writeFileSync(measuredFile, `${JSON.stringify({ ...readMeasured(), ...measured }, undefined, 2)}\n`);
 }

@@ -1,5 +1,6 @@
 /** The Node object as the kubelet reports it: capacity, addresses and conditions. */
 
+import { formatDuration } from '../../../protocol/flags.ts';
 import { conditionOf } from '../../../protocol/kubernetes/conditions.ts';
 import { amountsOf, type ResourceAmounts } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import {
@@ -27,6 +28,8 @@ export interface RuntimeView {
   state: 'unknown' | 'up' | 'down';
   version: string;
   network: RuntimeCondition | undefined;
+  /** The time since the last list of containers, once that is too long. */
+  unlistedMs?: number;
   isShuttingDown?: true;
 }
 
@@ -236,10 +239,12 @@ export function findNodeConditions(runtime: RuntimeView, present: readonly Press
   return [...ofPressure, readyCondition(runtime)];
 }
 
-function readyCondition({ state, network, isShuttingDown }: RuntimeView): UndatedCondition {
+function readyCondition({ state, network, unlistedMs, isShuttingDown }: RuntimeView): UndatedCondition {
   const errors: string[] = [];
   if (state === 'unknown') errors.push('container runtime status check may not have completed yet');
   if (state === 'down') errors.push('container runtime is down');
+  if (unlistedMs !== undefined)
+    errors.push(`PLEG is not healthy: pleg was last seen active ${formatDuration(unlistedMs)} ago; threshold is 3m0s`);
   if (state === 'up' && network?.status !== true) {
     const { reason, message } = network ?? cniNotInitialized;
     errors.push(`container runtime network not ready: NetworkReady=false reason:${reason} message:${message}`);

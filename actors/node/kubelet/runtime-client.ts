@@ -61,7 +61,8 @@ function processLimits(config: KubeletConfig, capacityBytes: number): ProcessLim
 /** Handles the runtime's list. Existing workers get their pod's part. The rest is kept for workers that start later. */
 export function handleRuntimeList(self: KubeletSelf, event: RuntimeListed): void {
   const { state } = self;
-  state.runtime = { ...state.runtime, state: 'up' };
+  const { unlistedMs: _, ...runtime } = state.runtime;
+  state.runtime = { ...runtime, state: 'up' };
   state.lostAt = undefined;
   state.found = groupByPod(event.body);
   for (const [uid, { worker }] of state.pods) {
@@ -94,9 +95,13 @@ export function handleRuntimeConditions(self: KubeletSelf, event: RuntimeChanged
   for (const { worker } of state.pods.values()) self.send<NetworkChanged>(worker, 'network.changed', network);
 }
 
+/** A silent stream breaks 15 to 45 s after its server has stopped, depending on its last keep-alive. */
+const meanSilenceMs = 30_000;
+
 /** Records when the runtime stopped answering. */
-export function handleRuntimeLost(self: KubeletSelf): void {
-  self.state.lostAt ??= self.monotonic();
+export function handleRuntimeLost(self: KubeletSelf, event: { type: string }): void {
+  const wasSilent = event.type === 'stream.broken' && (event as StreamBroken).body.reason === 'silent';
+  self.state.lostAt ??= self.monotonic() - (wasSilent ? meanSilenceMs : 0);
 }
 
 /**

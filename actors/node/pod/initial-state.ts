@@ -3,7 +3,8 @@
 import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { RuntimeContainerStatus } from '../../../protocol/messages/cri.ts';
 import type { PodInput } from '../../../protocol/messages/pod-worker.ts';
-import type { Container, Pod } from '../../../protocol/objects.ts';
+import type { Container } from '../../../protocol/objects.ts';
+import { isBefore } from '../../../protocol/versions.ts';
 import { makeBackoff } from '../../client-go/backoff.ts';
 import type { ContainerReport } from './progress.ts';
 import { resizeConditionsOf } from './resize.ts';
@@ -63,7 +64,7 @@ function adoptContainers(state: PodWorkerState): void {
   for (const spec of containersOf(pod)) {
     const found = containers.filter(({ name }) => name === spec.name).sort((a, b) => b.attempt - a.attempt);
     if (found.length === 0) continue;
-    state.reports.set(spec.name, reportOf(pod, spec, found));
+    state.reports.set(spec.name, reportOf(state.input, spec, found));
   }
   const current = state.sandbox?.sandboxId;
   const isMain = (name: string) => pod.spec.containers.some((spec) => spec.name === name);
@@ -73,18 +74,25 @@ function adoptContainers(state: PodWorkerState): void {
   for (const spec of pod.spec.initContainers ?? []) if (!isSidecar(spec)) state.begun.add(spec.name);
 }
 
-function reportOf(pod: Pod, spec: Container, found: readonly RuntimeContainerStatus[]): ContainerReport {
+function reportOf(
+  { pod, place }: PodInput,
+  spec: Container,
+  found: readonly RuntimeContainerStatus[],
+): ContainerReport {
   const [latest, previous] = found;
   const shown = shownStatus(pod, spec.name);
   const isKnown = shown?.containerID === `containerd://${latest?.containerId}`;
+  // Until 1.34, the first status is made before the probes exist, and so counts each running container as ready.
+  const isUnprobed =
+    isBefore(place.version, '1.35') && latest?.state === 'running' && pod.spec.containers.includes(spec);
   const status = containerStatus({
     pod: pod.spec,
     container: spec,
     latest,
     previous,
     waiting: undefined,
-    ready: isKnown && shown?.ready === true && (latest?.state === 'running' || latest?.exitCode === 0),
-    started: isKnown && shown?.started === true && latest?.state === 'running',
+    ready: isUnprobed || (isKnown && shown?.ready === true && (latest?.state === 'running' || latest?.exitCode === 0)),
+    started: isUnprobed || (isKnown && shown?.started === true && latest?.state === 'running'),
     shown,
     hasInit: false,
     resources: shown?.resources ?? spec.resources,

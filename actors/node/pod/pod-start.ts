@@ -200,6 +200,8 @@ export function runSandbox(self: PodWorkerSelf): void {
     hostname: hostnameOf(state.pod, place.node, place.dns?.clusterDomain),
     ...(names !== undefined && { names }),
   };
+  const inMemory = spec.volumes?.filter(({ emptyDir }) => emptyDir?.medium === 'Memory');
+  if (inMemory?.length) body.memoryVolumes = inMemory.map(({ name }) => name);
   self.request<SandboxRun>(place.runtime, 'sandbox.run', body, runOptions);
 }
 
@@ -240,6 +242,7 @@ export function recordSandboxFailure(self: PodWorkerSelf, event: CriRefused | Re
   state.jitter = self.random();
   // The runtime cleans up what it has created for this attempt. The next attempt is another sandbox.
   state.attempt += 1;
+  refreshStatus(self);
   recordPodEvent(self, 'Warning', 'FailedCreatePodSandBox', `Failed to create pod sandbox: ${rpcError(event)}`);
 }
 
@@ -251,6 +254,7 @@ export function retryMs({ state }: PodWorkerSelf): number {
 /** Starts the next container if it may start now. Ends the pod when all have finished. */
 export function startNextContainer(self: PodWorkerSelf): void {
   const { state } = self;
+  if (state.sandbox?.state === 'not-ready') return;
   // Ephemeral containers wait for no other, so that they can show why the pod does not start.
   for (const { name } of state.pod.spec.ephemeralContainers ?? []) {
     if (state.begun.has(name)) continue;
@@ -327,7 +331,11 @@ function roleOf({ initContainers, ephemeralContainers }: PodSpec, name: string):
 /** Handles a report of a container's worker. */
 export function handleContainerReport(self: PodWorkerSelf, event: ContainerReported): void {
   const { state } = self;
-  const { name, stage, status, isResizing } = event.body;
+  const { name, stage, isResizing, isUnlisted } = event.body;
+  const before = state.reports.get(name)?.status;
+  // A container that has ended or waits looks as before until it runs.
+  const isSame = isUnlisted || (stage === 'starting' && before?.containerID !== undefined && !before.state?.running);
+  const status = isSame ? (before ?? event.body.status) : event.body.status;
   state.reports.set(name, isResizing ? { stage, status, isResizing } : { stage, status });
   continueResize(self, event.body);
   const container = stage === 'finished' ? containersOf(state.pod).find((one) => one.name === name) : undefined;
@@ -337,5 +345,15 @@ export function handleContainerReport(self: PodWorkerSelf, event: ContainerRepor
   self.raise({ type: 'containers.changed' });
   // A container that starts for the first time looks as before. Halted containers are reported together at the end.
   const isNews = stage === 'starting' ? status.state?.waiting === undefined : stage !== 'halted';
-  if (isNews) refreshStatus(self);
+  if (isNews && !isSame) refreshStatus(self);
+  if (state.isSandboxLost && !isUnlisted) noticeLostSandbox(self);
+}
+
+/** Handles the death of the pause container. A sync that is starting a container has to end first. */
+export function noticeLostSandbox(self: PodWorkerSelf): void {
+  const { state } = self;
+  const { pod, reports } = state;
+  state.isSandboxLost = [...reports.values()].some(({ stage }) => stage === 'starting');
+  if (state.isSandboxLost) return;
+  self.raise({ type: getsAnotherSandbox(pod.spec, reports) ? 'verdict.rebuild' : 'verdict.end' });
 }

@@ -13,8 +13,8 @@ import type { ContainerHalt, PodStopped, PodTerminate, PodVanish } from '../../.
 import { fromRfc3339 } from '../../../protocol/time.ts';
 import { reasonOf, targetOf } from '../../client-go/api-calls.ts';
 import { sendApiRequest } from '../../client-go/rest.ts';
-import { removeSandbox, startWorkersForRunning } from './pod-start.ts';
-import { getsAnotherSandbox } from './sandbox-loss.ts';
+import { noticeLostSandbox, removeSandbox, startWorkersForRunning } from './pod-start.ts';
+import { untilRelistMs } from './relist.ts';
 import { type PodWorkerNote, type PodWorkerSelf, recordPodEvent } from './state.ts';
 import { removedStatus } from './status/container-status.ts';
 import { isStatusOutdated, refreshStatus } from './status/status-writer.ts';
@@ -168,12 +168,7 @@ export function handleSandboxChange(self: PodWorkerSelf, event: SandboxChanged):
   if (sandbox.sandboxId !== state.sandbox?.sandboxId) return;
   const wasReady = state.sandbox.state === 'ready';
   state.sandbox = sandbox;
-  if (wasReady && sandbox.state === 'not-ready') handleLostSandbox(self);
-}
-
-function handleLostSandbox(self: PodWorkerSelf): void {
-  const { pod, reports } = self.state;
-  self.raise({ type: getsAnotherSandbox(pod.spec, reports) ? 'verdict.rebuild' : 'verdict.end' });
+  if (wasReady && sandbox.state === 'not-ready') noticeLostSandbox(self);
 }
 
 /** Handles the runtime's full list of the pod's sandboxes and containers. */
@@ -186,7 +181,7 @@ export function handleRuntimeList(self: PodWorkerSelf, event: RuntimeListed): vo
   const found = event.body.sandboxes.find(({ sandboxId }) => sandboxId === current.sandboxId);
   const wasReady = current.state === 'ready';
   state.sandbox = found ?? { ...current, state: 'not-ready' };
-  if (wasReady && state.sandbox.state === 'not-ready') handleLostSandbox(self);
+  if (wasReady && state.sandbox.state === 'not-ready') noticeLostSandbox(self);
 }
 
 /** Requests that the sandbox is stopped, since the pod gets another one. */
@@ -266,9 +261,6 @@ export function recordTerminated(self: PodWorkerSelf): void {
   self.send<PodStopped>(state.input.place.kubelet, 'pod.stopped', { uid: state.pod.metadata.uid ?? '' });
 }
 
-/** The period in which the kubelet lists what the runtime runs, in ms (`genericPlegRelistPeriod`). */
-const relistPeriodMs = 1000;
-
 /** The ms between two looks of the kubelet at the volumes (`podAttachAndMountRetryInterval`). */
 const unmountCheckMs = 300;
 /** The period of the volume manager's two loops: one finds a pod that has ended, the other unmounts its volumes. */
@@ -280,15 +272,9 @@ const volumeLoopMs = 100;
  */
 export function untilCleanMs(self: PodWorkerSelf): number {
   const { volumes = [] } = self.state.pod.spec;
-  const listedMs = untilRelistMs(self);
+  const listedMs = untilRelistMs(self.state.input.place, self.monotonic());
   const unmountedMs = volumes.length === 0 ? 0 : volumeLoopMs * (self.random() + self.random());
   return listedMs + unmountCheckMs * Math.ceil(Math.max(0, unmountedMs - listedMs) / unmountCheckMs);
-}
-
-/** Returns the ms until the kubelet's next list. Its workers learn from it that a pod has really ended. */
-function untilRelistMs(self: PodWorkerSelf): number {
-  const { relistOffsetMs = 0 } = self.state.input.place;
-  return relistPeriodMs - ((self.monotonic() + relistPeriodMs - relistOffsetMs) % relistPeriodMs);
 }
 
 /** Returns whether the pod's object may be deleted: its deletion was requested, and its final status is written. */

@@ -43,6 +43,8 @@ export interface PodWorkerState {
   attempt: number;
   /** A sandbox was requested, and the runtime has not replied yet. */
   isSandboxing: boolean;
+  /** The pause container has died while a container was being started. */
+  isSandboxLost?: boolean;
   /** All sandboxes of the pod that the runtime still has. */
   sandboxIds: Set<string>;
   network: RuntimeCondition;

@@ -73,7 +73,11 @@ export const runtime = defineActor({
         if (pause === undefined) containers.handleStarted(self, event);
         else sandboxes.finishRun(self, pause);
       },
-      handleProcessExited: (self, event: ProcessExited) => ending.handleExit(self, event.body, event.from),
+      handleProcessExited: (self, { body, from }: ProcessExited) => {
+        const sandbox = self.state.sandboxes.get(body.containerId);
+        if (sandbox === undefined) ending.handleExit(self, body, from);
+        else sandboxes.loseSandbox(self, sandbox);
+      },
       handleActorEnded,
       handleRequestExpired,
       handleDiskSynced: (self, event) => continueAfterSync(self, event.note),

@@ -13,7 +13,7 @@ import { readStoredFiles } from './file-systems/stored-files.ts';
 import { readImages } from './images.ts';
 import { recordProcesses } from './processes.ts';
 import { addSandbox, makeSandbox, sandboxPrefix } from './sandbox-records.ts';
-import { awaitPause, handlePauseExit } from './sandboxes.ts';
+import { awaitPause, handlePauseExit, loseSandbox } from './sandboxes.ts';
 import type {
   ContainerRecord,
   NoteWith,
@@ -99,9 +99,10 @@ export function handleRunningProcess(self: RuntimeSelf, event: WithNote<ProcessI
 }
 
 function adoptSandbox(self: RuntimeSelf, sandbox: Sandbox, state: ProcessStatus['state']): void {
-  if (state === 'running' && sandbox.record.status.state === 'ready') sandbox.phase = 'ready';
+  if (state !== 'created' && sandbox.record.status.state === 'ready') sandbox.phase = 'ready';
+  if (state === 'exited') loseSandbox(self, sandbox);
   // The sandbox was being created when the runtime died. Nobody knows of it yet, and it is finished now.
-  else awaitPause(self, sandbox);
+  else if (sandbox.phase !== 'ready') awaitPause(self, sandbox);
 }
 
 function adoptContainer(self: RuntimeSelf, container: RuntimeContainer, status: ProcessStatus): void {

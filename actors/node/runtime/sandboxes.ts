@@ -98,7 +98,7 @@ export function startPause(self: RuntimeSelf, id: string, { ip, dns }: AddressAl
   if (self.isAlive(pause)) self.stop(pause);
   sandbox.record = { ...sandbox.record, dns };
   setStatus(self, sandbox, { ip });
-  const { hostNetwork } = sandbox.record.config;
+  const { hostNetwork, memoryVolumes } = sandbox.record.config;
   const { config } = self.state.input;
   const input: PauseInput = {
     runtime: self.address,
@@ -106,6 +106,7 @@ export function startPause(self: RuntimeSelf, id: string, { ip, dns }: AddressAl
     sandboxId: id,
     ip,
     hostNetwork,
+    ...(memoryVolumes !== undefined && { memoryVolumes }),
     setupMs: config['sandbox-setup'],
     teardownMs: config['sandbox-teardown'],
   };
@@ -173,7 +174,12 @@ export function handlePauseExit(self: RuntimeSelf, id: string): void {
   const { pause } = sandbox;
   if (self.state.byAddress.get(pause) === id) self.state.byAddress.delete(pause);
   self.send<LinkLost>(self.state.network, 'link.lost', { sandboxId: id });
-  if (sandbox.phase === 'starting') failPause(self, id);
+  loseSandbox(self, sandbox);
+}
+
+/** Reports a sandbox whose pause process has died. */
+export function loseSandbox(self: RuntimeSelf, sandbox: Sandbox): void {
+  if (sandbox.phase === 'starting') failPause(self, sandbox.record.status.sandboxId);
   else if (sandbox.phase === 'ready') {
     sandbox.phase = 'not-ready';
     setStatus(self, sandbox, { state: 'not-ready' });

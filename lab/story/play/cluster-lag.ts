@@ -1,5 +1,6 @@
 /** Compares what the API says with what really runs. It reads the states of actors, and changes nothing in the run. */
 
+import type { PauseContainerState } from '../../../actors/node/container/pause/connections.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isEndpointReady } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
@@ -124,12 +125,16 @@ function programOf(engine: Engine, container: string): unknown {
   return value?.alive?.program;
 }
 
+function holdsSandbox(engine: Engine, pause: string): boolean {
+  return runs(engine, pause) && !(engine.selfOf(pause).state as PauseContainerState).isKilled;
+}
+
 function hasDeadReadyPod(context: LagContext): boolean {
   const { engine, view } = context;
   return servingPods(context).some(
     (pod) =>
       view.find('nodes', '', pod.spec.nodeName ?? '') === undefined ||
-      !runs(engine, actorsOf(context, pod).pause) ||
+      !holdsSandbox(engine, actorsOf(context, pod).pause) ||
       actorsOf(context, pod).containers.some((container) => programOf(engine, container) === undefined),
   );
 }

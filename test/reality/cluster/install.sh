@@ -16,16 +16,18 @@ if [ ! -e unpacked ]; then
   touch unpacked
 fi
 
-# Both images have one layer, which holds the program.
+# All images have one layer, which holds the program.
 CGO_ENABLED=0 go -C "$program" build -buildvcs=false -ldflags='-s -w' -o "$PWD/bin/program" .
 tar --create --file image/layer.tar --directory bin program
 digest=$(sha256sum image/layer.tar | cut -d ' ' -f 1)
-for role in pause web; do
+for role in pause task web; do
   printf '{"architecture":"%s","os":"linux","rootfs":{"type":"layers","diff_ids":["sha256:%s"]},"config":{"Entrypoint":["/program","%s"]}}' \
     "$(go env GOARCH)" "$digest" $role >image/$role.json
 done
 cat >image/manifest.json <<END
 [{ "Config": "pause.json", "RepoTags": ["images.invalid/pause:1"], "Layers": ["layer.tar"] },
- { "Config": "web.json", "RepoTags": ["images.invalid/web:1"], "Layers": ["layer.tar"] }]
+ { "Config": "task.json", "RepoTags": ["images.invalid/task:1"], "Layers": ["layer.tar"] },
+ { "Config": "web.json", "RepoTags": ["images.invalid/web:1", "images.invalid/orders:1", "images.invalid/stock:1"],
+   "Layers": ["layer.tar"] }]
 END
-tar --create --file images.tar --directory image layer.tar pause.json web.json manifest.json
+tar --create --file images.tar --directory image layer.tar pause.json task.json web.json manifest.json

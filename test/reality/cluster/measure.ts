@@ -1,30 +1,37 @@
-/** Installs and starts the real cluster, and plays stories on it. */
+/** Installs and starts real clusters, and plays stories on them. */
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { differencesOf, type RealFigures, realFiguresOf, simulatedFigures } from './figures.ts';
 import { toolsFolder, withMachines } from './machines.ts';
 import { play, type RealRun } from './play.ts';
-import { RealCluster } from './real-cluster.ts';
-import { type ClusterFigures, type ClusterStory, rangeOf, rangesOf } from './stories.ts';
+import { machineCount, RealCluster } from './real-cluster.ts';
+import type { ClusterStory } from './stories.ts';
 
-const runCount = 3;
+/** The runs mostly wait, so several clusters share them. */
+const clustersMax = 3;
 
-/** Returns the figures of each story, by its name. */
-export function measureCluster(stories: readonly ClusterStory[]): Promise<Record<string, ClusterFigures>> {
+/** Returns the figures of each story, by its name. A story is played once, and twice more if Troupe disagrees. */
+export async function measureCluster(stories: readonly ClusterStory[]): Promise<Record<string, RealFigures>> {
   execFileSync(join(import.meta.dirname, 'install.sh'), [toolsFolder], { stdio: 'inherit' });
-  return withMachines(4, async (machines) => {
-    const cluster = new RealCluster(machines);
-    await cluster.start();
-    const figures: Record<string, ClusterFigures> = {};
-    for (const { name, load } of stories) {
-      const runs: RealRun[] = [];
-      while (runs.length < runCount) {
-        runs.push(await play(cluster, load()));
-        console.error(`${name}, run ${runs.length} of ${runCount}: ${JSON.stringify(runs.at(-1))}`);
-      }
-      const launchMs = rangeOf(runs.flatMap(({ launchMs }) => launchMs));
-      figures[name] = { failed: rangesOf(runs.map(({ failed }) => failed)), launchMs };
-    }
-    return figures;
-  });
+  const runs = new Map(stories.map((story): [ClusterStory, RealRun[]] => [story, []]));
+  const figuresOf = (story: ClusterStory) => realFiguresOf(runs.get(story) ?? []);
+  const playAll = (queue: ClusterStory[]) => {
+    const playOnOne = () =>
+      withMachines(machineCount, async (machines) => {
+        const cluster = new RealCluster(machines);
+        await cluster.start();
+        for (let story = queue.shift(); story !== undefined; story = queue.shift()) {
+          runs.get(story)?.push(await play(cluster, story.load()));
+          console.error(`${story.name}: played, ${queue.length} more to begin`);
+        }
+      });
+    return Promise.all(queue.slice(0, clustersMax).map(playOnOne));
+  };
+  await playAll([...stories]);
+  const differing = stories.filter(
+    (one) => differencesOf(figuresOf(one), simulatedFigures(one, figuresOf(one))).length,
+  );
+  await playAll([...differing, ...differing]);
+  return Object.fromEntries(stories.map((story) => [story.name, figuresOf(story)]));
 }

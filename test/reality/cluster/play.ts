@@ -1,31 +1,41 @@
 /** Plays a story on the real cluster, with Troupe's own conditions and choice of pods. It refuses what it cannot play. */
 
+import { loadavg } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { describeCondition, evaluateCondition } from '../../../lab/story/conditions/conditions.ts';
 import { contextOver } from '../../../lab/story/conditions/object-source.ts';
 import type { Step } from '../../../lab/story/format/step.ts';
 import type { TrafficPlan } from '../../../lab/story/format/story.ts';
+import type { NodeChoice, Target } from '../../../lab/story/format/target.ts';
 import { type AppliedObjects, noteApplied } from '../../../lab/story/play/applied-objects.ts';
-import { choosePods } from '../../../lab/story/play/choose-targets.ts';
+import { chooseNodes, choosePods } from '../../../lab/story/play/choose-targets.ts';
 import type { RunContext } from '../../../lab/story/play/run-context.ts';
 import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
 import { kindsOf } from '../../../lab/story/story-kinds.ts';
 import { parseMs, parseRate } from '../../../lab/story/value-formats.ts';
 import type { Pod, Service } from '../../../protocol/objects.ts';
 import { outputOf } from './machines.ts';
-import type { RealCluster } from './real-cluster.ts';
-import type { FailedRequests } from './stories.ts';
+import { PodHistory } from './pod-history.ts';
+import { clientAddresses, type RealCluster } from './real-cluster.ts';
+import type { PlayedRun } from './stories.ts';
 
 /** What one run has shown. */
-export interface RealRun {
-  readonly failed: FailedRequests;
-  /** From the creation of each remaining pod to the start of its program. It grows with the load of the host. */
+export interface RealRun extends PlayedRun {
+  /** From the creation of each new pod that remains to the start of its program. It grows with the load of the host. */
   readonly launchMs: readonly number[];
+  /** The load average of the host at the end. */
+  readonly load: number;
 }
 
 const playedFields = ['name', 'about', 'variants', 'cluster', 'manifests', 'traffic', 'story'];
 
-/** Plays a story, and leaves the cluster empty. Of its `cluster`, only the taints of the nodes are used. */
+/** The time in which a server without a probe starts to listen, and kube-proxy learns of it. */
+const settleMs = 4500;
+
+/**
+ * Plays a story, and leaves the cluster empty. Of its `cluster`, only the taints of the nodes are used. A story with
+ * traffic waits until all is ready, and then its clock is set to shortly before the traffic begins.
+ */
 export async function play(cluster: RealCluster, { story, manifests }: PreparedStory): Promise<RealRun> {
   refuseAny(Object.fromEntries(Object.entries(story).filter(([field]) => !playedFields.includes(field))));
   const { traffic = [] } = story;
@@ -36,34 +46,48 @@ export async function play(cluster: RealCluster, { story, manifests }: PreparedS
   const applied: AppliedObjects = new Map();
   for (const { kind, object } of manifests.first)
     noteApplied(applied, { kind, namespace: object.metadata.namespace ?? 'default', name: object.metadata.name });
-  // Conditions on objects need no more of a run than this.
-  const base: Partial<RunContext> = { applied, names: new Map(), chosen: new Map(), kinds: kindsOf([]) };
+  const history = new PodHistory();
+  let startMs = Date.now();
+  cluster.onChange = (resource, object) => history.handleChange(resource, object, Date.now() - startMs);
+  // Conditions on objects and Events need no more of a run than this.
+  const events = { countOf: ({ reason }) => history.countOf(reason), latest: (_) => undefined } as RunContext['events'];
+  const base: Partial<RunContext> = { applied, events, names: new Map(), chosen: new Map(), kinds: kindsOf([]) };
   const look = () => contextOver(base as RunContext, cluster);
+  const waitFor = (condition: NonNullable<Step['when']>, limitMs?: number) =>
+    cluster.until(describeCondition(condition), () => evaluateCondition(look(), condition, 0).holds, limitMs);
   const list = { apiVersion: 'v1', kind: 'List', items: manifests.first.map(({ object }) => object) };
   await cluster.kubectl(['create', '--filename=-'], list);
+  if (traffic.length > 0) {
+    await waitFor({ ready: 'all' });
+    startMs = Date.now() + settleMs - Math.min(...traffic.map(({ from = '0s' }) => parseMs(from)));
+  }
+  const first = new Set(cluster.all('pods').map(({ metadata }) => metadata.uid));
 
-  const startMs = Date.now();
   const reach = (time: string) => pause(Math.max(0, startMs + parseMs(time) - Date.now()));
+  const faults: Promise<unknown>[] = [];
   const playSteps = async () => {
     for (const { at, after = '0s', when, within = '2m', say, ...action } of story.story ?? []) {
       if (typeof at === 'object') refuseAny({ at });
       await (typeof at === 'string' ? reach(at) : pause(parseMs(after)));
-      if (when !== undefined)
-        await cluster.until(describeCondition(when), () => evaluateCondition(look(), when, 0).holds, parseMs(within));
-      await act(cluster, look() as RunContext, action);
+      if (when !== undefined) await waitFor(when, parseMs(within));
+      await act(cluster, look() as RunContext, action, faults);
     }
   };
   const ended = playSteps();
-  const flows = traffic.map(async ({ name, from = '0s', ...plan }) => {
+  const flows = traffic.map(async ({ name, from = '0s', ...plan }, i) => {
     await reach(from);
-    return [name, await countFailures(cluster, plan, ended)] as const;
+    return [name, await countFailures(cluster, plan, clientAddresses[i], ended)] as const;
   });
   const [failed] = await Promise.all([Promise.all(flows), ended]);
-  const launchMs = await Promise.all((cluster.all('pods') as Pod[]).map((pod) => launchMsOf(cluster, pod)));
+  cluster.onChange = () => {};
+  await Promise.all(faults);
+  const pods = (cluster.all('pods') as Pod[]).filter(({ metadata }) => traffic.length > 0 && !first.has(metadata.uid));
+  const launchMs = await Promise.all(pods.map((pod) => launchMsOf(cluster, pod)));
 
-  await cluster.kubectl(['delete', '--filename=-'], list);
+  await cluster.kubectl(['delete', '--filename=-', '--ignore-not-found', '--wait=false'], list);
+  await cluster.kubectl(['delete', 'pods', '--all', '--ignore-not-found', '--now', '--wait=false']);
   await cluster.until('all pods are gone', () => cluster.all('pods').length === 0);
-  return { failed: Object.fromEntries(failed), launchMs };
+  return { failed: Object.fromEntries(failed), history: history.entries, launchMs, load: Number(loadavg()[0]) };
 }
 
 function refuseAny(fields: object): void {
@@ -74,41 +98,66 @@ function patchObject(cluster: RealCluster, target: string, patch: object): Promi
   return cluster.kubectl(['patch', target, '--patch', JSON.stringify(patch)]);
 }
 
-async function act(cluster: RealCluster, context: RunContext, action: Step): Promise<void> {
-  const { patch = {}, delete: deleted, drain, cut, heal, ...rest } = action;
+/** Does the action of a step. The end of a fault that lasts is added to `faults`. */
+async function act(cluster: RealCluster, context: RunContext, action: Step, faults: Promise<unknown>[]): Promise<void> {
+  const { patch = {}, delete: deleted, drain, cut, crash, for: lasts, ...rest } = action;
   refuseAny(rest);
+  const nodeOf = (choice: NodeChoice = '') =>
+    typeof choice === 'string' ? choice : String(chooseNodes(context, choice)[0]);
+  const undoLater = (undo: () => unknown) => {
+    if (lasts === undefined) throw new Error(`the real cluster needs "for" in ${JSON.stringify(action)}`);
+    faults.push(pause(parseMs(lasts)).then(undo));
+  };
   for (const [target, change] of Object.entries(patch)) await patchObject(cluster, target, change);
-  if (typeof deleted === 'object' && 'pod' in deleted && Object.keys(deleted).length === 1) {
-    const names = choosePods(context, deleted.pod).map(({ metadata }) => metadata.name);
+  if (deleted !== undefined) {
+    const names = choosePods(context, fieldsOf(deleted, 'pod').pod).map(({ metadata }) => metadata.name);
     await cluster.kubectl(['delete', 'pod', ...names, '--wait=false']);
-  } else if (deleted !== undefined) refuseAny({ delete: deleted });
-  if (typeof drain === 'string') await cluster.kubectl(['drain', drain]);
-  else if (drain !== undefined) refuseAny({ drain });
-  if (cut !== undefined) await cluster.plug(nodeOf(cut), 'void');
-  if (heal !== undefined) await cluster.plug(nodeOf(heal), 'hub');
+  }
+  if (drain !== undefined) await cluster.kubectl(['drain', nodeOf(drain)]);
+  if (cut !== undefined) {
+    const node = nodeOf(fieldsOf(cut, 'node').node);
+    await cluster.plug(node, 'void');
+    undoLater(() => cluster.plug(node, 'hub'));
+  }
+  if (typeof crash === 'object' && 'pod' in crash) {
+    const { pod, container } = fieldsOf(crash, 'pod', 'container');
+    for (const one of choosePods(context, pod)) await cluster.killContainer(one, String(container));
+  } else if (crash !== undefined) {
+    const { node, component } = fieldsOf(crash, 'node', 'component');
+    undoLater(await cluster.killDaemon(nodeOf(node), component));
+  }
 }
 
-/** Returns the node that a target names. */
-function nodeOf(target: string | { node?: unknown }): string {
-  if (typeof target === 'object' && typeof target.node === 'string' && Object.keys(target).length === 1)
-    return target.node;
-  throw new Error(`the real cluster cannot play ${JSON.stringify(target)}: write { node: NAME }`);
+/** Returns a target that has exactly these fields. */
+function fieldsOf<Field extends keyof Target>(target: unknown, ...fields: Field[]): Required<Pick<Target, Field>> {
+  if (Object.keys(Object(target)).sort().join() === fields.sort().join())
+    return target as Required<Pick<Target, Field>>;
+  throw new Error(`the real cluster cannot play ${JSON.stringify(target)}: write { ${fields.join(', ')} }`);
 }
 
-/** Sends requests from a node to a Service until the story ends, and returns how many have failed. */
+/** Sends requests through a node to a Service until the story ends, and returns how many have failed. */
 async function countFailures(
   cluster: RealCluster,
   { to, rate, timeout, node, client, steady, ...rest }: Omit<TrafficPlan, 'name'>,
+  source: string | undefined,
   ended: Promise<void>,
 ): Promise<number> {
   refuseAny(rest);
   if (!steady || typeof rate !== 'string' || timeout === undefined || (client !== 'go' && client !== 'python-requests'))
     throw new Error('the real cluster needs steady traffic with one rate, a timeout, and go or python-requests');
+  if (node !== 'node-1' || source === undefined)
+    throw new Error('the real cluster has two flows, which enter at node-1');
   // The cluster has no DNS.
   const url = new URL(to);
   url.hostname = (cluster.find('services', 'default', url.hostname) as Service).spec.clusterIP ?? '';
-  const flow = { url, ratePerSecond: parseRate(rate), timeoutMs: parseMs(timeout), keepsConnections: client === 'go' };
-  const sender = cluster.node(node).startInNetwork('program', 'client', JSON.stringify(flow));
+  const flow = {
+    url,
+    source,
+    ratePerSecond: parseRate(rate),
+    timeoutMs: parseMs(timeout),
+    keepsConnections: client === 'go',
+  };
+  const sender = cluster.visitors.startInNetwork('program', 'client', JSON.stringify(flow));
   const [count] = await Promise.all([outputOf(sender), ended.finally(() => sender.stdin.end())]);
   return Number(count);
 }

@@ -8,8 +8,14 @@ import type { ObjectSource } from '../../../lab/story/conditions/object-source.t
 import { slicesResource } from '../../../lab/story/play/cluster-view.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { keyOf } from '../../../protocol/kubernetes/meta.ts';
-import type { KubernetesObject, Node } from '../../../protocol/objects.ts';
+import type { KubernetesObject, Node, Pod } from '../../../protocol/objects.ts';
 import { type NamespaceMachine, outputOf, toolsFolder } from './machines.ts';
+
+/** The control plane, the clients, and three nodes. */
+export const machineCount = 5;
+
+/** The addresses of the clients, one for each flow. */
+export const clientAddresses = ['10.78.0.2', '10.78.0.3'];
 
 const serverAddress = '10.77.0.1';
 const [keyFile, certificateFile, kubeconfig] = ['/run/key.pem', '/run/certificate.pem', '/run/kubeconfig'];
@@ -20,24 +26,35 @@ const podRangeOf = (name: string) => `10.244.${name.at(-1)}.0/24`;
 const watchedPaths = {
   nodes: '/api/v1/nodes',
   pods: '/api/v1/pods',
+  events: '/api/v1/namespaces/default/events',
   services: '/api/v1/services',
   'deployments.apps': '/apis/apps/v1/deployments',
   'poddisruptionbudgets.policy': '/apis/policy/v1/poddisruptionbudgets',
   [slicesResource]: '/apis/discovery.k8s.io/v1/endpointslices',
 };
 
+/** The daemons of a node that a story can break, by Troupe's names. */
+const daemonNames: Readonly<Record<string, string>> = { kubelet: 'kubelet', 'container-runtime': 'containerd' };
+
 /** A control plane and its nodes, with the objects that its watches have reported. */
 export class RealCluster implements ObjectSource {
+  /** The machine of the clients, which is linked to node-1. Linux answers a node's own processes differently. */
+  readonly visitors: NamespaceMachine;
   /** When each object was first reported, by its uid. */
   readonly createdMs = new Map<string | undefined, number>();
+  /** Called with each change that a watch reports. */
+  onChange: (resource: string, object: KubernetesObject | undefined) => void = () => {};
+  /** The daemons, by the pid of their machine and their program. */
+  readonly #daemons = new Map<string, { start(): void; isKilled: boolean }>();
   readonly #objects = new Map<string, Map<string, KubernetesObject>>();
   readonly #hub: NamespaceMachine;
   readonly #nodes: ReadonlyMap<string, NamespaceMachine>;
   #failure: unknown;
 
-  constructor([hub, ...nodes]: readonly NamespaceMachine[]) {
-    if (hub === undefined) throw new Error('a cluster needs a machine for its control plane');
+  constructor([hub, visitors, ...nodes]: readonly NamespaceMachine[]) {
+    if (hub === undefined || visitors === undefined) throw new Error(`a cluster needs ${machineCount} machines`);
     this.#hub = hub;
+    this.visitors = visitors;
     this.#nodes = new Map(nodes.map((node, i) => [`node-${i + 1}`, node]));
   }
 
@@ -50,6 +67,10 @@ export class RealCluster implements ObjectSource {
     const config = await this.#startControlPlane();
     for (const [resource, path] of Object.entries(watchedPaths)) this.#watch(resource, path);
     for (const [name, node] of this.#nodes) await this.#startNode(name, node, config);
+    await this.node('node-1').ip(`link add visitors type veth peer name eth0 netns ${this.visitors.pid}`);
+    await this.node('node-1').ip('link set visitors up', 'address add 10.78.0.1/24 dev visitors');
+    const addresses = clientAddresses.map((address) => `address add ${address}/24 dev eth0`);
+    await this.visitors.ip('link set eth0 up', ...addresses, 'route add default via 10.78.0.1');
     const isUsable = (node: Node) => isReady(node) && node.spec?.taints === undefined;
     const countUsable = () => (this.all('nodes') as Node[]).filter(isUsable).length;
     await this.until('the nodes are Ready', () => countUsable() === this.#nodes.size);
@@ -88,10 +109,32 @@ export class RealCluster implements ObjectSource {
     }
   }
 
+  /** Kills a daemon of a node, and returns a function that starts it again. */
+  async killDaemon(node: string, component: string): Promise<() => void> {
+    const program = daemonNames[component];
+    const daemon = this.#daemons.get(`${this.node(node).pid}/${program}`);
+    if (daemon === undefined) throw new Error(`the real cluster cannot break ${component}`);
+    daemon.isKilled = true;
+    await this.node(node).run(['sh', '-c', `kill -KILL $(cat /run/${program}.pid)`]);
+    return daemon.start;
+  }
+
+  /** Kills the process of a container, or of the pause container, behind the kubelet's back. */
+  async killContainer({ metadata, spec }: Pod, name: string): Promise<void> {
+    const ctr = async (...words: string[]) =>
+      (await this.node(spec.nodeName).run(['ctr', '--namespace=k8s.io', ...words])).trim().split('\n');
+    const label = name === 'pause' ? '"io.cri-containerd.kind"==sandbox' : `"io.kubernetes.container.name"==${name}`;
+    const filter = `labels."io.kubernetes.pod.uid"==${metadata.uid},labels.${label}`;
+    const [ids, tasks] = await Promise.all([ctr('containers', 'list', '--quiet', filter), ctr('tasks', 'list', '-q')]);
+    await ctr('tasks', 'kill', '--signal=KILL', ids.find((id) => tasks.includes(id)) ?? name);
+  }
+
   #daemon(machine: NamespaceMachine, program: string, flags: Record<string, string | number | boolean>): void {
     const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    outputOf(machine.start(program, ...words)).catch((error) => {
-      this.#failure ??= error;
+    const daemon = { start: () => this.#daemon(machine, program, flags), isKilled: false };
+    this.#daemons.set(`${machine.pid}/${program}`, daemon);
+    outputOf(machine.start('sh', '-c', 'echo $$ >/run/$0.pid; exec $0 "$@"', program, ...words)).catch((error) => {
+      if (!daemon.isKilled) this.#failure ??= error;
     });
   }
 
@@ -109,6 +152,7 @@ export class RealCluster implements ObjectSource {
         if (!this.createdMs.has(uid)) this.createdMs.set(uid, Date.now());
         if (type === 'DELETED') objects.delete(keyOf(namespace, name));
         else objects.set(keyOf(namespace, name), object);
+        this.onChange(resource, type === 'DELETED' ? undefined : object);
       })
       .on('close', () => {
         this.#failure ??= new Error(`the watch of ${resource} has ended`);

@@ -3,62 +3,82 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadStory } from '../../../lab/story/load-story.ts';
-import type { PreparedStory } from '../../../lab/story/prepared-story.ts';
+import { type PreparedStory, parseStory } from '../../../lab/story/prepared-story.ts';
 import { choiceOf } from '../../../lab/story/variant-choice.ts';
 import { runOnce } from '../../../lab/trial/run-once.ts';
 import { silentReporter } from '../simulated.ts';
+import { type HistoryEntry, PodHistory } from './pod-history.ts';
 
-/** A story file, or one of its variants. */
+/** A story that both sides can play. */
 export interface ClusterStory {
   readonly name: string;
-  load(seed?: number): PreparedStory;
+  /** `launchMs` is the time from a pod's creation to the start of its program. */
+  load(seed?: number, launchMs?: number): PreparedStory;
 }
 
-/** How many requests of each flow failed in one run. */
-export type FailedRequests = Record<string, number>;
-
-export type MeasuredRange = readonly [least: number, most: number];
-
-/** What the real runs of a story have shown. */
-export interface ClusterFigures {
-  readonly failed: Record<string, MeasuredRange>;
-  readonly launchMs: MeasuredRange;
+/** What one run has shown on either side. */
+export interface PlayedRun {
+  /** How many requests of each flow failed. */
+  readonly failed: Record<string, number>;
+  readonly history: readonly HistoryEntry[];
 }
 
 const folder = join(import.meta.dirname, 'stories');
 
 /** Returns each story of the folder, as it is written and with each variant. */
-export function clusterStories(): ClusterStory[] {
+export function writtenStories(): ClusterStory[] {
   const files = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
   return files.flatMap((file) => {
     const paths = [join(folder, file)];
     const { name, variants = {} } = loadStory(paths).story;
     return [[], ...Object.keys(variants).map((variant) => [variant])].map((chosen) => ({
       name: [`cluster: ${name}`, ...chosen].join(', '),
-      load: (seed = 1) => loadStory(paths, { seed, set: chosen.map(choiceOf) }),
+      load: (seed = 1, launchMs = 0) => {
+        const launch = launchMs > 0 ? [`cluster.images[0].workload.launchMs=${launchMs}`] : [];
+        return loadStory(paths, { seed, set: [...chosen.map(choiceOf), ...launch] });
+      },
     }));
   });
 }
 
-export function rangeOf(values: readonly number[]): MeasuredRange {
-  return [Math.min(...values), Math.max(...values)];
+/** What differs between the stories that are made by code. */
+export interface StoryParts {
+  readonly nodes: readonly object[];
+  /** The program of each image. */
+  readonly programs: Readonly<Record<string, object>>;
+  readonly manifests: readonly object[];
+  readonly traffic?: readonly object[];
+  readonly story: readonly object[];
 }
 
-/** Returns the range of each flow over some runs. */
-export function rangesOf(runs: readonly FailedRequests[]): ClusterFigures['failed'] {
-  const flows = Object.keys(runs[0] ?? {});
-  return Object.fromEntries(flows.map((flow) => [flow, rangeOf(runs.map((run) => Number(run[flow])))]));
+/** A node for the clients, one for the pods, and one that takes pods once its taint is removed. */
+export const nodesWithSpare = [
+  { count: 1, taints: [{ key: 'clients', effect: 'NoSchedule' }] },
+  { count: 1 },
+  { count: 1, taints: [{ key: 'spare', effect: 'NoSchedule' }] },
+] as const;
+
+/** Makes a story of its parts. */
+export function storyOf(name: string, { nodes, programs, ...rest }: StoryParts): ClusterStory {
+  const load = (seed = 1, launchMs = 0) => {
+    const images = Object.entries(programs).map(([image, program]) => ({
+      image: `images.invalid/${image}`,
+      sizeBytes: 1000,
+      workload: { startupCpuMs: 0, ...(launchMs > 0 && { launchMs }), ...program },
+    }));
+    const text = JSON.stringify({ name, cluster: { version: '1.34', nodes, images }, ...rest });
+    return parseStory(text, { file: name, folder }, { seed });
+  };
+  return { name: `cluster: ${name}`, load };
 }
 
-/** Returns the failed requests of a story in Troupe, over three seeds. */
-export function simulateCluster({ load }: ClusterStory): ClusterFigures['failed'] {
-  const runs = [1, 2, 3].map((seed) => {
-    const { outcome, error } = runOnce(load(seed), silentReporter, { isWatched: false });
-    if (outcome === undefined) throw error;
-    if (outcome.stop !== undefined) throw new Error(outcome.stop.what);
-    const failed: FailedRequests = {};
-    for (const { name, measured } of outcome.traffic) failed[name] = (failed[name] ?? 0) + measured.failed;
-    return failed;
-  });
-  return rangesOf(runs);
+/** Plays a story in Troupe. */
+export function simulateCluster(story: PreparedStory): PlayedRun {
+  const history = new PodHistory();
+  const { outcome, error } = runOnce(story, silentReporter, { isWatched: false, observers: [history.observe()] });
+  if (outcome === undefined) throw error;
+  if (outcome.stop !== undefined) throw new Error(outcome.stop.what);
+  const failed: PlayedRun['failed'] = {};
+  for (const { name, measured } of outcome.traffic) failed[name] = (failed[name] ?? 0) + measured.failed;
+  return { failed, history: history.entries };
 }

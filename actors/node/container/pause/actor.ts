@@ -5,10 +5,12 @@ import type {
   FoldersRead,
   PauseInput,
   PortRedirect,
+  ProcessExited,
   ProcessInspect,
   ProcessInspected,
   ProcessStart,
   ProcessStarted,
+  ProcessStatus,
   SignalDelivered,
   SignalSend,
   VolumesListed,
@@ -36,6 +38,7 @@ import { isToServer, lookupOf, passPacket, refuseLookup, resetOf } from '../../n
 import { systemCall } from '../system-call.ts';
 import {
   acceptConnection,
+  acceptProbe,
   endConnections,
   type PauseContainerSelf,
   type PauseContainerState,
@@ -47,6 +50,8 @@ import { connectionRefused, crossesPod, leavesPod, routePacket } from './route.t
 
 /** The file with the pod's volumes. They outlive the sandbox, as an emptyDir does, and end with the pod. */
 const volumesFile = 'volumes';
+/** The file with the boot in which the volumes in memory were made. */
+const bootFile = 'boot';
 
 /** The pause container of a pod: a detached child of the runtime, which it outlives. */
 export const pause = defineActor({
@@ -66,9 +71,7 @@ export const pause = defineActor({
   nextHop,
   implementations: {
     actions: {
-      readVolumes: ({ state, disk }) => {
-        state.volumes = readVolumes(disk, volumesFile);
-      },
+      readVolumes: loadVolumes,
       storeStartRequest: ({ state }, event: ProcessStart) => {
         state.question = event;
       },
@@ -78,10 +81,15 @@ export const pause = defineActor({
         self.state.question = undefined;
       },
       repeatStarted: (self, event: ProcessStart) => replyStarted(self, event),
-      replyInspected,
+      replyInspected: (self, event: ProcessInspect) =>
+        self.reply<ProcessInspected>(event, 'process.inspected', statusOf(self.state)),
       acknowledge: (self, event: SignalSend) => {
         const { sandboxId } = self.state.input;
         self.reply<SignalDelivered>(event, 'signal.delivered', { containerId: sandboxId });
+      },
+      reportKilled: (self) => {
+        self.state.isKilled = true;
+        self.send<ProcessExited>(self.state.input.runtime, 'process.exited', statusOf(self.state));
       },
       listen,
       closePorts,
@@ -124,17 +132,22 @@ function replyStarted(self: PauseContainerSelf, request: ProcessStart): void {
   self.reply<ProcessStarted>(request, 'process.started', { containerId: input.sandboxId, startedAt });
 }
 
-function replyInspected(self: PauseContainerSelf, event: ProcessInspect): void {
-  const { input, startedAt } = self.state;
-  self.reply<ProcessInspected>(event, 'process.inspected', {
-    containerId: input.sandboxId,
-    state: startedAt === 0 ? 'created' : 'running',
-    startedAt,
-    finishedAt: 0,
-    exitCode: 0,
-    reason: '',
-    message: '',
-  });
+function statusOf({ input, startedAt, isKilled }: PauseContainerState): ProcessStatus {
+  const state = isKilled ? 'exited' : startedAt === 0 ? 'created' : 'running';
+  const exitCode = isKilled ? 137 : 0;
+  return { containerId: input.sandboxId, state, startedAt, finishedAt: 0, exitCode, reason: '', message: '' };
+}
+
+/** Reads the pod's volumes. Those in memory are empty after a boot. */
+function loadVolumes({ state, disk, boot }: PauseContainerSelf): void {
+  state.volumes = readVolumes(disk, volumesFile);
+  const { memoryVolumes } = state.input;
+  if (memoryVolumes === undefined) return;
+  const [lastBoot = boot] = disk.read(bootFile);
+  if (lastBoot !== boot) for (const name of memoryVolumes) delete state.volumes[name];
+  disk.replace(volumesFile, [copyVolumes(state.volumes)]);
+  disk.replace(bootFile, [boot]);
+  disk.sync();
 }
 
 function listen(self: PauseContainerSelf, event: PortListen): void {
@@ -220,6 +233,7 @@ function sendPacket(self: PauseContainerSelf, packet: Packet): void {
   else if (destination === leavesPod) passPacket(self, input.network, packet);
   else if (self.state.sockets !== undefined && sendToSocket(self, packet, destination)) return;
   else if (packet.payload.kind === 'open' && packet.payload.lookup === undefined) acceptConnection(self, packet);
+  else if (packet.needsHandshake && packet.payload.kind === 'request') acceptProbe(self, packet, destination);
   else self.send<PacketForward>(destination, 'packet.forward', packet);
 }
 

@@ -30,6 +30,8 @@ export interface PauseContainerState extends VolumeFiles {
   /** In a mesh: the port that gets the pod's connections, and the address of the proxy. */
   redirect?: { readonly port: number; readonly proxy: string };
   startedAt: number;
+  /** Its process is dead, and only the pod's network and volumes are left. */
+  isKilled?: true;
   /** The runtime's request for the start, until it gets a reply. */
   question: ProcessStart | undefined;
 }
@@ -60,6 +62,15 @@ export function acceptConnection(self: PauseContainerSelf, packet: Packet, port 
     via: [server, ...connection.wayBack],
     resends: 'opening',
   });
+}
+
+/** Answers the handshake of a probe. Its connection ends with its one request, so it is not kept. */
+export function acceptProbe(self: PauseContainerSelf, packet: Packet, server: string): void {
+  const { input, processes } = self.state;
+  const way = [input.network, self.address];
+  const connection = { server, process: processes.get(server) ?? '', way, wayBack: way.toReversed() };
+  const accepted = replyTo(packet, { kind: 'accepted', bytes: 0, connection });
+  self.send<PacketForward>(packet.origin, 'packet.forward', accepted, { via: [server, ...connection.wayBack] });
 }
 
 /** Hands a new connection to a program that reads bytes. Its container accepts it, before it sends any. */

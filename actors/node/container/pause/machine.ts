@@ -4,12 +4,14 @@
  *   ──► starting ── the namespaces stand ──► holding ── signal.send ──► ending ── they are torn down ──► ended
  *           └────────────── signal.send ───────────────────────────────────────────────────────────────────►
  *
- * When it dies, the pod's network dies with it.
+ * The runtime keeps the network namespace until it stops the sandbox. So after `pause.kill` the process counts as dead,
+ * and this actor still passes packets on.
  */
 
 import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type {
+  PauseKill,
   PortRedirect,
   ProcessInspect,
   ProcessStart,
@@ -27,6 +29,7 @@ export const machine = setup({
       | ProcessStart
       | ProcessInspect
       | SignalSend
+      | PauseKill
       | PacketForward
       | PortListen
       | PortClose
@@ -43,6 +46,7 @@ export const machine = setup({
     'repeatStarted',
     'replyInspected',
     'acknowledge',
+    'reportKilled',
     'listen',
     'closePorts',
     'listPorts',
@@ -59,6 +63,7 @@ export const machine = setup({
   initial: 'starting',
   on: {
     'process.inspect': { actions: 'replyInspected' },
+    'pause.kill': '.ended',
     'signal.send': { guard: 'isForMe', target: '.ended', actions: 'acknowledge' },
   },
   states: {
@@ -72,6 +77,7 @@ export const machine = setup({
       on: {
         'process.start': { guard: 'isForMe', actions: 'repeatStarted' },
         'packet.forward': { actions: 'routePacket' },
+        'pause.kill': { actions: 'reportKilled' },
         'port.listen': { actions: 'listen' },
         'port.close': { actions: 'closePorts' },
         'ports.list': { actions: 'listPorts' },

@@ -29,6 +29,8 @@ import { areVolumesOutdated, releaseVolumes, volumesField } from '../volumes.ts'
 const maxPostTries = 5;
 /** kubelet's baseRuntimeSyncThreshold: the node is not ready after the runtime was silent for this long. */
 const runtimeThresholdMs = 30_000;
+/** kubelet's genericPlegRelistThreshold. */
+const relistThresholdMs = 180_000;
 
 /** Reports at once that the node is ready for the first time. Later changes wait for the next status update. */
 export function reportFirstReadiness(self: KubeletSelf): void {
@@ -64,9 +66,9 @@ function conditionsBefore({ conditions, node }: KubeletState): readonly NodeCond
 export function decideReport(self: KubeletSelf): void {
   const { state } = self;
   state.postTries = 0;
-  if (state.lostAt !== undefined && self.monotonic() - state.lostAt >= runtimeThresholdMs) {
-    state.runtime = { ...state.runtime, state: 'down' };
-  }
+  const lostMs = state.lostAt === undefined ? 0 : self.monotonic() - state.lostAt;
+  if (lostMs >= runtimeThresholdMs) state.runtime = { ...state.runtime, state: 'down' };
+  if (lostMs > relistThresholdMs) state.runtime = { ...state.runtime, unlistedMs: Math.round(lostMs) };
   requestImages(self);
   recordReboot(self);
   updateConditions(self);

@@ -4,6 +4,7 @@ import { defineActor } from '../../../../protocol/actor.ts';
 import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import type { ContainerCreated } from '../../../../protocol/messages/cri.ts';
 import type { ContainerBegin, PodSync } from '../../../../protocol/messages/pod-worker.ts';
+import { awaitsRelist, relistPeriodMs, untilRelistMs } from '../relist.ts';
 import { containerResources } from './config/container-config.ts';
 import * as image from './image.ts';
 import { machine } from './machine.ts';
@@ -21,10 +22,11 @@ import {
   removeUnused,
   repeatReport,
   reportToPod,
+  reportUnlisted,
 } from './runtime-status.ts';
 import * as start from './start.ts';
 import { type ContainerWorkerSelf, initialState, specOf } from './state.ts';
-import { handleHalt, isTurn, killLeftMs, mayEnd, requestStop, startKill } from './stop.ts';
+import { handleHalt, isTurn, killLeftMs, mayEnd, recordStopFailure, requestStop, startKill } from './stop.ts';
 
 const probes: readonly ProbeKind[] = ['startup', 'liveness', 'readiness'];
 
@@ -86,10 +88,13 @@ export const containerWorker = defineActor({
       clearRun: run.clearRun,
       runPostStart: run.runPostStart,
       endPostStart: run.endPostStart,
+      wake: run.wake,
       endSleepHook: run.endSleepHook,
+      reportUnlisted,
       finishHook: run.finishHook,
       startTicks: ticks.startTicks,
       tryProbe: run.tryProbe,
+      sendProbeRequest: run.sendProbeRequest,
       followRedirect: run.followRedirect,
       handleProbeResult: run.handleProbeResult,
       handleProbeTimeout: run.handleProbeTimeout,
@@ -103,33 +108,37 @@ export const containerWorker = defineActor({
       handleHalt,
       startKill,
       requestStop,
+      recordStopFailure,
     },
     guards: {
       mayRun: ({ state }) => state.latest?.state === 'running' || state.latest?.state === 'created',
       isStartError: (_, { body }: { body: { code: string } }) => body.code === 'StartError',
-      hasExited: ({ state }) => state.latest?.state !== 'running',
+      hasExited: ({ state }) => state.latest?.state !== 'running' && !state.hook?.isAsleep,
       hasLaunchTime: (_, { body }: ContainerCreated) => body.launchMs !== undefined,
       needsImage: ({ state }) => state.images.length > 0,
       hasPullSecrets: ({ state }) => pullSecretsOf(state.pod).length > 0,
-      isHalted: ({ state }) => state.latest?.state === 'exited' && state.kill?.isHalt === true,
+      isHalted: (self) => isDown(self) && self.state.kill?.isHalt === true,
       isNotFound: (_self, event) => event.body.code === 'NotFound',
-      isDown: ({ state }) => state.latest?.state === 'exited',
+      isDown,
       isUpdateOwed: resources.isUpdateOwed,
       answersUpdate: (_self, { note }) => typeof note === 'object' && 'about' in note,
       isTurn,
       mayEnd,
       hasPostStart: ({ state }) => state.isFresh && specOf(state).lifecycle?.postStart !== undefined,
+      awaitsRelist: ({ state }) => awaitsRelist(state.input.place),
       hasPreStop: ({ state }) => state.latest?.state === 'running' && specOf(state).lifecycle?.preStop !== undefined,
       answersHook: ({ state }, event) => run.isReplyTo(event, state.hook?.flow),
       hasProbe: run.hasProbe,
       isReadinessProbed: run.isReadinessProbed,
       answersProbe: ({ state }, event, { kind }: { kind: ProbeKind }) => run.isReplyTo(event, state.probes[kind]?.flow),
+      acceptsProbe: run.acceptsProbe,
       redirectsProbe: run.redirectsProbe,
       isDecided: run.isDecided,
     },
     delays: {
       /** The time until the next sync shows a change: the period of the kubelet's PLEG. */
-      syncPeriod: () => 1000,
+      syncPeriod: () => relistPeriodMs,
+      nextRelist: (self) => untilRelistMs(self.state.input.place, self.monotonic()),
       /** As kubelet's backOffPeriod, with a jitter of up to a half: 10 to 15 s. */
       retryPeriod: (self) => 10_000 * (1 + self.state.jitter * 0.5),
       crashBackOff: start.crashLeftMs,
@@ -142,6 +151,10 @@ export const containerWorker = defineActor({
     },
   },
 });
+
+function isDown({ state }: ContainerWorkerSelf): boolean {
+  return state.latest?.state === 'exited' && !state.hook?.isAsleep;
+}
 
 function begin(self: ContainerWorkerSelf, event: ContainerBegin): void {
   const { state } = self;

@@ -51,6 +51,8 @@ type InternalEvent =
   /** The container cannot be started now. `waiting` in the state has the reason. */
   | { type: 'start.failed' }
   | { type: 'hook.passed' }
+  /** The kubelet has seen that the container runs. */
+  | { type: 'start.listed' }
   | { type: 'startup.passed' }
   /** The pod was resized, and the container can get its new resources while it runs. */
   | { type: 'resources.changed' }
@@ -105,6 +107,7 @@ const stoppingRegion = {
     choosing: { always: [{ guard: 'hasPreStop', target: 'hook' }, { target: 'waiting' }] },
     hook: {
       entry: 'runPreStop',
+      exit: 'wake',
       on: hookReplies('waiting', 'endPreStop'),
       after: { graceLeft: 'waiting' },
     },
@@ -118,7 +121,8 @@ const stoppingRegion = {
         'request.expired': [isOfProbe, { target: 'unanswered' }],
       },
     },
-    unanswered: { after: { syncPeriod: 'killing' } },
+    /** The next sync begins anew, with the hook and the whole grace period. */
+    unanswered: { entry: 'recordStopFailure', after: { retryPeriod: { actions: 'startKill', target: 'choosing' } } },
   },
 } as const;
 
@@ -158,10 +162,13 @@ export const machine = setup({
     'startWatchingContainer',
     'runPostStart',
     'endPostStart',
+    'wake',
     'endSleepHook',
+    'reportUnlisted',
     'finishHook',
     'startTicks',
     'tryProbe',
+    'sendProbeRequest',
     'followRedirect',
     'handleProbeResult',
     'handleProbeTimeout',
@@ -176,6 +183,7 @@ export const machine = setup({
     'runPreStop',
     'endPreStop',
     'requestStop',
+    'recordStopFailure',
     'handleContainerStopped',
     'markLost',
     'removeUnused',
@@ -195,16 +203,19 @@ export const machine = setup({
     'isTurn',
     'mayEnd',
     'hasPostStart',
+    'awaitsRelist',
     'hasPreStop',
     'answersHook',
     'hasProbe',
     'isReadinessProbed',
+    'acceptsProbe',
     'redirectsProbe',
     'answersProbe',
     'isDecided',
   ),
   delays: delays(
     'syncPeriod',
+    'nextRelist',
     'retryPeriod',
     'crashBackOff',
     'pullBackOff',
@@ -268,17 +279,21 @@ export const machine = setup({
         hook: {
           initial: 'choosing',
           states: {
-            choosing: { always: [{ guard: 'hasPostStart', target: 'running' }, { target: 'passed' }] },
+            choosing: { always: [{ guard: 'hasPostStart', target: 'running' }, { target: 'done' }] },
             running: {
               entry: 'runPostStart',
+              exit: 'wake',
               on: hookReplies('ended', 'endPostStart'),
               after: { hookLeft: { actions: 'endSleepHook', target: 'ended' } },
             },
-            ended: { on: { 'hook.passed': 'passed' } },
+            ended: { on: { 'hook.passed': 'done' } },
+            done: { always: [{ guard: 'awaitsRelist', target: 'unlisted' }, { target: 'passed' }] },
+            /** The next container may start. The status and the probes wait for the kubelet's next list. */
+            unlisted: { entry: 'reportUnlisted', after: { nextRelist: 'passed' } },
             passed: { entry: 'finishHook' },
           },
         },
-        startup: probeRegion('startup', 'hook.passed'),
+        startup: probeRegion('startup', 'start.listed'),
         liveness: probeRegion('liveness', 'startup.passed'),
         readiness: probeRegion('readiness', 'startup.passed'),
         resources: resourcesRegion,

@@ -8,7 +8,7 @@ import type { ProbeKind } from './probes.ts';
  *   waiting ─► delaying ─► trying ─► judging ─► resting ─► trying ...      each time at a tick of its period
  *      └─ no such probe ─► off ◄── decided ────┘
  */
-export function probeRegion<const Kind extends ProbeKind>(kind: Kind, startEvent: 'hook.passed' | 'startup.passed') {
+export function probeRegion<const Kind extends ProbeKind>(kind: Kind, startEvent: 'start.listed' | 'startup.passed') {
   const params = { kind };
   return {
     initial: 'waiting',
@@ -49,6 +49,7 @@ function attemptStates<const Kind extends ProbeKind>(kind: Kind) {
         'cri.refused': handleResult,
         'request.expired': handleResult,
         'packet.forward': [
+          { guard: { type: 'acceptsProbe', params }, actions: { type: 'sendProbeRequest', params } },
           { guard: { type: 'redirectsProbe', params }, actions: { type: 'followRedirect', params } },
           handleResult,
         ],

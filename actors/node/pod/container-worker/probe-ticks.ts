@@ -2,6 +2,7 @@
 
 import type { Self } from '../../../../protocol/actor.ts';
 import type { Repetition } from '../../../../protocol/fast-forward.ts';
+import { awaitsRelist, relistPeriodMs } from '../relist.ts';
 import { packetOf } from './probe-handlers.ts';
 import { type ProbeKind, probeOf, probeTimes } from './probes.ts';
 import { type ContainerWorkerSelf, type ContainerWorkerState, specOf } from './state.ts';
@@ -21,7 +22,14 @@ export function startTicks(self: ContainerWorkerSelf, _event: unknown, { kind }:
   const { periodMs } = probeTimes(probeOf(specOf(state), kind));
   const isNewKubelet = periodMs > (state.input.kubeletMs ?? Number.POSITIVE_INFINITY);
   state.ticks[kind] ??= state.probedSince + (isNewKubelet ? self.random() * periodMs : 0);
-  if (kind === 'readiness') state.ticks[kind] = Math.max(state.ticks[kind], self.monotonic());
+  if (kind !== 'readiness') return;
+  const now = self.monotonic();
+  if (state.ticks[kind] > now) return;
+  state.ticks[kind] = now;
+  if (!awaitsRelist(state.input.place)) return;
+  // The probe's first result causes another sync after the next list, which triggers it again.
+  state.triggeredMs = now;
+  state.ticks[kind] += relistPeriodMs;
 }
 
 /** Returns the ms until the first tick at which the initial delay is over. The ticks before it are passed over. */
@@ -32,6 +40,7 @@ export function firstTickLeftMs(self: ContainerWorkerSelf, kind: ProbeKind): num
   const since = state.ticks[kind] ?? now;
   // The kubelet reads the start from the pod's status, which has whole seconds.
   const startedMs = state.startedMs - ((state.latest?.startedAt ?? 0) % 1000);
+  if (kind === 'readiness' && state.triggeredMs === now && startedMs + initialDelayMs <= now) return 0;
   const earliest = Math.max(now, since, startedMs + initialDelayMs);
   return Math.max(0, since + Math.ceil((earliest - since) / periodMs - tolerance) * periodMs - now);
 }

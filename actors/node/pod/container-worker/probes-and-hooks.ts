@@ -5,6 +5,9 @@ import type { WithNote } from '../../../../protocol/message.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
 import type { PacketForward } from '../../../../protocol/messages/network.ts';
 import type { RequestExpired } from '../../../../protocol/messages/system.ts';
+import type { Container } from '../../../../protocol/objects.ts';
+import { isBefore } from '../../../../protocol/versions.ts';
+import { rpcError } from '../rpc-error.ts';
 import {
   callOf,
   execOf,
@@ -40,6 +43,8 @@ import {
 /** The timeout of a postStart hook, long enough for any. */
 const hookTimeoutMs = 86_400_000;
 
+const noProbes: Partial<Container> = {};
+
 const withinNode = { skipsHops: true } as const;
 
 type HandlerRun = { flow: string; call?: ProbeCall; request?: number };
@@ -51,14 +56,15 @@ export function startWatchingContainer(self: ContainerWorkerSelf): void {
   const { shown } = state.input;
   const isKnown = !state.isFresh && shown?.containerID === `containerd://${state.latest?.containerId}`;
   state.startedMs = toMonotonic(self, state.latest?.startedAt ?? 0);
-  state.started = isKnown && shown?.started === true;
-  state.ready = isKnown && shown?.ready === true && staysReady(self);
+  // Until 1.34, a kubelet does not trust the probes of the one before it (`ChangeContainerStatusOnKubeletRestart`).
+  const { startupProbe, readinessProbe } = isBefore(state.input.place.version, '1.35') ? specOf(state) : noProbes;
+  state.started = isKnown && shown?.started === true && startupProbe === undefined;
+  state.ready = isKnown && shown?.ready === true && (startupProbe ?? readinessProbe) === undefined && staysReady(self);
   state.waiting = undefined;
   state.probes = {};
   state.actuated = isKnown ? shown?.resources : undefined;
-  if (state.isFresh && specOf(state).lifecycle?.postStart) {
-    state.waiting = state.previous === undefined ? { reason: 'ContainerCreating' } : undefined;
-  }
+  if (state.isFresh && specOf(state).lifecycle?.postStart && state.previous === undefined)
+    state.waiting = { reason: state.pod.spec.initContainers?.length ? 'PodInitializing' : 'ContainerCreating' };
 }
 
 /** Cancels the probes and hooks of a container that is stopped or has ended. Its readiness probe can go on. */
@@ -87,19 +93,21 @@ function runHandler(self: ContainerWorkerSelf, handler: ProbeHandler, timeoutMs:
     return { flow, request: self.request<ContainerExec>(place.runtime, 'container.exec', body, options) };
   }
   const call = callOf(handler, specOf(state), state.podIP);
-  return call === undefined ? { flow } : sendCall(self, call, flow);
+  return call === undefined ? { flow } : sendCall(self, call, flow, !isHook);
 }
 
 function nextFlow(self: ContainerWorkerSelf): string {
   return `${self.address}#${self.incarnation}.${++self.state.flows}`;
 }
 
-function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string): HandlerRun {
+/** Sends a call. With `opens`, the pod may answer with only the handshake of a new connection. */
+function sendCall(self: ContainerWorkerSelf, call: ProbeCall, flow: string, opens = true): HandlerRun {
   const { state } = self;
   const { place } = state.input;
   // Ports above 32768 are for connections that a node opens itself.
   const srcPort = 32_768 + (state.flows % 28_000);
   const packet = packetOf(call, flow, self.address, place.nodeIP, srcPort);
+  if (opens && call.payload.kind === 'request' && call.payload.method !== 'CONNECT') packet.needsHandshake = true;
   self.send<PacketForward>(place.network, 'packet.forward', packet, withinNode);
   return { flow, call };
 }
@@ -121,6 +129,8 @@ function outcomeOf(event: HandlerReply, call: ProbeCall | undefined, handler: Pr
     return readAnswer(call, (event as PacketForward).body.payload);
   }
   if (event.type === 'container.execed') return readExec(event.body as ContainerExeced['body']);
+  if (event.type === 'request.expired' && event.body.reason === 'refused')
+    return { ok: false, message: rpcError(event), isError: true };
   const refused = event.type === 'cri.refused' ? (event.body as CriRefused['body']) : undefined;
   if (refused !== undefined && refused.code !== 'DeadlineExceeded')
     return { ok: false, message: refused.message, isError: true };
@@ -156,6 +166,17 @@ export function redirectsProbe(self: ContainerWorkerSelf, event: PacketForward, 
 export function followRedirect(self: ContainerWorkerSelf, event: PacketForward, { kind }: ProbeParams): void {
   const call = nextCall(self, event, kind) as ProbeCall;
   Object.assign(self.state.probes[kind] ?? {}, sendCall(self, call, nextFlow(self)));
+}
+
+/** Returns whether a packet is the handshake of a probe's connection. */
+export function acceptsProbe({ state }: ContainerWorkerSelf, { body }: PacketForward, { kind }: ProbeParams): boolean {
+  return body.payload.kind === 'accepted' && body.flow === state.probes[kind]?.flow;
+}
+
+/** Sends a probe's request after the handshake, within the probe's timeout. */
+export function sendProbeRequest(self: ContainerWorkerSelf, _event: unknown, { kind }: ProbeParams): void {
+  const { call, flow = '' } = self.state.probes[kind] ?? {};
+  if (call !== undefined) sendCall(self, call, flow, false);
 }
 
 /** Records the result of a probe. */
@@ -267,6 +288,12 @@ function runHook(
 ): void {
   const ms = hook.sleep === undefined ? atMostMs : Math.min(atMostMs, hook.sleep.seconds * 1000);
   self.state.hook = { ...runHandler(self, hook, ms, true), untilMs: self.monotonic() + ms };
+  if (hook.sleep !== undefined) self.state.hook.isAsleep = true;
+}
+
+/** Records that no hook sleeps any more. */
+export function wake({ state }: ContainerWorkerSelf): void {
+  if (state.hook?.isAsleep) state.hook.isAsleep = false;
 }
 
 function hookOutcome(self: ContainerWorkerSelf, event: HandlerReply, handler: ProbeHandler): ProbeOutcome {
@@ -304,5 +331,5 @@ export function finishHook(self: ContainerWorkerSelf): void {
   const spec = specOf(state);
   if (state.told !== undefined) state.told = { ...state.told, stage: 'running' };
   if (spec.startupProbe || spec.readinessProbe || state.ready) reportToPod(self, undefined, { stage: 'running' });
-  self.raise({ type: 'hook.passed' });
+  self.raise({ type: 'start.listed' });
 }

@@ -116,6 +116,14 @@ export function reportToPod(self: ContainerWorkerSelf, _event: unknown, { stage 
   self.send<ContainerReported>(self.parent, 'container.reported', body);
 }
 
+/** Reports that the container was started, which its status does not show yet. */
+export function reportUnlisted(self: ContainerWorkerSelf): void {
+  const { state } = self;
+  const status = state.told?.status ?? containerStatus(factsOf(state));
+  const body = { name: state.input.name, stage: 'running', status, isUnlisted: true } as const;
+  self.send<ContainerReported>(self.parent, 'container.reported', body);
+}
+
 /** Reports the status again, with the last reported stage. */
 export function repeatReport(self: ContainerWorkerSelf): void {
   reportToPod(self, undefined, { stage: self.state.told?.stage ?? 'running' });
@@ -139,6 +147,6 @@ function factsOf(state: ContainerWorkerState) {
     shown: input.shown,
     resources: (isRunning ? state.actuated : undefined) ?? specOf(state).resources,
     allocated: specOf(state).resources,
-    hasInit: input.role === 'main' && (state.pod.spec.initContainers?.length ?? 0) > 0,
+    hasInit: input.role !== 'ephemeral' && (state.pod.spec.initContainers?.length ?? 0) > 0,
   };
 }

@@ -45,6 +45,7 @@ import {
 /** Decides what to do with the container next. */
 export function decideNextAction(self: ContainerWorkerSelf): void {
   const { state } = self;
+  const { waiting } = state;
   state.kill = undefined;
   state.waiting = undefined;
   recordEnd(self);
@@ -68,6 +69,8 @@ export function decideNextAction(self: ContainerWorkerSelf): void {
     sandboxId: state.sandboxId,
     backOffLeftMs: crashLeftMs(self),
   });
+  // A back-off goes on in a new sandbox.
+  if (move === 'wait' && waiting?.reason === 'CrashLoopBackOff') state.waiting = waiting;
   self.raise({ type: `move.${move}` });
 }
 

@@ -85,7 +85,10 @@ export interface ContainerWorkerState {
   /** When the kubelet began to probe the pod, and when the ticks of each probe began, in ms on the monotonic clock. */
   probedSince: number;
   ticks: Partial<Record<ProbeKind, number>>;
-  hook: { flow: string; call?: ProbeCall; request?: number; untilMs: number } | undefined;
+  /** When the start of the container triggered its readiness probe, if the next sync will do so again. */
+  triggeredMs?: number;
+  /** While a hook sleeps, the kubelet does not notice the end of the container. */
+  hook: { flow: string; call?: ProbeCall; request?: number; untilMs: number; isAsleep?: boolean } | undefined;
   /** The resources that the container still has during a resize, and the request that changes them. */
   actuated: Container['resources'];
   updating: number | undefined;

@@ -1,7 +1,10 @@
 /** The worker's steps to stop its container: preStop hook, SIGTERM, and SIGKILL after the grace period. */
 
-import type { ContainerStop } from '../../../../protocol/messages/cri.ts';
-import type { ContainerHalt } from '../../../../protocol/messages/pod-worker.ts';
+import type { ContainerStop, CriRefused } from '../../../../protocol/messages/cri.ts';
+import type { ContainerHalt, EventOccurred } from '../../../../protocol/messages/pod-worker.ts';
+import type { RequestExpired } from '../../../../protocol/messages/system.ts';
+import { referenceTo } from '../../../client-go/event-recorder.ts';
+import { rpcError } from '../rpc-error.ts';
 import { type ContainerWorkerSelf, recordContainerEvent } from './state.ts';
 
 /** Returns whether an order gives a sidecar that stops its turn. */
@@ -45,4 +48,15 @@ export function requestStop(self: ContainerWorkerSelf): void {
   const timeoutSeconds = Math.max(leftSeconds, Math.min(2, state.kill?.graceSeconds ?? 2));
   const options = { deadlineMs: timeoutSeconds * 1000 + 120_000, retries: 10, retryMs: timeoutSeconds * 1000 + 10_000 };
   self.request<ContainerStop>(state.input.place.runtime, 'container.stop', { containerId, timeoutSeconds }, options);
+}
+
+/** Records that the runtime has not stopped the container. */
+export function recordStopFailure(self: ContainerWorkerSelf, event: { type: string }): void {
+  const { state } = self;
+  state.jitter = self.random();
+  if (state.kill?.isHalt !== true) return;
+  const error = JSON.stringify(rpcError(event as CriRefused | RequestExpired));
+  const message = `error killing pod: failed to "KillContainer" for "${state.input.name}" with KillContainerError: ${error}`;
+  const body = { regarding: referenceTo(state.pod), type: 'Warning', reason: 'FailedKillPod', message } as const;
+  self.send<EventOccurred>(state.input.place.kubelet, 'event.occurred', body);
 }

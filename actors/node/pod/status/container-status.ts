@@ -32,7 +32,7 @@ export interface ContainerFacts {
   started: boolean;
   /** The status in the API, used where the runtime no longer knows the container. */
   shown: ContainerStatus | undefined;
-  /** It is a main container of a pod with init containers, so it waits for those first. */
+  /** Its pod has init containers. Then all containers wait with the reason PodInitializing. */
   hasInit: boolean;
   /** The resources that the container has, and those that are allocated to it. They differ during a resize. */
   resources: ResourceRequirements | undefined;

@@ -19,8 +19,11 @@ export const controllersDone: LivenessProperty = {
     'ReplicationControllers, ReplicaSets and Jobs have their pods and report them; Deployments, StatefulSets and DaemonSets have rolled out their latest generation',
   missing: (objects, isHindered = () => false) => {
     const pods = countPods(objects);
+    const rejected = ownersOfRejected(objects);
     const free = <T extends KubernetesObject>(resource: string) =>
-      [...objects.of<T>(resource)].filter(([, { metadata }]) => !isHindered(metadata.uid));
+      [...objects.of<T>(resource)].filter(
+        ([, { metadata }]) => !isHindered(metadata.uid) && !rejected.has(metadata.uid),
+      );
     for (const resource of ['replicationcontrollers', 'replicasets.apps'] as const) {
       for (const [key, one] of free<ReplicaSet>(resource)) {
         const fault = staleGeneration(one) ?? faultOf(one, pods.get(one.metadata.uid ?? '') ?? 0);
@@ -50,6 +53,26 @@ export const controllersDone: LivenessProperty = {
     return undefined;
   },
 };
+
+/** The reasons for which a kubelet rejects a pod, and will reject its replacement too. */
+const rejections = /^(NodeAffinity|NodePorts|OutOf.*|SysctlForbidden|PodOSNotSupported)$/;
+
+/**
+ * Returns the uids of the controllers whose newest pods a kubelet has rejected. They make new ones for ever, also in a
+ * real cluster (kubernetes#43846).
+ */
+function ownersOfRejected(objects: StoredObjects): ReadonlySet<string | undefined> {
+  const pods = [...objects.of<Pod>('pods').values()];
+  // A pod that still starts says nothing yet.
+  const decided = pods.filter(({ status }) => status?.phase !== 'Pending');
+  const newest = new Map(decided.map((pod) => [controllerOf(pod)?.uid, pod]));
+  const owners = new Set(
+    [...newest].flatMap(([uid, { status }]) => (rejections.test(status?.reason ?? '') ? [uid] : [])),
+  );
+  for (const set of objects.of<ReplicaSet>('replicasets.apps').values())
+    if (owners.has(set.metadata.uid)) owners.add(controllerOf(set)?.uid);
+  return owners;
+}
 
 /** Returns the number of active pods of each controller, by its uid. */
 function countPods(objects: StoredObjects): ReadonlyMap<string, number> {

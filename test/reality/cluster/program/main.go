@@ -1,4 +1,5 @@
-// The one program of the real cluster: its pause container, a web server, and a client that measures until its input ends.
+// The one program of the real cluster: its pause container, a task, a web server, and a client that measures until its
+// input ends.
 package main
 
 import (
@@ -6,10 +7,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/rand"
 	"net"
 	"net/http"
 	"os"
 	"os/signal"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -21,6 +24,12 @@ func main() {
 	switch os.Args[1] {
 	case "pause":
 		<-terminated.Done()
+	case "task":
+		select {
+		case <-time.After(duration("DURATION")):
+		case <-terminated.Done():
+			os.Exit(143)
+		}
 	case "web":
 		serve(terminated)
 	case "client":
@@ -35,33 +44,62 @@ func main() {
 	}
 }
 
-// serve listens after STARTUP, answers after LATENCY, and finishes its requests when it is terminated.
-// Its log is the time of its start, which the API has only in whole seconds.
+// serve listens after STARTUP. It answers after LATENCY on average, and after a call to NEXT_URL if there is one.
+// ON_SIGTERM is finish, exit or ignore. Its log is the time of its start, which the API has only in whole seconds.
 func serve(terminated context.Context) {
 	fmt.Println(time.Now().UnixMilli())
-	latency := duration("LATENCY")
-	server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		time.Sleep(latency)
+	latency := float64(duration("LATENCY"))
+	next := resolve(os.Getenv("NEXT_URL"))
+	client := newClient(os.Getenv("CLIENT") == "go", time.Second, "")
+	server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.UserAgent(), "kube-probe") {
+			return
+		}
+		time.Sleep(time.Duration(rand.ExpFloat64() * latency))
+		if next != "" && !succeeds(client, next) {
+			w.WriteHeader(http.StatusBadGateway)
+		}
 	})}
 	time.AfterFunc(duration("STARTUP"), func() { server.ListenAndServe() })
 	<-terminated.Done()
+	switch os.Getenv("ON_SIGTERM") {
+	case "exit":
+		os.Exit(143)
+	case "ignore":
+		time.Sleep(time.Hour)
+	}
 	must(server.Shutdown(context.Background()))
 }
 
+// resolve finds the Service of http://NAME/ in the kubelet's variables, since the cluster has no DNS.
+func resolve(url string) string {
+	if url == "" {
+		return ""
+	}
+	name := strings.Trim(strings.TrimPrefix(url, "http:"), "/")
+	return "http://" + os.Getenv(strings.ToUpper(name)+"_SERVICE_HOST") + "/"
+}
+
+func newClient(keepsConnections bool, timeout time.Duration, source string) *http.Client {
+	dialer := &net.Dialer{Timeout: 30 * time.Second, LocalAddr: &net.TCPAddr{IP: net.ParseIP(source)}}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	if !keepsConnections {
+		dialer.Timeout = timeout
+		transport.DisableKeepAlives = true
+	}
+	transport.DialContext = dialer.DialContext
+	return &http.Client{Transport: transport, Timeout: timeout}
+}
+
 type flow struct {
-	URL                      string
+	URL, Source              string
 	RatePerSecond, TimeoutMs float64
 	KeepsConnections         bool
 }
 
 // send makes requests at equal intervals, whatever becomes of earlier ones, and returns how many failed.
 func (f flow) send(running context.Context) int64 {
-	timeout := time.Duration(f.TimeoutMs * float64(time.Millisecond))
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	if !f.KeepsConnections {
-		transport = &http.Transport{DisableKeepAlives: true, DialContext: (&net.Dialer{Timeout: timeout}).DialContext}
-	}
-	client := &http.Client{Transport: transport, Timeout: timeout}
+	client := newClient(f.KeepsConnections, time.Duration(f.TimeoutMs*float64(time.Millisecond)), f.Source)
 	interval := time.Duration(float64(time.Second) / f.RatePerSecond)
 	var failed atomic.Int64
 	var requests sync.WaitGroup

@@ -17,14 +17,13 @@ traffic:
       to: "http://web/",
       rate: 25/s,
       steady: true,
-      from: 8s,
+      from: 12s,
       timeout: 2s,
       node: node-1,
       client: python-requests,
     }
-  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 8s, timeout: 2s, node: node-1, client: go }
+  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 12s, timeout: 2s, node: node-1, client: go }
 story:
-  - { when: { ready: all }, within: 8s }
-  - { at: 10s, cut: { node: node-2 } }
-  - { at: 20s, heal: { node: node-2 } }
-  - after: 4s
+  - { when: { ready: all }, within: 12s }
+  - { at: 13s, cut: { node: node-2 }, for: 10s }
+  - after: 14s

@@ -16,15 +16,15 @@ traffic:
       to: "http://web/",
       rate: 25/s,
       steady: true,
-      from: 8s,
+      from: 12s,
       timeout: 2s,
       node: node-1,
       client: python-requests,
     }
-  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 8s, timeout: 2s, node: node-1, client: go }
+  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 12s, timeout: 2s, node: node-1, client: go }
 story:
-  - { when: { ready: all }, within: 8s }
-  - at: 10s
+  - { when: { ready: all }, within: 12s }
+  - at: 13s
     delete: { pod: { matching: app=web } }
   - { after: 1s, when: { ready: all } }
   - when: { pods: { status: Terminating, count: 0 } }

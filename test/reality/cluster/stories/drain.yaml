@@ -17,17 +17,17 @@ traffic:
       to: "http://web/",
       rate: 25/s,
       steady: true,
-      from: 8s,
+      from: 12s,
       timeout: 2s,
       node: node-1,
       client: python-requests,
     }
-  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 8s, timeout: 2s, node: node-1, client: go }
+  - { name: kept, to: "http://web/", rate: 25/s, steady: true, from: 12s, timeout: 2s, node: node-1, client: go }
 story:
-  - { when: { ready: all }, within: 8s }
+  - { when: { ready: all }, within: 12s }
   - patch:
       node/node-3: { spec: { taints: null } }
-  - { at: 10s, drain: node-2 }
+  - { at: 13s, drain: node-2 }
   - { after: 1s, when: { ready: all } }
   - when: { pods: { status: Terminating, count: 0 } }
   - after: 4s

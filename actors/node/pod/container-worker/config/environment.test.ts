@@ -142,7 +142,7 @@ describe("the pod's annotation troupe/workload", () => {
 
   test.each([
     ['30s', 'must be a JSON object such as {"exitAfterMs": 30000}'],
-    ['{"exitAfter":3}', expect.stringMatching(/^has no field "exitAfter"; there are startupMs, /)],
+    ['{"exitAfter":3}', expect.stringMatching(/^has no field "exitAfter"; there are .*startupMs, /)],
     ['{"exitAfterMs":"30s"}', 'exitAfterMs must be a number from 0 on'],
   ])('delays a container if it is invalid: %s', (text, what) => {
     const waiting = annotated(text).container('web')?.state?.waiting;

@@ -170,7 +170,7 @@ export type AddressRelease = Message<'address.release', { sandboxId: string }>;
 export type AddressReleased = Message<'address.released', { sandboxId: string }>;
 
 /**
- * The pod's network namespace is gone because its pause container died.
+ * The pod's network namespace is gone, because the actor of its pause container has ended.
  * Its address is unreachable until it is released.
  */
 export type LinkLost = Message<'link.lost', { sandboxId: string }>;

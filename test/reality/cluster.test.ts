@@ -10,7 +10,6 @@ const measured = readMeasured<RealFigures>();
 
 /** Where Troupe is known to be wrong. `docs/concepts/fidelity.md` says why. */
 const knownDifferences: Record<string, readonly string[]> = {
-  'cluster: life cycle: back-off, kubelet': ['statuses'],
   'cluster: life cycle: preStop hook, kubelet': ['events'],
 };
 

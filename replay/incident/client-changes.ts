@@ -11,12 +11,14 @@ import {
 import { isDefaultObject, isOwnerKind, systemNamespaces } from '../../lab/import/select-objects.ts';
 import { hasEnded, inCreationOrder, withoutSecrets } from '../../lab/import/snapshot.ts';
 import { stripServerFields } from '../../lab/import/strip-server-fields.ts';
+import { pauseImage } from '../../lab/story/actions/fail-pod.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import { withFields } from '../../protocol/copy-object.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isMirror } from '../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
 import { groupResource, type ResourceKind } from '../../protocol/kubernetes/resources.ts';
 import type { KubernetesObject, Node, Pod } from '../../protocol/objects.ts';
+import { failedPodOf } from './fault-specs.ts';
 import type { Incident } from './incident.ts';
 import { isDeletion, isPresent, type LoggedChange } from './object-log.ts';
 import { isMadeByApi, isOfCloud } from './recorded-cluster.ts';
@@ -54,7 +56,14 @@ export function clientChangesOf(incident: Incident, skipped: SkippedObjects): Cl
   let unattributed = 0;
   if (statusWrites > 0) skipped.add('because a story cannot write it', 'writes of clients to a status', statusWrites);
 
-  for (const change of incident.changes) {
+  const failsPods = incident.faults.some((origin) => failedPodOf(origin) !== undefined);
+
+  for (const logged of incident.changes) {
+    // The step `failPod` makes these writes again.
+    const change =
+      failsPods && isFailed(logged.object) !== isFailed(logged.before) && logged.object && logged.before
+        ? { ...logged, writer: 'cluster' as const }
+        : logged;
     const { atMs, object, before, writer } = change;
     const either = (object ?? before) as KubernetesObject;
     // All that happens to an object after its deletion began is the work of the cluster.
@@ -107,6 +116,10 @@ export function clientChangesOf(incident: Incident, skipped: SkippedObjects): Cl
   ];
   const { standings, added } = hasStore ? { standings: ordered, added: [] } : withPlaceholders(ordered, new Map());
   return { versions: standings, steps, placeholders: added, unattributed };
+}
+
+function isFailed(object: KubernetesObject | undefined): boolean {
+  return object?.kind === 'Pod' && (object as Pod).spec.containers.some(({ image }) => image === pauseImage);
 }
 
 /** Returns whether a controller of the story makes an object again. */

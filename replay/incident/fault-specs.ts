@@ -27,6 +27,12 @@ export function specOf({ what, spec, input }: FaultOrigin): FaultSpec | undefine
     : undefined;
 }
 
+/** Returns the address of the pod that a live story has failed; undefined for any other fault. */
+export function failedPodOf({ spec }: FaultOrigin): string | undefined {
+  const { kind, whom } = Object(spec);
+  return kind === 'failPod' && typeof whom === 'string' ? whom : undefined;
+}
+
 /** Reads a cut or a pause as a story names it: `cut off the link from node a to etcd-1`, `pause kubelet of a`. */
 function readCutOrPause(what: string): FaultSpec | undefined {
   const words = what.slice(0, 1000);

@@ -12,7 +12,7 @@ import { formatMs } from '../../lab/story/value-formats.ts';
 import { matchesSubject, nodeOf } from '../../protocol/subjects.ts';
 import { listNames } from '../../protocol/text/lists.ts';
 import type { FaultOrigin } from '../../trace/fault-spans.ts';
-import { specOf } from './fault-specs.ts';
+import { failedPodOf, specOf } from './fault-specs.ts';
 import { parseRecordedTarget, recordedReplicas, targetsOf } from './fault-targets.ts';
 import type { HostOutage } from './host-log.ts';
 import type { Incident } from './incident.ts';
@@ -81,7 +81,12 @@ function injectedFault(incident: Incident, origin: FaultOrigin): IncidentFault {
   const { what, toMs } = origin;
   const fromMs = Math.max(origin.fromMs, -earlierMs);
   const spec = specOf(origin);
+  const failedPod = failedPodOf(origin);
   try {
+    if (failedPod !== undefined) {
+      const steps = targetsOf(incident, failedPod, fromMs).map((failPod) => ({ failPod, ...lengthOf(fromMs, toMs) }));
+      return { what, fromMs, toMs, steps: steps as Step[] };
+    }
     if (spec === undefined) throw new FaultError('', 'the trace has only its description', '');
     return { what, fromMs, toMs, steps: stepsOf(incident, spec, fromMs, toMs) };
   } catch (error) {

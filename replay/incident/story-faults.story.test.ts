@@ -77,6 +77,7 @@ test.each([
     `failProbes: { ${pod}, match: health }, for: 2s`,
     'flushRoutes: { node: node-3 }, for: 2s',
   ],
+  ['failPod: { pod: default/pod/web }, for: 2s'],
   ['shutdown: { node: node-2 }, for: 8s', 'crash: { node: node-3 }, for: 2s'],
   ['crash: { node: node-1 }', `after: 0s, hang: { ${pod} }, for: 2s`],
 ])('%s, and what follows it, become the same steps', (...steps) => {
@@ -97,5 +98,10 @@ test.each([
 });
 
 test('a fault that no step can repeat is known to be omitted', () => {
-  expect(importPlayed(['{ failPod: { pod: web }, for: 2s }']).omitsFaults).toBe(true);
+  expect(importPlayed(['{ at: { message: object.replace }, lose: message }']).omitsFaults).toBe(true);
+});
+
+test('the writes of failPod are not played as changes of a client, so a story without the fault has none', () => {
+  const { lines = [] } = importPlayed(['{ after: 10s, failPod: { pod: web }, for: 2s }']);
+  expect(JSON.stringify(lines)).not.toContain('pause:latest');
 });

@@ -2,6 +2,7 @@
 
 import { isSidecar } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 import type { Container, Pod } from '../../../protocol/objects.ts';
+import { podAddress } from '../../../protocol/subjects.ts';
 import type { PodChoice } from '../format/target.ts';
 import { type FaultEffect, recordFault } from '../play/actions/fault-effect.ts';
 import { choosePods } from '../play/choose-targets.ts';
@@ -14,7 +15,7 @@ import type { ActionDefinition } from './definition.ts';
 import { runInOrder } from './kubectl.ts';
 
 /** As in chaos-mesh, controllers/chaosimpl/podchaos/podfailure/impl.go. */
-const pauseImage = 'gcr.io/google-containers/pause:latest';
+export const pauseImage = 'gcr.io/google-containers/pause:latest';
 
 /** It is a lasting fault, but not one of `faults`, since it goes through the API. */
 export const failPod: ActionDefinition<{ pod: PodChoice }> = {
@@ -51,11 +52,13 @@ function replaceImages(context: ActionContext, { metadata, spec }: Pod): FaultEf
     });
   };
   setImages(() => pauseImage);
+  const whom = podAddress(context.cluster.spec.name, spec.nodeName ?? '', uid ?? '');
   return {
     target: `pod ${name}`,
     ends: spec.containers.map((one) => `container ${one.name} of ${name}`),
     impact: { unit: 'actors', count: () => containers.length + sidecars.length },
     endedBy: 'heal',
     end: () => setImages(({ image }) => image),
+    ...(context.site !== undefined && { spec: { kind: 'failPod', whom } }),
   };
 }

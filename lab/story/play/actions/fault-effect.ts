@@ -25,7 +25,7 @@ export interface FaultEffect {
   /** Its impact when it ended. */
   touched?: number;
   /** On a live cluster: the fault as the trace carries it, which has no story to play again. */
-  readonly spec?: FaultSpec;
+  readonly spec?: FaultSpec | FailPodSpec;
   /** The description and the ID that were written to the trace, once they were. */
   traced?: { readonly name: string; readonly id: string };
   /** Whether it was healed explicitly, even if it had ended before. */
@@ -38,6 +38,12 @@ export interface FaultInjection {
   readonly what: string;
   readonly atMs: number;
   readonly effects: readonly FaultEffect[];
+}
+
+/** The action `failPod` in a trace. `whom` is the address of the pod. */
+export interface FailPodSpec {
+  readonly kind: 'failPod';
+  readonly whom: string;
 }
 
 /** Records a fault that begins now, also in the trace. */

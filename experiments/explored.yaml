@@ -20,4 +20,6 @@ expect:
   - { ready: all, say: everything that was applied is ready }
   - { answers: all, within: 30s, say: every Service answers }
 
+explore: { aim: kubernetes }
+
 assume: [api-connections, uncalled-services, unknown-images]

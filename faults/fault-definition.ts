@@ -73,6 +73,8 @@ export const faultAims = {
   requests: { form: 'messages', noun: 'requests' },
   'machines and processes': { form: 'target' },
   machines: { form: 'target' },
+  /** Machines, and the containers of pods. */
+  clocks: { form: 'target' },
   GPUs: { form: 'target', missing: 'no GPU driver is running' },
   'processes with files': { form: 'target', missing: 'no process has written anything' },
   'API servers': { form: 'target', missing: 'there is no API server' },

@@ -1,13 +1,18 @@
 /** Prints the progress of an exploration, and its results at the end. */
 
+import { stringify } from 'yaml';
 import type { Log } from '../../deploy/log/log.ts';
+import { textOnly } from '../../engine/process/visible-text.ts';
 import { type AssumptionSummary, commonAssumptions, linesOf } from '../../lab/assumptions/assumption.ts';
 import { countTransitions } from '../../lab/coverage/component-coverage.ts';
+import type { BaseStory } from '../../lab/explore/base-story.ts';
 import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
 import type { Explorer } from '../../lab/explore/explorer.ts';
+import type { StoredFinding } from '../../lab/explore/findings.ts';
 import type { RunWarning } from '../../lab/story/outcome.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
-import { printWarnings } from '../../lab/story/report/warning-lines.ts';
+import { printCrashLogs, printWarnings } from '../../lab/story/report/warning-lines.ts';
+import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
@@ -62,6 +67,11 @@ export class ExplorationProgress {
     this.#line.update(this.#inWords());
   }
 
+  /** Prints what lab workers and NATS do. */
+  printNotice(text: string): void {
+    this.#line.printAbove(this.#colours.dim(text));
+  }
+
   /** Clears the status line. */
   end(): void {
     this.#line.end();
@@ -82,19 +92,25 @@ export class ExplorationProgress {
   }
 }
 
-/** Prints a distinct failure, the story file that shows it, and what was removed from that story. */
-export function printDistinctFailure(
-  { print, width, colours }: TextOutput,
-  { reason, times }: DistinctFailure,
-  { file, loss }: { readonly file: string; readonly loss?: string },
-): void {
+/** Prints a finding, its faults and last lines, the story file that shows it, and what was removed from that story. */
+export function printFinding(output: TextOutput, finding: StoredFinding, aim: BaseStory['aim']): void {
+  const { print, width, colours } = textOnly(output);
+  const { reason, times, trial, file, loss, isCutShort, candidate } = finding;
   const head = `${times === 1 ? '1 run' : `${times} runs`}: `;
   const [first = '', ...rest] = wrap(head + reason.what, Math.max(30, width - 2));
   print('');
   print(colours.red(`✗ ${first}`));
   for (const line of rest) print(colours.red(`  ${line}`));
+  if (aim === 'workloads') {
+    if (candidate.schedule.length === 0) print('  it needs no fault');
+    for (const { atMs, act } of candidate.schedule)
+      print(`  at ${formatMs(atMs)}: ${stringify(act, { collectionStyle: 'flow', lineWidth: 0 }).trim().slice(2, -2)}`);
+  }
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
+  if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
+  if (trial.crashLogs !== undefined) print('');
+  printCrashLogs(output, trial.crashLogs);
 }
 
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */
@@ -108,6 +124,10 @@ export function printEffort(
   print('');
   printAssumptions(output, linesOf(assumptions));
   printWarnings(output, warnings);
+  if (explorer.unrepeated > 0) {
+    const what = `${counted(explorer.unrepeated)} runs failed from a saved moment, but not from the start, and do not count`;
+    print(colours.yellow(`${what}: a program may keep data outside of its state`));
+  }
   print(
     colours.dim(
       `${counted(runs)} runs, ${counted(messages)} messages in ${formatElapsed(virtualMs)} of virtual time; ` +

@@ -1,19 +1,17 @@
 /** `troupe lab explore`: injects random faults into a cluster, and keeps the stories that lead to something new. */
 
-import { writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { componentsOf } from '../../cluster/components.ts';
 import type { Log } from '../../deploy/log/log.ts';
 import { verdictSuffix } from '../../lab/assumptions/wording.ts';
 import { componentCoverage } from '../../lab/coverage/component-coverage.ts';
-import { type BaseStory, defaultBaseStory, loadBaseStory, scriptOf } from '../../lab/explore/base-story.ts';
-import type { DistinctFailure } from '../../lab/explore/distinct-failures.ts';
+import { type BaseStory, defaultBaseStory, loadBaseStory } from '../../lab/explore/base-story.ts';
 import { ExplorationFolder } from '../../lab/explore/exploration-folder.ts';
 import { explore as exploreWorld } from '../../lab/explore/explore.ts';
 import { Explorer } from '../../lab/explore/explorer.ts';
-import { shrink } from '../../lab/shrink/shrink.ts';
-import { describeSize, sizeOf } from '../../lab/shrink/size.ts';
+import { type StoredFinding, shrinkFinding } from '../../lab/explore/findings.ts';
+import type { LabWorkers } from '../../lab/workers/run-on-workers.ts';
 import { untilSignal } from '../live/until-signal.ts';
+import { secretsOf } from '../nats/options.ts';
 import { conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
@@ -22,18 +20,16 @@ import { storyArgs } from '../shared/story-changes.ts';
 import { terminalOutput } from '../shared/terminal.ts';
 import { parsePositiveDuration } from '../trace/units.ts';
 import { coverageArgs, parseGapComponents, printCoverage } from './coverage.ts';
-import {
-  type ExplorationLimits,
-  ExplorationProgress,
-  printDistinctFailure,
-  printEffort,
-} from './exploration-progress.ts';
+import { type ExplorationLimits, ExplorationProgress, printEffort, printFinding } from './exploration-progress.ts';
+import { printReach } from './exploration-reach.ts';
 import { jobsArg, parseJobs } from './seeds.ts';
-import { StatusLine, stderrStatus } from './status-line.ts';
+import { stderrStatus } from './status-line.ts';
+import { parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
 interface ExploreOptions extends ExplorationLimits {
   readonly jobs: number;
+  readonly workers: LabWorkers | undefined;
   readonly out: string;
   readonly seed: string;
   readonly isGuided: boolean;
@@ -46,29 +42,30 @@ interface ExploreOptions extends ExplorationLimits {
 /** The command. */
 export const command = defineCommand({
   description:
-    'Injects random faults, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, or bad input, 2 bad usage.',
+    'Searches for faults that break the workloads of a story, or Kubernetes itself, and builds on those that reach new behaviour. Each failure is saved as a story in the folder findings. Exit code: 0 nothing failed, 1 something failed, or bad input, 2 bad usage.',
   examples: `EXAMPLES
 
-  troupe lab explore                         breaks the guestbook for ten minutes
-  troupe lab explore my-world.yaml --for 8h  breaks the cluster of your story overnight
+  troupe lab explore                         breaks Kubernetes for ten minutes
+  troupe lab explore my-world.yaml --for 8h  breaks the workloads of your story overnight
   troupe run explored/findings/NAME.yaml     repeats a failure
 `,
   args: {
     world: input({
       type: 'positional',
       description:
-        'A story with the cluster, objects, traffic and expectations to use, or manifests; its own steps are ignored',
+        'A story with the cluster, objects, traffic and expectations to use, or manifests; its own faults are only hints',
       required: false,
       isList: true,
     }),
     ...under('search', {
-      for: option('TIME', 'How long to explore (default: 10m)'),
+      for: option('TIME', 'How long to explore, including shrinking (default: 10m)'),
       runs: option('N', 'The number of runs, instead of a duration'),
       jobs: jobsArg,
       seed: option('N', 'The random seed; with --runs and --jobs 1 the search repeats exactly (default: 1)'),
       set: storyArgs.set,
       'no-guidance': flag('Draws each run independently, for comparison'),
     }),
+    ...workersArgs('search'),
     ...under('output', {
       output: option('DIR', 'The folder for the stories; the search resumes from those it has (default: explored)', {
         alias: 'o',
@@ -84,6 +81,7 @@ export const command = defineCommand({
       forMs: args.runs === undefined ? parseTimeLimit(args.for) : Number.POSITIVE_INFINITY,
       runs: parseWholeNumber('runs', args.runs, 1),
       jobs: parseJobs(args.jobs),
+      workers: parseWorkers(args, repeatedValues(rawArgs, 'include'), 'troupe lab explore'),
       out: args.output ?? 'explored',
       seed: args.seed ?? '1',
       isGuided: !isTurnedOff(args, 'guidance'),
@@ -94,7 +92,7 @@ export const command = defineCommand({
     const set = repeatedValues(rawArgs, 'set');
     const world = loadBaseStory(args._.length === 0 ? [defaultBaseStory()] : args._, set);
     const gaps = parseGapComponents(repeatedValues(rawArgs, 'never-seen'), world.preparedStory.story);
-    return runWithLog(args, { fields: { exploration: options.out } }, ({ log }) =>
+    return runWithLog(args, { fields: { exploration: options.out }, secrets: secretsOf(args) }, ({ log }) =>
       runExploration(world, { ...options, gaps, log }),
     );
   },
@@ -123,36 +121,50 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     print(colours.dim(`${world.leftOut} expectations are about the story's own steps, and are ignored`));
   if (stored.length > 0) print(colours.dim(`resuming from ${stored.length} stories`));
   const progress = new ExplorationProgress(stderrStatus, explorer, options, options.log);
-  const files = new Map<string, string>();
+  const stories = new Map<string, StoredFinding>();
   await untilSignal(async (interrupted) => {
     // Not AbortSignal.timeout: when it is joined with another signal, Node 20 may collect it, and it never fires.
     const over = new AbortController();
+    const { signal } = over;
     const end = () => over.abort();
     interrupted.addEventListener('abort', end);
     const timer = Number.isFinite(forMs) ? setTimeout(end, forMs) : undefined;
-    await exploreWorld(world, explorer, {
-      jobs,
-      signal: over.signal,
-      runs,
-      first: stored,
-      onTrial: (draft, trial, { isKept, isFinding, fresh, transitions }) => {
-        const group = trial.reasons[0]?.group ?? '';
-        const finding = isFinding ? explorer.findings.all.find(({ reason }) => reason.group === group) : undefined;
-        if (finding !== undefined) files.set(group, folder.report(finding));
-        if (isKept && !('file' in draft)) folder.keep(draft, describeNovelty(transitions, fresh));
-        progress.countTrial(trial, finding);
-      },
-    });
-    clearTimeout(timer);
+    const onNotice = (text: string) => progress.printNotice(text);
+    // Imported only here, so that a search on this machine starts without it.
+    const workers =
+      options.workers &&
+      new (await import('../../lab/explore/worker-batches.ts')).WorkerBatches({ ...options.workers, signal, onNotice });
+    try {
+      await exploreWorld(world, explorer, {
+        jobs,
+        workers,
+        signal,
+        runs,
+        first: stored,
+        onTrial: (world, draft, trial, { isKept, finding, fresh, transitions }) => {
+          if (isKept && !('file' in draft)) folder.keep(world, draft, describeNovelty(transitions, fresh));
+          progress.countTrial(trial, finding);
+        },
+        onFinding: async (world, finding, replay) => {
+          const found = { ...finding, file: folder.report(world, finding) };
+          const context = { world, folder, failures: explorer.findings, replay, jobs, signal };
+          stories.set(finding.reason.group, options.isShrinking ? await shrinkFinding(found, context) : found);
+        },
+      });
+    } finally {
+      clearTimeout(timer);
+      end();
+      await workers?.end();
+      progress.end();
+    }
   });
-  progress.end();
   const found = explorer.findings.all;
   options.log.write('info', `${progress.runs} runs have failed for ${found.length} reasons`);
-  for (const finding of found) {
-    const file = files.get(finding.reason.group) ?? '';
-    const loss = options.isShrinking ? await shrinkFinding(file, world, finding, jobs) : undefined;
-    printDistinctFailure(output, finding, { file, ...(loss !== undefined && { loss }) });
+  for (const { reason, times } of found) {
+    const finding = stories.get(reason.group);
+    if (finding !== undefined) printFinding(output, { ...finding, times }, world.aim);
   }
+  if (explorer.workloads !== undefined) printReach(output, explorer.workloads);
   if (options.tellsCoverage || options.gaps.length > 0)
     printCoverage(
       output,
@@ -161,6 +173,8 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
     );
   printEffort(output, progress, explorer);
   if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
+  else if (found.length === 0 && explorer.workloads?.hasTargets === false)
+    print(`${colours.bold(colours.yellow('STOPPED'))}   no fault was injected: nothing that runs may have one`);
   else if (found.length === 0)
     print(`${colours.bold(colours.green('PASSED'))}   nothing failed${verdictSuffix(progress, ', ')}`);
   else
@@ -168,39 +182,6 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
       `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,
     );
   return found.length === 0 ? 0 : 1;
-}
-
-/** The most trials for shrinking one story. */
-const shrinkBudget = 200;
-
-/**
- * Replaces a story file by the smallest story with the same failure, and returns what was removed.
- *
- * After Ctrl-C the file stays as it is.
- */
-async function shrinkFinding(
-  file: string,
-  world: BaseStory,
-  { candidate, reason }: DistinctFailure,
-  jobs: number,
-): Promise<string | undefined> {
-  const line = new StatusLine(stderrStatus);
-  let loss: string | undefined;
-  await untilSignal(async (signal) => {
-    const smaller = await shrink(scriptOf(world, candidate.schedule, candidate.seed), {
-      budget: shrinkBudget,
-      jobs,
-      signal,
-      file: { name: file, folder: dirname(file) },
-      onProgress: ({ trials, story }) =>
-        line.update(`shrinking “${reason.group}”: ${trials} runs, ${describeSize(sizeOf(story))} left`),
-    });
-    if (smaller === undefined) return;
-    writeFileSync(file, smaller.text);
-    loss = smaller.reduction;
-  });
-  line.end();
-  return loss;
 }
 
 /** Returns the comment that says why a story is kept. */

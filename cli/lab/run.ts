@@ -24,9 +24,8 @@ import type { LabWorkers } from '../../lab/workers/run-on-workers.ts';
 import { renderReport, WatchedRun } from '../../page/exported/report-file.ts';
 import type { TextOutput } from '../../protocol/text/text-output.ts';
 import { interruptedExitCode, untilSignal } from '../live/until-signal.ts';
-import { operatorNatsOptions } from '../nats/operator-options.ts';
-import { type NatsArgs, natsArgs, secretsOf } from '../nats/options.ts';
-import { badValue, conflictOf, isTurnedOff, parseWholeNumber, UsageError } from '../shared/arguments.ts';
+import { secretsOf } from '../nats/options.ts';
+import { badValue, conflictOf, isTurnedOff, parseWholeNumber } from '../shared/arguments.ts';
 import { defineCommand, flag, input, option, positional, under } from '../shared/cli-command.ts';
 import { logArgs, runWithLog } from '../shared/command-log.ts';
 import { checkOutputFile } from '../shared/output-files.ts';
@@ -42,6 +41,7 @@ import { formatSeedRange, jobsArg, parseJobs, parseSeedRange, type SeedRange, se
 import { StatusLine, stderrStatus } from './status-line.ts';
 import { checkSingleStudy, writeSingleStudy } from './study-files.ts';
 import { parseStudyOptions, type StudyOptions, studyArgs } from './study-options.ts';
+import { parseWorkers, workersArgs } from './workers-options.ts';
 
 /** The parsed options of the command. */
 interface LabRunOptions {
@@ -91,13 +91,7 @@ export const command = defineCommand({
       vary: option('PATH=A,B', 'Runs each of these values with the same seeds, and compares them; may be repeated'),
       ...studyArgs,
     }),
-    ...under('worker', {
-      ...natsArgs,
-      nats: option('URL', 'Runs the seeds on the workers at these NATS servers (docs/guides/lab-workers.md)'),
-      include: input(
-        option('PATH', "A file or folder that the story's modules read, to send to the workers; may be repeated"),
-      ),
-    }),
+    ...workersArgs('seeds'),
     ...under('output', {
       output: option('FILE', 'Appends each result to this JSONL file, and skips the seeds it already has', {
         alias: 'o',
@@ -124,7 +118,7 @@ export const command = defineCommand({
       isWatched: !isTurnedOff(args, 'invariants'),
       tellsCoverage: args.coverage === true,
       gaps: repeatedValues(rawArgs, 'never-seen'),
-      workers: parseWorkers(args, repeatedValues(rawArgs, 'include')),
+      workers: parseWorkers(args, repeatedValues(rawArgs, 'include'), 'troupe lab run'),
     };
     checkOutputFile(options.out);
     checkOutputFile(options.junit);
@@ -150,13 +144,6 @@ export const command = defineCommand({
     );
   },
 });
-
-/** NATS_URL alone does not send a lab to workers: it is there for clusters of several hosts. */
-function parseWorkers(args: NatsArgs, included: readonly string[]): LabRunOptions['workers'] {
-  if (args.nats !== undefined) return { nats: operatorNatsOptions(args, 'troupe lab run', 'labs'), included };
-  if (included.length === 0) return undefined;
-  throw new UsageError('--include needs --nats', 'add --nats URL, or omit it');
-}
 
 function parseFailureLimit(isFirst: boolean, text: string | undefined): number {
   if (isFirst && text !== undefined) throw conflictOf('fail-fast', 'stop-after');

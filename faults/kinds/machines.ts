@@ -1,11 +1,11 @@
 /** The faults of machines and components: wrong clocks, bad disks, stale caches and pauses. */
 
 import type { CacheLag } from '../../protocol/messages/api.ts';
-import type { DiskFill } from '../../protocol/messages/container.ts';
+import type { ClockSkew, DiskFill } from '../../protocol/messages/container.ts';
 import { messageContent } from '../actor-faults.ts';
 import { activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
-import { addressesOf } from '../fault-target.ts';
+import { addressesOf, isPod } from '../fault-target.ts';
 import { msOf } from '../field-formats.ts';
 import { countImpact, isOnMachine } from '../impact-counter.ts';
 import { affectActors, affectMachines, matchMachines, matchProcesses } from '../match-targets.ts';
@@ -49,8 +49,8 @@ export const machineFaults = {
   }),
 
   skew: defineFault({
-    says: "Sets a machine's clock ahead or behind, or makes it drift. Only a drift affects timers.",
-    aim: 'machines',
+    says: "Sets the clock of a machine or a pod ahead or behind, or makes a machine's drift. Only a drift affects timers.",
+    aim: 'clocks',
     parameters: {
       ahead: { format: 'span', says: 'How far ahead the clock is.' },
       behind: { format: 'span', says: 'How far behind the clock is.' },
@@ -63,21 +63,30 @@ export const machineFaults = {
     exclusive: ['ahead', 'behind', 'a clock is ahead or behind, not both'],
     button: { name: 'Skew clock', for: ['node'], parameters: { ahead: '1h' } },
     examples: ['skew node-3 --ahead 5m --for 1h', 'skew master-0 --drift=-200ppm --for 1h'],
-    apply: (context, target, { ahead, behind, drift }, { id }) =>
-      affectMachines(context, target, id, {
+    apply(context, target, { ahead, behind, drift }, { id }) {
+      const offsetMs = ahead !== undefined ? msOf(ahead) : behind !== undefined ? -msOf(behind) : undefined;
+      if (isPod(target) && offsetMs !== undefined && drift === undefined)
+        return affectActors(context, target, {
+          kind: 'container',
+          begin: messageContent<ClockSkew>('clock.skew', { offsetMs }),
+          end: messageContent<ClockSkew>('clock.skew', { offsetMs: 0 }),
+        });
+      return affectMachines(context, target, id, {
         clock: {
-          ...(ahead !== undefined && { offsetMs: msOf(ahead) }),
-          ...(behind !== undefined && { offsetMs: -msOf(behind) }),
+          ...(offsetMs !== undefined && { offsetMs }),
           ...(drift !== undefined && { driftPpm: Number.parseFloat(drift) }),
         },
-      }),
+      });
+    },
     describe: (parameters, target) => `clock of ${target} ${describeClock(parameters)}`,
     heading: (parameters) => `clock ${describeClock(parameters)}:`,
     endedBy: 'heal',
     impact: 'events',
     measure(context, target) {
       const { engine } = context;
-      const isThere = isOnMachine(engine, matchMachines(context, target));
+      const containers = isPod(target) ? matchProcesses(context, target) : undefined;
+      const isOnIt = isOnMachine(engine, matchMachines(context, target));
+      const isThere = (address: string) => containers?.includes(address) ?? isOnIt(address);
       return countImpact(engine, (note) => ({
         delivered: (_message, receiver) => isThere(receiver) && note(),
         timerFired: (address) => isThere(address) && note(),

@@ -85,7 +85,8 @@ export class ActionGenerator {
 
   /** Returns the action with a random duration if it can last, otherwise without; undefined if it is not valid. */
   #withDuration(act: StoryAction, at: NonNullable<Step['at']>): StoryAction | undefined {
-    if (act.registry === 'available') return undefined;
+    // No component of Kubernetes reads the clock of a pod.
+    if (act.registry === 'available' || act.skew?.pod !== undefined) return undefined;
     const lasting = { ...act, for: formatMs(this.#random.ms(shortestMs, longestMs)) };
     return [lasting, act].find((one) => isSurvivable(one) && this.#isValid({ at, ...one }));
   }

@@ -9,8 +9,11 @@ import { silentReporter } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { packageFolder } from '../story/shipped-experiments.ts';
 import { actionNamesIn, allActions } from '../story/story-actions.ts';
+import { formatMs, parseMs } from '../story/value-formats.ts';
 import { runOnce } from '../trial/run-once.ts';
-import { manifestsPath, type Schedule, stepsOf } from './schedule.ts';
+import type { Trial } from '../trial/run-trial.ts';
+import { aimsAtWorkloads, workloadOf } from './aim.ts';
+import { horizonOf, manifestsPath, type ScheduleCandidate, stepsOf, workloadStepsOf } from './schedule.ts';
 import { namePoolOf } from './world-names.ts';
 
 /** How long expectations may take once no fault is left. The back-off of images and containers grows to 5 min. */
@@ -21,6 +24,10 @@ export interface BaseStory {
   /** The path as the user wrote it. */
   readonly file: string;
   readonly preparedStory: PreparedStory;
+  /** Whose bugs are sought. */
+  readonly aim: 'kubernetes' | 'workloads';
+  /** The workloads that have to be ready again after the faults: those that are ready without any. */
+  readonly awaited?: readonly string[];
   /** Expectations that must hold whatever faults there were. */
   readonly expect: readonly Expectation[];
   /** Number of expectations left out, since they depend on the story's own steps. */
@@ -35,32 +42,46 @@ export function defaultBaseStory(): string {
 /** Loads a base story from a story's file or from manifests. @throws InputError */
 export function loadBaseStory(paths: readonly string[], set: readonly string[] = []): BaseStory {
   const whole = loadStory(paths, { set });
-  const preparedStory = withoutEffectsOfSteps(whole);
+  const aim = aimsAtWorkloads(whole) ? 'workloads' : 'kubernetes';
+  const preparedStory = withoutEffectsOfSteps(whole, aim);
   const countOf = ({ story }: PreparedStory) => [story.expect ?? [], story.eventually ?? []].flat().length;
   // The faults of a schedule restart containers on purpose.
   const expectations = (preparedStory.story.expect ?? []).filter(({ stable }) => stable === undefined);
-  const expect = expectations.filter(isLasting).map((one) => ({ ...one, within: expectationTimeout }));
+  // A search in workloads waits for their recovery before, but may end earlier than the story.
+  const timeoutOf = ({ within = '0' }: Expectation) =>
+    aim === 'kubernetes' ? expectationTimeout : formatMs(parseMs(within) + Math.max(60_000, horizonOf(whole.story)));
+  const expect = expectations.filter((one) => isLasting(one, aim)).map((one) => ({ ...one, within: timeoutOf(one) }));
   return {
     file: preparedStory.file,
-    preparedStory: preparedStory,
+    preparedStory,
+    aim,
     expect:
-      expect.length === 0 && preparedStory.manifests.first.length > 0
+      aim === 'kubernetes' && expect.length === 0 && preparedStory.manifests.first.length > 0
         ? [{ ready: 'all', within: expectationTimeout }]
         : expect,
     leftOut: expectations.length - expect.length + countOf(whole) - countOf(preparedStory),
   };
 }
 
+/** Returns a base story that waits for the workloads that were ready at the end of a run without faults. */
+export function withAwaited(world: BaseStory, { pods = [] }: Trial): BaseStory {
+  const awaited = namePoolOf(world.preparedStory).workloads.filter(({ reference }) => {
+    const own = pods.filter(({ owner }) => owner === workloadOf(reference));
+    return own.length > 0 && own.every(({ isReady }) => isReady);
+  });
+  return { ...world, awaited: awaited.map(({ reference }) => reference) };
+}
+
 /**
  * Returns a story without the expectations that only its own steps make true. Each of them would be a finding in every
  * run. It plays the story with and without its steps to tell.
  */
-function withoutEffectsOfSteps(script: PreparedStory): PreparedStory {
+function withoutEffectsOfSteps(script: PreparedStory, aim: BaseStory['aim']): PreparedStory {
   const { story, end, always, ...frame } = script.story;
   const { expect = [], eventually = [] } = frame;
   const isGeneral = ({ say, within, weight, ready, ...rest }: Expectation) =>
     ready === 'all' && Object.keys(rest).length === 0;
-  const suspects = expect.filter((one) => isLasting(one) && one.stable === undefined && !isGeneral(one));
+  const suspects = expect.filter((one) => isLasting(one, aim) && one.stable === undefined && !isGeneral(one));
   const hasActions = allActions(script.story).some(([, act]) => actionNamesIn(act).some((name) => name !== 'show'));
   if (!hasActions || suspects.length + eventually.length === 0) return script;
   const resultsOf = (played: Story) => {
@@ -88,12 +109,16 @@ function withoutEffectsOfSteps(script: PreparedStory): PreparedStory {
 }
 
 /** Returns whether an expectation is about the final state and not about the way there. */
-function isLasting({ traffic, event, played, nodes, pods }: Expectation): boolean {
-  return [traffic, event, played, nodes, pods].every((one) => one === undefined);
+function isLasting({ traffic, event, played, nodes, pods }: Expectation, aim: BaseStory['aim']): boolean {
+  // A pod that checks a workload tells its result by its status. Any pod may move to another node.
+  const isOfWay = pods !== undefined && (aim === 'kubernetes' || pods.node !== undefined);
+  return !isOfWay && [traffic, event, played, nodes].every((one) => one === undefined);
 }
 
 /** Returns the story of a schedule. */
-export function storyOf({ preparedStory, expect }: BaseStory, schedule: Schedule, seed: number): Story {
+export function storyOf(world: BaseStory, { schedule, seed, isWhole }: ScheduleCandidate): Story {
+  const { preparedStory, aim, awaited = [], expect } = world;
+  const { workloads } = namePoolOf(preparedStory);
   const { name, date, cluster, traffic, always, eventually, assume } = preparedStory.story;
   return {
     name,
@@ -102,18 +127,20 @@ export function storyOf({ preparedStory, expect }: BaseStory, schedule: Schedule
     ...(cluster && { cluster }),
     ...(preparedStory.manifests.first.length > 0 && { manifests: manifestsPath }),
     ...(traffic && { traffic }),
-    ...stepsOf(schedule, preparedStory.manifests.first.length > 0 ? namePoolOf(preparedStory).workloads : undefined),
+    ...(aim === 'workloads'
+      ? workloadStepsOf(schedule, workloads, awaited, isWhole ? horizonOf(preparedStory.story) : undefined)
+      : stepsOf(schedule, preparedStory.manifests.first.length > 0 ? workloads : undefined)),
     ...(always && { always }),
     ...(eventually && { eventually }),
-    expect,
+    ...(expect.length > 0 && { expect }),
     ...(assume && { assume }),
   };
 }
 
 /** Returns the prepared story of a schedule. The objects are known to be valid. */
-export function scriptOf(world: BaseStory, schedule: Schedule, seed: number): PreparedStory {
+export function scriptOf(world: BaseStory, candidate: ScheduleCandidate): PreparedStory {
   const { first, leftOut } = world.preparedStory.manifests;
-  const story = storyOf(world, schedule, seed);
+  const story = storyOf(world, candidate);
   const applied = (story.story ?? []).filter(({ apply }) => apply !== undefined).map((step) => [step, first] as const);
   return {
     ...world.preparedStory,
@@ -121,7 +148,7 @@ export function scriptOf(world: BaseStory, schedule: Schedule, seed: number): Pr
     story,
     manifests: { first, applied: new Map(applied), placed: new Map(), leftOut },
     changes: new Map(),
-    seed,
+    seed: candidate.seed,
     set: [],
   };
 }

@@ -27,36 +27,34 @@ export class ExplorationFolder {
   readonly path: string;
   /** All stories in the folder. Findings come first, to see whether they still fail. */
   readonly stored: readonly StoredDraft[];
-  readonly #world: BaseStory;
   #next: number;
 
   /** Opens a folder or creates it. @throws InputError where it belongs to another base story */
   constructor(path: string, world: BaseStory) {
     this.path = path;
-    this.#world = world;
     for (const part of ['corpus', 'findings']) mkdirSync(join(path, part), { recursive: true });
-    this.#checkWorld();
+    this.#checkWorld(world);
     this.stored = ['findings', 'corpus'].flatMap((part) => readStories(join(path, part)));
     this.#next =
       1 + Math.max(0, ...readStories(join(path, 'corpus')).map(({ file }) => Number.parseInt(baseName(file), 10) || 0));
   }
 
   /** Writes a story into the corpus; `about` says what is new in it. */
-  keep(draft: ScheduleCandidate, about: string): void {
+  keep(world: BaseStory, draft: ScheduleCandidate, about: string): void {
     const number = String(this.#next).padStart(4, '0');
     this.#next += 1;
-    this.#write(join('corpus', `${number}.yaml`), draft, about);
+    this.#write(world, join('corpus', `${number}.yaml`), draft, about);
   }
 
   /** Writes the story of a finding, in place of a longer one. Returns its path. */
-  report({ candidate, reason }: DistinctFailure): string {
+  report(world: BaseStory, { candidate, reason }: DistinctFailure): string {
     const words = reason.group.toLowerCase().match(/[a-z]+/g) ?? ['failure'];
-    return this.#write(join('findings', `${words.slice(0, 10).join('-')}.yaml`), candidate, reason.what);
+    return this.#write(world, join('findings', `${words.slice(0, 10).join('-')}.yaml`), candidate, reason.what);
   }
 
-  #write(path: string, { schedule, seed }: ScheduleCandidate, about: string): string {
+  #write(world: BaseStory, path: string, candidate: ScheduleCandidate, about: string): string {
     const file = join(this.path, path);
-    const { name, ...rest } = storyOf(this.#world, schedule, seed);
+    const { name, ...rest } = storyOf(world, candidate);
     writeFileSync(
       file,
       storyText(
@@ -68,9 +66,9 @@ export class ExplorationFolder {
     return file;
   }
 
-  #checkWorld(): void {
+  #checkWorld(world: BaseStory): void {
     const file = join(this.path, 'manifests.yaml');
-    const text = manifestsText(this.#world);
+    const text = manifestsText(world);
     if (existsSync(file) && readFileSync(file, 'utf8') !== text) {
       const fix = 'choose another folder with --output, or remove this one to start over';
       throw new InputError([{ file, what: 'belongs to a story with different manifests', fix }]);
@@ -84,7 +82,7 @@ function readStories(folder: string): StoredDraft[] {
   return names.sort().map((name) => {
     const file = join(folder, name);
     const story = parseSmallYaml(readFileSync(file, 'utf8')) as Story;
-    return { file, schedule: scheduleOf(story), seed: Number(story.seed ?? 1) };
+    return { file, schedule: scheduleOf(story), seed: Number(story.seed ?? 1), isWhole: story.end !== undefined };
   });
 }
 

@@ -17,7 +17,7 @@ const small = ['cluster.nodes=1', 'cluster.controlPlane={}', 'manifests=[]', 'ex
 const world = loadBaseStory([defaultBaseStory()], small);
 
 test('a mutated run is the same up to the mutation, and its story repeats it', () => {
-  const play = (schedule: Schedule) => runTrial(scriptOf(world, schedule, 1), { hasFootprint: true });
+  const play = (schedule: Schedule) => runTrial(scriptOf(world, { schedule, seed: 1 }), { hasFootprint: true });
   const stepsUntil = (atMs: number, { footprint = new Map() }: Trial) =>
     new Map([...footprint].filter(([, at]) => at < atMs));
   const crash = { atMs: 12_000, act: { crash: { component: 'kube-scheduler' }, for: '1s' } } as const;
@@ -31,7 +31,7 @@ test('a mutated run is the same up to the mutation, and its story repeats it', (
   expect(stepsUntil(atMs, trial)).toEqual(stepsUntil(atMs, first));
   expect(trial.fingerprint).not.toBe(first.fingerprint);
 
-  new ExplorationFolder(folder, world).keep({ schedule, seed: 1 }, 'The first to hold this.');
+  new ExplorationFolder(folder, world).keep(world, { schedule, seed: 1 }, 'The first to hold this.');
   const again = runTrial(loadStory([join(folder, 'corpus', '0001.yaml')]));
   expect(again.fingerprint).toBe(trial.fingerprint);
   expect(new ExplorationFolder(folder, world).stored).toMatchObject([{ seed: 1, schedule: [crash, {}] }]);

@@ -1,49 +1,93 @@
-/** Runs an exploration for some time, or a number of runs, on several cores. */
+/** Runs an exploration for some time, or a number of runs, on several cores or on lab workers. */
 
+import { PoolEnded, TrialPool } from '../trial/pool.ts';
 import type { Trial } from '../trial/run-trial.ts';
-import { WorkerProcess } from '../trial/worker-process.ts';
-import { type BaseStory, scriptOf } from './base-story.ts';
+import type { TrialJob } from '../trial/trial-job.ts';
+import { checkLimits } from './aim.ts';
+import { type BaseStory, scriptOf, withAwaited } from './base-story.ts';
+import type { DistinctFailure } from './distinct-failures.ts';
 import type { Explorer, TrialNovelty } from './explorer.ts';
 import type { ScheduleCandidate } from './schedule.ts';
 
+/** Plays jobs. A play that is cut off throws `PoolEnded`. */
+export interface JobPlayer {
+  play(job: TrialJob, seed: number): Promise<Trial>;
+}
+
 /** Options of an exploration. */
 export interface ExploreOptions {
-  /** Number of parallel runs. With one, the same seed gives the same exploration. */
+  /** Number of parallel runs on this machine. With one, the same seed gives the same exploration. */
   readonly jobs: number;
+  /** Plays the runs of the search in place of this machine, `parallel` at a time. */
+  readonly workers?: (JobPlayer & { readonly parallel: number }) | undefined;
   /** Ends the exploration. Unfinished runs are lost. */
   readonly signal: AbortSignal;
   /** Maximum number of runs; unlimited by default. */
   readonly runs?: number | undefined;
   /** Schedules that run first, before any is generated. */
   readonly first?: readonly ScheduleCandidate[];
-  /** Called after each run. */
-  readonly onTrial: (draft: ScheduleCandidate, trial: Trial, worth: TrialNovelty) => void;
+  /** Called after each run, with the base story as it is known by then. */
+  readonly onTrial: (world: BaseStory, draft: ScheduleCandidate, trial: Trial, worth: TrialNovelty) => void;
+  /** Called with a failure for a new reason, or with fewer faults. `replay` plays a schedule as `troupe run` would. */
+  readonly onFinding: (world: BaseStory, finding: DistinctFailure, replay: Replay) => Promise<void>;
 }
 
+/** Plays a schedule from the start. @throws PoolEnded */
+export type Replay = (candidate: ScheduleCandidate) => Promise<Trial>;
+
 /** Explores until it is aborted or all runs are done. */
-export async function explore(world: BaseStory, explorer: Explorer, options: ExploreOptions): Promise<void> {
-  const { jobs, signal, runs = Number.POSITIVE_INFINITY, first = [], onTrial } = options;
-  const workers = Array.from({ length: jobs }, () => new WorkerProcess());
-  const end = () => {
-    for (const worker of workers) worker.end();
-  };
-  signal.addEventListener('abort', end);
-  // The first run has no faults. What it does is not new in later runs.
-  const initialCandidates = [{ schedule: [], seed: 1 }, ...first];
-  let started = 0;
-  const runTrials = async (worker: WorkerProcess) => {
-    while (!signal.aborted && started < runs) {
-      const candidate = initialCandidates[started] ?? explorer.next();
-      started += 1;
-      const story = scriptOf(world, candidate.schedule, candidate.seed);
-      const trial = await worker.play({ script: story, isWatched: true, hasFootprint: true }, candidate.seed);
-      if (!signal.aborted) onTrial(candidate, trial, explorer.learn(candidate, trial));
+export async function explore(base: BaseStory, explorer: Explorer, options: ExploreOptions): Promise<void> {
+  const { jobs, workers, signal, runs = Number.POSITIVE_INFINITY, first = [], onTrial, onFinding } = options;
+  const pool = new TrialPool({ parallel: workers === undefined ? jobs : 1, signal });
+  let world = base;
+  const replay: Replay = (candidate) =>
+    pool.play({ script: scriptOf(world, candidate), isWatched: true, hasCrashLogs: true }, candidate.seed);
+  const run = async (player: JobPlayer, drawn: ScheduleCandidate) => {
+    let trial = await player.play(jobOf(world, drawn), drawn.seed);
+    const { skippedSteps = [], activity } = trial;
+    const candidate = { ...drawn, schedule: drawn.schedule.filter((_, i) => !skippedSteps.includes(i)) };
+    // Only what fails from the start counts: a program may keep a state that no saved moment has.
+    if (activity !== undefined && explorer.wouldBeFinding(candidate, trial)) {
+      trial = { ...(await replay(candidate)), activity };
+      if (trial.passed) explorer.unrepeated++;
     }
+    const worth = explorer.learn(candidate, trial);
+    onTrial(world, candidate, trial, worth);
+    if (worth.finding !== undefined) await onFinding(world, worth.finding, replay);
+    return trial;
+  };
+  let started = 1;
+  const runAll = async () => {
+    while (!signal.aborted && started < runs) await run(workers ?? pool, first[started++ - 1] ?? explorer.next());
   };
   try {
-    await Promise.all(workers.map(runTrials));
+    // The first run has no faults. What it does is not new in later runs.
+    const calm = await run(pool, { schedule: [], seed: 1, isWhole: true });
+    world = withAwaited(world, calm);
+    if (explorer.workloads !== undefined) {
+      checkLimits(world.preparedStory, [...explorer.workloads.workloads.keys()]);
+      // Then every run would fail, or be the same.
+      if (!calm.passed || !explorer.workloads.hasTargets) return;
+    }
+    await Promise.all(Array.from({ length: workers?.parallel ?? jobs }, runAll));
+  } catch (error) {
+    if (!(error instanceof PoolEnded)) throw error;
   } finally {
-    signal.removeEventListener('abort', end);
-    end();
+    pool.end();
   }
+}
+
+/** Returns the job that tries a schedule. */
+export function jobOf(world: BaseStory, candidate: ScheduleCandidate): TrialJob {
+  const script = scriptOf(world, candidate);
+  if (world.aim === 'kubernetes') return { script, isWatched: true, hasFootprint: true };
+  const { sharedMs = 0, schedule, seed } = candidate;
+  return {
+    script: { ...script, skipsFingerprint: true, trustsPrograms: true },
+    isWatched: true,
+    hasActivity: true,
+    hasPods: schedule.length === 0,
+    optionalSteps: schedule.length,
+    beginning: sharedMs > 0 ? { key: String(seed), untilMs: sharedMs } : undefined,
+  };
 }

@@ -12,6 +12,7 @@ import { namePoolOf } from './world-names.ts';
 const world = parseStory(
   `
 name: a small shop
+explore: { aim: kubernetes }
 cluster: { nodes: [{ count: 2, zones: [a, b] }], controlPlane: { kube-scheduler: 2 } }
 manifests:
   - apiVersion: apps/v1
@@ -89,7 +90,7 @@ test('the shortest schedule is kept for each reason of a failure', () => {
   const long: ScheduleCandidate = { schedule: [event, event], seed: 1 };
   const short: ScheduleCandidate = { schedule: [event], seed: 2 };
   const failed = trial([1], { reasons: [{ what: 'pod a runs twice', group: 'no pod runs twice' }] });
-  const worth = [long, short, long].map((draft) => explorer.learn(draft, failed).isFinding);
+  const worth = [long, short, long].map((draft) => explorer.learn(draft, failed).finding !== undefined);
   expect(worth).toEqual([true, true, false]);
   expect(explorer.findings.all).toMatchObject([{ times: 3, candidate: short }]);
   expect(explorer.kept).toBe(0);

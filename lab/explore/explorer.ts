@@ -7,12 +7,14 @@ import { addCoverage, type Coverage } from '../coverage/coverage.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { Trial } from '../trial/run-trial.ts';
 import { ActionGenerator } from './action-generator.ts';
+import { aimsAtWorkloads } from './aim.ts';
 import { Corpus } from './corpus.ts';
-import { DistinctFailures } from './distinct-failures.ts';
+import { type DistinctFailure, DistinctFailures, reasonOfFinding } from './distinct-failures.ts';
 import { RandomChoice } from './random-choice.ts';
 import type { ScheduleCandidate } from './schedule.ts';
 import { ScheduleGenerator } from './schedule-generator.ts';
 import { SearchStrategies } from './search-strategies.ts';
+import { WorkloadSchedules } from './workload-schedules.ts';
 import { namePoolOf } from './world-names.ts';
 
 /** What was new in a trial. */
@@ -22,8 +24,8 @@ export interface TrialNovelty {
   readonly transitions: readonly string[];
   /** Whether it was added to the corpus. */
   readonly isKept: boolean;
-  /** Whether it failed for a new reason. */
-  readonly isFinding: boolean;
+  /** Its failure, if the reason is new or the schedule shorter than those before. */
+  readonly finding?: DistinctFailure | undefined;
 }
 
 /** Options of an explorer. */
@@ -35,10 +37,15 @@ export interface ExplorerOptions {
 
 /** Explores one base story. */
 export class Explorer {
+  /** What a search in Kubernetes has seen. */
   readonly corpus = new Corpus();
+  /** The schedules of a search in the user's workloads; undefined in one of Kubernetes. */
+  readonly workloads: WorkloadSchedules | undefined;
   readonly findings = new DistinctFailures();
   /** Number of trials whose story could not continue, for example without a target. */
   invalidTrials = 0;
+  /** Number of trials that failed from a saved moment, but not from the start. */
+  unrepeated = 0;
   /** The coverage of all trials. */
   coverage: Coverage = {};
   /** Number of trials added to the corpus. */
@@ -56,31 +63,44 @@ export class Explorer {
       new ActionGenerator(this.#random, namePoolOf(world), world.story.cluster),
     );
     this.#isGuided = isGuided;
+    this.workloads = aimsAtWorkloads(world) ? new WorkloadSchedules(world, this.#random, isGuided) : undefined;
     this.#definitions = componentsOf(world.story.cluster?.addons).definitions;
   }
 
   /** Returns the next schedule to try. */
   next(): ScheduleCandidate {
+    if (this.workloads !== undefined) return this.workloads.next();
     const corpusEntry =
       this.#isGuided && this.#strategies.draw(this.#random) === 'onwards' ? this.corpus.draw(this.#random) : undefined;
     return corpusEntry === undefined ? this.#generator.generate() : this.#generator.mutate(corpusEntry);
   }
 
+  /** Returns whether a trial has failed for a new reason, or with fewer actions. */
+  wouldBeFinding(candidate: ScheduleCandidate, trial: Trial): boolean {
+    const reason = reasonOfFinding(trial);
+    return reason !== undefined && this.findings.isBest(candidate, reason);
+  }
+
   /** Learns from a trial. */
-  learn({ schedule, seed, strategy }: ScheduleCandidate, trial: Trial): TrialNovelty {
-    const [reason] = trial.reasons;
+  learn(candidate: ScheduleCandidate, trial: Trial): TrialNovelty {
+    const { schedule, seed, strategy } = candidate;
+    const { passed, footprint = new Map(), activity = { processes: [], moments: [] } } = trial;
+    const reason = reasonOfFinding(trial);
     // A failed run is not continued: most of its neighbors fail for the same reason.
-    const fresh = this.corpus.add(trial.footprint ?? new Map(), reason === undefined ? { schedule, seed } : undefined);
+    const fresh =
+      this.workloads?.learn(candidate, activity, passed) ??
+      this.corpus.add(footprint, passed ? { schedule, seed } : undefined);
     if (strategy !== undefined) this.#strategies.learn(strategy, fresh);
-    if (reason?.isOfStory === true) {
+    if (!passed && reason === undefined) {
       this.invalidTrials += 1;
-      return { fresh, transitions: [], isKept: false, isFinding: false };
+      return { fresh, transitions: [], isKept: false };
     }
     const isKept = reason === undefined && fresh > 0;
     if (isKept) this.kept += 1;
     const transitions = newTransitions(this.coverage, trial.coverage ?? {}, this.#definitions);
     this.coverage = addCoverage([this.coverage, trial.coverage ?? {}]);
-    const isFinding = reason !== undefined && this.findings.add({ schedule, seed }, trial, reason);
-    return { fresh, transitions, isKept, isFinding };
+    const isFinding = reason !== undefined && this.findings.add(candidate, trial, reason);
+    const finding = isFinding ? this.findings.all.find((one) => one.trial === trial) : undefined;
+    return { fresh, transitions, isKept, finding };
   }
 }

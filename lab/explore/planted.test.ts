@@ -28,6 +28,7 @@ const pods = (name: string, more = '') => `
 
 const text = `
 name: a small shop
+explore: { aim: kubernetes }
 cluster:
   nodes: [{ count: 2, capacity: { cpu: 2, memory: 4Gi } }]
   controlPlane: { kube-scheduler: 2 }
@@ -61,6 +62,7 @@ manifests:
 /** A small base story: its components have something to do, with few resources. */
 const shop: BaseStory = {
   file: 'shop.yaml',
+  aim: 'kubernetes',
   preparedStory: parseStory(text, { file: 'shop.yaml', folder: '' }),
   expect: [
     { ready: 'all', within: '10m' },
@@ -74,7 +76,7 @@ function runsUntilFound(cast: typeof actorDefinitions, seed: number, isGuided: b
   const explorer = new Explorer(shop.preparedStory, { seed, isGuided });
   for (let run = 1; run <= runsMax; run++) {
     const draft = run === 1 ? { schedule: [], seed: 1 } : explorer.next();
-    const script = scriptOf(shop, draft.schedule, draft.seed);
+    const script = scriptOf(shop, draft);
     const trial = runTrial(script, { definitions: cast, soughtFailure: '', hasFootprint: true });
     explorer.learn(draft, trial);
     const [reason] = trial.reasons;

@@ -25,6 +25,10 @@ export interface ScheduleCandidate {
   readonly schedule: Schedule;
   readonly seed: number;
   readonly strategy?: SearchStrategy;
+  /** Until when it is the same as other runs of its seed, in ms since the start. That moment is saved. */
+  readonly sharedMs?: number;
+  /** Whether a search in workloads goes on until the story's own end. Otherwise it ends soon after its faults. */
+  readonly isWhole?: boolean;
 }
 
 /** The last time at which actions begin, in ms since the start. */
@@ -57,6 +61,33 @@ export function stepsOf(schedule: Schedule, workloads?: readonly WorkloadRef[]):
   return {
     story: [...steps, { at: formatMs(overMs), ...cleanupStep }, ...restoreSteps],
     end: formatMs(overMs + settleMs),
+  };
+}
+
+/** How long the API takes to show what a fault has done, and how long clients get to meet workloads that are back. */
+const [noticeMs, afterRecoveryMs] = [5000, 8000];
+
+/** Returns how long the runs of a search in workloads last at least if they are whole, in ms. */
+export function horizonOf({ end = '1m' }: Story): number {
+  return Math.min(Math.max(parseMs(end), 30_000), 300_000);
+}
+
+/** Returns the steps of a search in workloads. After the faults it waits until the `awaited` workloads are ready. */
+export function workloadStepsOf(
+  schedule: Schedule,
+  workloads: readonly WorkloadRef[],
+  awaited: readonly string[],
+  wholeMs: number | undefined,
+): Pick<Story, 'story' | 'end'> {
+  const overMs = Math.ceil(Math.max(schedule.length === 0 ? 10_000 : 0, ...schedule.map(endOf)) / 1000) * 1000;
+  const hasChanges = schedule.some(({ act }) => (act.scale ?? act.patch ?? act.drain ?? act.cordon) !== undefined);
+  const { story = [] } = stepsOf(schedule, workloads);
+  const steps = story.slice(0, hasChanges ? undefined : schedule.length);
+  if (hasChanges) steps[schedule.length] = { at: formatMs(overMs), ...cleanupStep };
+  const recovery = { at: formatMs(overMs + noticeMs), ...(awaited.length > 0 && { when: { ready: awaited } }) };
+  return {
+    story: [...steps, recovery, { after: formatMs(afterRecoveryMs) }],
+    ...(wholeMs !== undefined && { end: formatMs(Math.max(wholeMs, overMs + noticeMs + afterRecoveryMs)) }),
   };
 }
 

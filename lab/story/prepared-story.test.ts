@@ -179,7 +179,7 @@ story:
   - skew: {node: node-1}
   - skew: {node: node-1, ahead: 1h, behind: 1h}
   - skew: {node: node-1, drift: -1000000ppm}
-  - skew: {pod: web, ahead: 1h}
+  - skew: {pod: web, drift: 9ppm}
   - disk: {component: kubelet, node: node-1, fsync: 1s}
   - disk: {component: etcd}
   - failProbes: {node: node-1, match: /healthz}
@@ -192,7 +192,7 @@ story:
       '    fix: remove one of them',
       'a.yaml:5:33: story[2].skew.drift: is "-1000000ppm"',
       '    fix: give parts per million such as 200ppm or -200ppm, more than -1000000ppm and at most 100000000ppm',
-      'a.yaml:6:12: story[3].skew.pod: this fault affects the whole machine',
+      'a.yaml:6:22: story[3].skew.drift: only the clock of a machine can drift',
       '    fix: name its node: {node: {most: app=web}}',
       'a.yaml:7:12: story[4].disk.component: this fault affects the whole machine',
       '    fix: remove "component"',

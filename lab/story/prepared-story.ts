@@ -61,6 +61,8 @@ export interface PreparedStory {
   readonly warnings: readonly Mistake[];
   /** Whether its runs have an empty fingerprint, which saves a tenth of their time. */
   readonly skipsFingerprint?: boolean;
+  /** Whether its runs start from saved moments although a program in TypeScript could keep a state outside of them. */
+  readonly trustsPrograms?: boolean;
 }
 
 /** How a story is read, and what the command line changes in it. */

@@ -1,5 +1,6 @@
 /** Finds out how long the runs of two stories are the same, by comparing the stories. */
 
+import { dirname, join } from 'node:path';
 import { conditionParts } from './conditions/conditions.ts';
 import type { Step } from './format/step.ts';
 import type { Story, TrafficPlan } from './format/story.ts';
@@ -53,8 +54,13 @@ function setUpOf({ story, manifests, skipsFingerprint = false }: PreparedStory):
 }
 
 /** Users' code may keep state of its own, except in Go, and the counters of messages belong to one story. */
-function canStartLate({ story, code }: PreparedStory): boolean {
-  if (code.length > 0 || story.cluster?.addons?.some(({ go }) => !go) || story.cluster?.servers !== undefined)
+function canStartLate({ story, code, trustsPrograms = false }: PreparedStory): boolean {
+  const { addons = [], servers } = story.cluster ?? {};
+  const trusted = addons.filter(
+    ({ go, components }) => go !== undefined || (trustsPrograms && components.length === 0),
+  );
+  const files = trusted.flatMap(({ file, sources }) => sources.map((source) => join(dirname(file), source)));
+  if (trusted.length < addons.length || code.some((file) => !files.includes(file)) || servers !== undefined)
     return false;
   return allConditions(story).every((one) => conditionParts(one).every(({ definition }) => !definition.begin));
 }

@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { componentsOf } from '../../cluster/components.ts';
 import { addonsOfModule, readAddonModule } from '../../cluster/extensions/typescript/load-addons.ts';
 import { loadCombinations, parseVariedFields } from '../compare/varied-fields.ts';
-import { loadBaseStory } from '../explore/base-story.ts';
+import { loadBaseStory, scriptOf } from '../explore/base-story.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { Explorer } from '../explore/explorer.ts';
 import { cluster } from '../harness/world/cluster.ts';
@@ -100,9 +100,11 @@ test('the stories that shrinking and exploring write find it from their own fold
 
   const base = loadBaseStory(files);
   const explorer = new Explorer(base.preparedStory, { seed: 1 });
+  const calm = { schedule: [], seed: 1 };
+  explorer.learn(calm, runTrial(scriptOf(base, calm), { hasActivity: true }));
   const drawn = Array.from({ length: 30 }, () => explorer.next());
   const [candidate] = drawn.filter(({ schedule }) => JSON.stringify(schedule).includes('"component":"bell"'));
-  new ExplorationFolder(join(folder, 'explored'), base).keep(candidate!, 'new');
+  new ExplorationFolder(join(folder, 'explored'), base).keep(base, candidate!, 'new');
   const kept = join(folder, 'explored', 'corpus', '0001.yaml');
   expect(readFileSync(kept, 'utf8')).toContain('../../bell.ts');
   expect(loadStory([kept]).story.cluster?.addons).toMatchObject([{ file: bell }]);

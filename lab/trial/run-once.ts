@@ -38,6 +38,8 @@ export interface ObserverOptions extends OutcomeOptions {
   readonly moment?: SavedMoment | undefined;
   /** A moment to save on the way. */
   readonly saving?: MomentRequest | undefined;
+  /** As in `RunContext`. */
+  readonly skipsStep?: ((name: string) => boolean) | undefined;
   /** Actors for the cluster in place of the real ones. */
   readonly definitions?: readonly ActorDefinition[];
 }
@@ -46,7 +48,16 @@ export interface ObserverOptions extends OutcomeOptions {
 export function runOnce(
   story: PreparedStory,
   reporter: RunReporter,
-  { observers = [], isWatched = true, soughtFailure, moment, saving, definitions, ...options }: ObserverOptions = {},
+  {
+    observers = [],
+    isWatched = true,
+    soughtFailure,
+    moment,
+    saving,
+    skipsStep,
+    definitions,
+    ...options
+  }: ObserverOptions = {},
 ): RunResult {
   const fingerprintObserver = new FingerprintObserver();
   const invariants = isWatched ? (moment?.observed.invariants ?? new ClusterInvariants()) : undefined;
@@ -57,6 +68,8 @@ export function runOnce(
     const observer = combineObservers([...observers, ...fingerprints, ...(checker ? [checker] : [])]);
     const run =
       moment?.continueWith(story, observer, options) ?? newRun(story, reporter, observer, definitions, options);
+    if (skipsStep !== undefined) run.context.skipsStep = skipsStep;
+    else delete run.context.skipsStep;
     const played = run.playToEnd(saving && momentSaver({ run, script: story, invariants }, saving));
     const outcome = invariants?.addResults(played) ?? played;
     return { outcome, error: undefined, fingerprint: outcome.fingerprint };

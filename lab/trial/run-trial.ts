@@ -2,6 +2,7 @@
 
 import { quantileMs } from '../../protocol/latency-buckets.ts';
 import type { AssumptionSummary } from '../assumptions/assumption.ts';
+import { type Activity, ActivityObserver } from '../coverage/activity.ts';
 import { type Coverage, CoverageObserver } from '../coverage/coverage.ts';
 import { type Footprint, FootprintObserver } from '../coverage/footprint.ts';
 import type { Violation } from '../invariants/cluster/violation.ts';
@@ -43,6 +44,12 @@ export interface Trial {
   readonly coverage?: Coverage;
   /** The footprint, only where it was requested. */
   readonly footprint?: Footprint;
+  /** What the user's code did, only where it was requested. */
+  readonly activity?: Activity;
+  /** The indexes of the `optionalSteps` that could not be run; absent where there are none. */
+  readonly skippedSteps?: readonly number[];
+  /** As in `RunOutcome`, only where they were requested. */
+  readonly crashLogs?: RunOutcome['crashLogs'];
   /** Results of the `sometimes` claims; absent where there are none, or an actor failed. */
   readonly sometimes?: readonly SometimesOutcome[];
   /** As in `RunOutcome`. */
@@ -97,6 +104,11 @@ export interface FlowResult extends Readonly<CauseCounts> {
 export interface TrialOptions extends ObserverOptions {
   /** Whether the trial includes its footprint. */
   readonly hasFootprint?: boolean;
+  /** Whether the trial includes the activity of the user's code, and the last lines of crashed containers. */
+  readonly hasActivity?: boolean;
+  readonly hasCrashLogs?: boolean;
+  /** How many of the first steps are left out if they cannot be run, for example without their pod. */
+  readonly optionalSteps?: number;
   /** Whether the trial includes its coverage; by default unless only one failure reason matters. */
   readonly hasCoverage?: boolean;
 }
@@ -107,10 +119,20 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const { hasCoverage = options.soughtFailure === undefined } = options;
   const coverageObserver = hasCoverage ? new CoverageObserver() : undefined;
   const footprintObserver = options.hasFootprint === true ? new FootprintObserver() : undefined;
-  const observers = [...(options.observers ?? []), coverageObserver, footprintObserver].filter(
+  const components = (story.story.cluster?.addons ?? []).flatMap((module) => module.components);
+  const activityObserver = options.hasActivity === true ? new ActivityObserver(components) : undefined;
+  const skippedSteps: number[] = [];
+  const { optionalSteps = 0 } = options;
+  const skipsStep = (name: string) => Number(name) <= optionalSteps && skippedSteps.push(Number(name) - 1) > 0;
+  const observers = [...(options.observers ?? []), coverageObserver, footprintObserver, activityObserver].filter(
     (one) => one !== undefined,
   );
-  const result = runOnce(story, silentReporter, { ...options, observers, hasLostRequests: true });
+  const result = runOnce(story, silentReporter, {
+    ...options,
+    observers,
+    hasLostRequests: true,
+    skipsStep: optionalSteps > 0 ? skipsStep : undefined,
+  });
   const { outcome, error, fingerprint } = result;
   const reasons = reasonsOf(result);
   const sometimes = (outcome?.sometimes ?? []).map(({ expected, atMs }) => ({
@@ -131,6 +153,9 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     claims: outcome === undefined ? [] : claimsOf(outcome),
     ...(coverageObserver !== undefined && { coverage: coverageObserver.coverage }),
     ...(footprintObserver !== undefined && { footprint: footprintObserver.footprint }),
+    ...(activityObserver !== undefined && { activity: activityObserver.activity }),
+    ...(skippedSteps.length > 0 && { skippedSteps }),
+    ...(options.hasCrashLogs && { crashLogs: outcome?.crashLogs }),
     ...(sometimes.length > 0 && { sometimes }),
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),

@@ -1,12 +1,13 @@
 /** A job: a story to play, how to observe it, and the beginning that it shares with other jobs. */
 
+import type { Story } from '../story/format/story.ts';
 import type { OutcomeOptions } from '../story/outcome.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { sharedMs } from '../story/shared-beginning.ts';
-import type { Trial } from './run-trial.ts';
+import type { Trial, TrialOptions } from './run-trial.ts';
 
 /** The story that a worker runs. */
-export interface TrialJob extends OutcomeOptions {
+export interface TrialJob extends OutcomeOptions, Pick<TrialOptions, 'hasActivity' | 'hasCrashLogs' | 'optionalSteps'> {
   readonly script: PreparedStory;
   /** As in `ObserverOptions`. */
   readonly isWatched: boolean;
@@ -18,6 +19,16 @@ export interface TrialJob extends OutcomeOptions {
   readonly hasCoverage?: boolean;
   /** Lets the job start from a saved moment, and save one. The trial is the same without it, even if it is wrong. */
   readonly beginning?: SharedBeginning | undefined;
+  /** Makes each seed of the job the index of one of these runs, so that a lab can play many stories. */
+  readonly runs?: readonly JobRun[];
+}
+
+/** What one run of a job has in place of the job's own. */
+export interface JobRun {
+  readonly options: Omit<TrialJob, 'script' | 'runs'>;
+  readonly seed: number;
+  readonly steps: { readonly [Field in 'story' | 'end' | 'expect']: Story[Field] };
+  readonly applied: PreparedStory['manifests']['applied'];
 }
 
 /** The part of a run that is the same in all jobs with this key and the same seed. */

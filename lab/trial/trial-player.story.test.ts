@@ -152,7 +152,7 @@ test('random stories are the same from their middle, and are restored whole', ()
   for (let i = 0; i < Number(process.env.TROUPE_TEST_SEEDS ?? 3); i++) {
     const { schedule, seed } = generator.generate();
     const beginning = { key: '', untilMs: (schedule.at(-1)?.atMs ?? 0) + 1000 };
-    const job = { script: scriptOf(world, schedule, seed), isWatched: true, beginning };
+    const job = { script: scriptOf(world, { schedule, seed }), isWatched: true, beginning };
     const player = new TrialPlayer();
     const trial = player.play(job, seed);
     const moment = player.momentOf(job, seed);

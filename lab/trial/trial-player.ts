@@ -1,5 +1,6 @@
 /** Plays jobs one after the other, in this process or browser tab, each from a saved moment where it can. */
 
+import type { Story } from '../story/format/story.ts';
 import type { SavedMoment } from '../story/play/saved-moment.ts';
 import { runTrial, type Trial } from './run-trial.ts';
 import { keptBeginnings, type TrialJob } from './trial-job.ts';
@@ -11,6 +12,12 @@ export class TrialPlayer {
 
   /** Plays a job with a seed, and saves the end of its beginning on the way. */
   play(job: TrialJob, seed: Trial['seed']): Trial {
+    const run = job.runs?.[Number(seed) % job.runs.length];
+    if (run !== undefined) {
+      const story = { ...job.script.story, ...run.steps } as Story;
+      const manifests = { ...job.script.manifests, applied: run.applied };
+      return { ...this.play({ ...run.options, script: { ...job.script, story, manifests } }, run.seed), seed };
+    }
     const script = { ...job.script, seed };
     if (job.beginning === undefined || job.hasFootprint === true) return runTrial(script, job);
     const { untilMs } = job.beginning;

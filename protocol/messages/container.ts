@@ -204,6 +204,10 @@ export type VolumeWrite = Message<
     attributes?: string;
     /** A folder of the node confirms the write only when its disk has it, as `fsync` does. */
     isSynced?: true;
+    /** A folder of the node keeps the write in its page cache, which a power cut loses, until the next sync. */
+    isCached?: true;
+    /** Nothing is written: it only waits for the disk. */
+    isOnlySync?: true;
   }
 >;
 export type VolumeWritten = Message<'volume.written', { volume: string; path: string }>;
@@ -216,6 +220,8 @@ export type ContainerResume = Message<'container.resume', undefined>;
 export type ProcessExit = Message<'process.exit', { exitCode: number; reason?: 'Error' | 'OOMKilled' }>;
 /** A fault: memory grows at this rate from now on; 0 ends the fault. */
 export type MemoryLeak = Message<'memory.leak', { bytesPerSecond: number }>;
+/** A fault: the programs' wall clock is this far ahead of the node's from now on; 0 ends the fault. */
+export type ClockSkew = Message<'clock.skew', { offsetMs: number }>;
 /** A fault: probes whose path or command contains `match` fail, for some time or until `probe.recover`. */
 export type ProbeFail = Message<'probe.fail', { match: string; forMs?: number }>;
 /** Ends the fault `probe.fail`. */

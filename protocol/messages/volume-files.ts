@@ -84,6 +84,7 @@ export function copyVolumes(volumes: VolumeContents): MutableVolumes {
  * Most writes only add a record, so that thousands of files take no longer than their number.
  */
 export function applyWrite(files: VolumeFiles, disk: Disk, file: string, { from, request, body }: VolumeWrite): void {
+  if (body.isOnlySync) return;
   files.written ??= new Map();
   const key = `${from} ${body.volume}/${body.path}`;
   if (request < (files.written.get(key) ?? 0)) return;
@@ -95,7 +96,7 @@ export function applyWrite(files: VolumeFiles, disk: Disk, file: string, { from,
     disk.replace(file, [copyVolumes(files.volumes)]);
     files.logged = 0;
   }
-  disk.sync();
+  if (!body.isCached) disk.sync();
 }
 
 function changeFile(volumes: MutableVolumes, { volume, path, content, attributes }: LoggedWrite): void {

@@ -162,7 +162,7 @@ function stepsOf(incident: Incident, spec: FaultSpec, fromMs: number, toMs: numb
   const node = nodeChoiceOf(nodes);
   // One component of a control plane machine stands for the machine.
   const rest =
-    aim === 'machines'
+    aim === 'machines' || (aim === 'clocks' && others.every(({ pod }) => pod === undefined))
       ? others.filter((one, i) => others.findIndex(({ replica }) => replica === one.replica) === i)
       : others;
   return [...(node === undefined ? [] : [{ node }]), ...rest].map((target: Target) => {

@@ -42,7 +42,7 @@ export function randomStory(seed: number): PreparedStory {
   const base = loadBaseStory([defaultBaseStory()]);
   const { schedule } = new Explorer(base.preparedStory, { seed, isGuided: false }).next();
   const delayed = schedule.map((action) => ({ ...action, atMs: action.atMs + quietMs + 30_000 }));
-  return scriptOf(base, delayed, seed);
+  return scriptOf(base, { schedule: delayed, seed });
 }
 
 function later(time: string): string {

@@ -11,7 +11,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { checkLinearizability } from '../etcd/checks/linearizability.ts';
+import { checkLinearizability } from '../../protocol/linearizability.ts';
 import type { TestContainer } from './container.ts';
 import { type NatsServer, useContainers } from './container-set.ts';
 import { eventually } from './eventually.ts';

@@ -2,7 +2,7 @@
 
 import { Agent, request } from 'node:https';
 import { parse } from 'yaml';
-import type { Model, TimedCall } from '../etcd/checks/linearizability.ts';
+import type { Model, TimedCall } from '../../protocol/linearizability.ts';
 import type { TestContainer } from './container.ts';
 import { eventually } from './eventually.ts';
 

@@ -52,6 +52,8 @@ export function goProgram(name: string, read: () => Uint8Array, options: GoProgr
       else if (isOfUdpPort(socket, note)) steps.step(process, ...refusalFrames(process, socket, error));
       else steps.step(process, { kind: 'end', id: streamOf(process.state, socket, note), head: error });
     },
+    // Other volumes are fetched without a note.
+    onSynced: (process, note) => (note === undefined ? undefined : steps.endSync(process)),
     onFileChanged: (process, path) => steps.step(process, { kind: 'fileChanged', id: 0, head: path }),
     // The runtime sends a signal again if its acknowledgement is lost.
     onSignal(process) {

@@ -54,6 +54,7 @@ export { type ActorDefinition, defineActor, type Self } from '../../../protocol/
 export { actions, delays, guards } from '../../../protocol/declare-names.ts';
 export { amountsOf, podRequests } from '../../../protocol/kubernetes/kinds/core/pod/pod-resources.ts';
 export { findUntoleratedTaint } from '../../../protocol/kubernetes/selectors/tolerations.ts';
+export { checkLinearizability, type Model, type TimedCall } from '../../../protocol/linearizability.ts';
 export type { Message, WithNote } from '../../../protocol/message.ts';
 export type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 export type {

@@ -45,6 +45,18 @@ export interface Story {
   assume?: readonly string[];
   /** Whether the story fails on an assumption that it does not accept. */
   strict?: boolean;
+  /** The limits of `troupe lab explore`. Other commands ignore them. */
+  explore?: ExploreLimits;
+}
+
+/** What a search for failures may do. Workloads are written as `deployment/web`, and add-ons by their names. */
+export interface ExploreLimits {
+  /** What gets faults; by default all workloads and add-ons. `kubernetes` means the cluster's own components. */
+  aim?: string | readonly string[];
+  /** What gets no fault, not even on its links or its node's power. */
+  spare?: string | readonly string[];
+  /** How many pods may have a fault at the same time; by default all. */
+  atOnce?: number;
 }
 
 /** Where an outage was published. */

@@ -1,7 +1,7 @@
 /** The published JSON schema of story files. */
 
 import { assumptionNames } from '../../../protocol/assumptions.ts';
-import type { Outage, Story, Variant } from '../format/story.ts';
+import type { ExploreLimits, Outage, Story, Variant } from '../format/story.ts';
 import { cluster, firstManifests, trafficPlan } from './cluster.ts';
 import { claim, eventual, expectation, measure, definitions as ofConditions } from './condition.ts';
 import {
@@ -9,8 +9,10 @@ import {
   enumSchema,
   type FieldSchemas,
   instant,
+  integerSchema,
   mapSchema,
   objectSchema,
+  textListSchema,
   textSchema,
 } from './schema-builders.ts';
 import { actionSchemas, step } from './step.ts';
@@ -116,6 +118,15 @@ export const storySchema = {
         description: 'Assumptions that the run may make without reporting them.',
       },
       strict: { type: 'boolean', description: 'Whether the run fails on an assumption that is not in `assume`.' },
+      explore: objectSchema('The limits of `troupe lab explore`.', {
+        aim: textListSchema(
+          'The workloads and add-ons that get faults; all by default. `kubernetes` means its own components instead.',
+          'statefulset/db',
+          'kubernetes',
+        ),
+        spare: textListSchema('The workloads and add-ons that get no fault.', 'deployment/mock'),
+        atOnce: integerSchema('How many pods may have a fault at the same time; all by default.', 1),
+      } satisfies FieldSchemas<ExploreLimits>),
     } satisfies FieldSchemas<Story>,
     ['name'],
   ),

@@ -28,6 +28,16 @@ const aimChecks: { readonly [Aim in AimIn<'target'>]: TargetCheck } = {
     if (on === 'nodes') refuse('component', 'remove "component"');
     if (on === 'outside') refuse('component', `name a node: ${component} runs outside the cluster`);
   },
+  clocks(validator, path, target) {
+    if (target.pod === undefined) aimChecks.machines(validator, path, target);
+    else if ('drift' in target)
+      validator.refuse(
+        [...path, 'drift'],
+        'only the clock of a machine can drift',
+        'name its node: {node: {most: app=web}}',
+        'key',
+      );
+  },
   GPUs(validator, path, { pod, component }) {
     if (pod !== undefined || component !== undefined)
       validator.refuse(path, 'only nodes have GPUs', 'name one: {node: node-1}, or {node: {most: app=train}}');

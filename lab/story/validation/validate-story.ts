@@ -31,7 +31,21 @@ export function validateStory(
   checkSteps(validator);
   checkClaims(validator);
   checkMeasures(validator);
+  checkExplore(validator);
   return validator;
+}
+
+/** Checks the limits of a search. The search itself tells whether their workloads exist. */
+function checkExplore(validator: StoryValidator): void {
+  const { aim, ...limits } = validator.story.explore ?? {};
+  const [limit] = Object.keys(limits);
+  if (aim === 'kubernetes' && limit !== undefined)
+    validator.refuse(
+      ['explore', limit],
+      'applies only to a search in workloads',
+      'remove it, or "aim: kubernetes"',
+      'key',
+    );
 }
 
 /** Checks the traffic flows. */

@@ -1,9 +1,9 @@
 /** Runs all checkers over the recorded histories of a run. */
 
+import { checkLinearizability } from '../../../protocol/linearizability.ts';
 import type { RecordedCall, WatchHistory } from '../clients/history.ts';
 import { describeViolation } from './describe-etcd-history.ts';
 import { etcdModel, modelCalls } from './etcd-model.ts';
-import { checkLinearizability } from './linearizability.ts';
 import { uniteHistory } from './revision-history.ts';
 import { checkSnapshotReads } from './snapshot-reads.ts';
 import { checkWatch } from './watch-guarantees.ts';

@@ -1,10 +1,10 @@
 /** Describes calls of etcd, and why their history is not linearizable. */
 
+import type { LinearizabilityResult } from '../../../protocol/linearizability.ts';
 import type { Compare, KvOp, RangeBody, TxnBody } from '../../../protocol/messages/etcd.ts';
 import type { EtcdReply } from '../clients/history.ts';
 import type { ModelCall } from './etcd-model.ts';
 import { type EtcdState, endLease, isWithin, readRange, runTxn } from './etcd-state.ts';
-import type { LinearizabilityResult } from './linearizability.ts';
 import { describeKeyChange, type Revision, type RevisionHistory } from './revision-history.ts';
 
 /** Number of calls shown before the one that does not fit. */

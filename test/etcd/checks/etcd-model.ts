@@ -1,10 +1,10 @@
 /** A sequential model of etcd's KV API: which reply each call can have in each state, and which revision it makes. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
+import type { Model, TimedCall } from '../../../protocol/linearizability.ts';
 import type { KvRanged, RangeBody } from '../../../protocol/messages/etcd.ts';
 import type { EtcdReply, EtcdRequest, RecordedCall } from '../clients/history.ts';
 import { type EtcdState, emptyState, endLease, isSameState, readRange, runTxn, type TxnResult } from './etcd-state.ts';
-import type { Model, TimedCall } from './linearizability.ts';
 import type { RevisionHistory } from './revision-history.ts';
 
 /** A step of the model: a client's call, or the expiry of a lease, which nobody requests. */

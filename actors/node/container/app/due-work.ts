@@ -6,7 +6,7 @@ import type { RequestExpired, WorkDone } from '../../../../protocol/messages/sys
 import { expireAccepted } from './accepted-connections.ts';
 import { measureDisks, stopDisk } from './claimed-disks.ts';
 import { beginTask } from './cpu.ts';
-import { saveFiles, storeVolumes } from './file-writes.ts';
+import { saveFiles, storeVolumes, writeBack } from './file-writes.ts';
 import { continueProgram, type Kernel } from './kernel.ts';
 import { sendDueLines } from './log.ts';
 import { handleDnsSilence, retryCall, runConnections, timeOutCall } from './outgoing-calls.ts';
@@ -63,10 +63,16 @@ export function schedulePool(self: AppContainerSelf): void {
   if (connections?.dueMs !== undefined) addTask(self, { at: connections.dueMs, kind: 'pool' });
 }
 
+/** Only a pause makes a task this late. */
+const lateMs = 2;
+
 /** Runs all tasks that are due. */
 export function runDue(kernel: Kernel): void {
   const { state } = kernel.self;
   const now = kernel.self.monotonic() + timerToleranceMs;
+  // After a pause, a user's program meets its timers before or after the messages that have waited.
+  const isLate = state.plan?.workload.program !== undefined && (state.due[0]?.at ?? now) < now - lateMs;
+  if (isLate && kernel.self.random() < 0.5) return;
   for (let task = state.due[0]; task !== undefined && task.at <= now; task = state.due[0]) {
     state.due.shift();
     runTask(kernel, task);
@@ -84,6 +90,7 @@ function runTask(kernel: Kernel, task: ScheduledWork): void {
   else if (task.kind === 'pool') continueAfterCalls(kernel, runConnections(self));
   else if (task.kind === 'accepted') startAll(kernel, expireAccepted(self, task.flow));
   else if (task.kind === 'save-files') saveFiles(self);
+  else if (task.kind === 'write-back') writeBack(self);
   else if (task.kind === 'token') requestToken(self, task.path);
   else if (task.kind === 'tell') sendDueLines(self);
   else if (task.kind === 'volume-full') stopVolume(self, task.volume);

@@ -8,7 +8,7 @@ import type {
   VolumeWrite,
   VolumeWritten,
 } from '../../../../protocol/messages/container.ts';
-import { attributesKey, foldersOf } from '../../../../protocol/messages/volume-files.ts';
+import { attributesKey, foldersOf, isFolder, isInCloud } from '../../../../protocol/messages/volume-files.ts';
 import { sizeOfContent, zeros } from '../../../programs/files/file-content.ts';
 import { checkCount, filesMax, keptBytesMax } from '../../../programs/shell/script-limits.ts';
 import { volumePathOf } from '../../../programs/volume-paths.ts';
@@ -77,7 +77,7 @@ export function writeFile(
 const smallText = 64;
 
 /** Counts the changed files and sends those of volumes. A large one that was just sent waits, unless `isFinal`. */
-export function saveFiles(self: AppContainerSelf, isFinal = false): void {
+export function saveFiles(self: AppContainerSelf, isFinal = false, isSynced = false): void {
   const { scriptFiles, written, input, plan } = self.state;
   if (scriptFiles === undefined || scriptFiles.changed.size === 0) return;
   const now = self.monotonic();
@@ -100,18 +100,34 @@ export function saveFiles(self: AppContainerSelf, isFinal = false): void {
     if (plan?.workload.program !== undefined) scriptFiles.unconfirmed ??= new Set();
     scriptFiles.unconfirmed?.add(number);
     if (scriptFiles.unconfirmed === undefined) self.request<VolumeWrite>(input.pause, 'volume.write', body, systemCall);
-    else
-      self.request<VolumeWrite>(
-        input.pause,
-        'volume.write',
-        { ...body, isSynced: true },
-        { ...systemCall, note: number },
-      );
+    else {
+      const isCached = !isSynced && isFolder(body.volume) && !isInCloud(body.volume);
+      if (isCached && scriptFiles.cachedIn === undefined) addTask(self, { at: now + writeBackMs, kind: 'write-back' });
+      if (isCached) scriptFiles.cachedIn = body.volume;
+      const write: VolumeWrite['body'] = isCached ? { ...body, isCached } : { ...body, isSynced: true };
+      self.request<VolumeWrite>(input.pause, 'volume.write', write, { ...systemCall, note: number });
+    }
     scriptFiles.sent.set(path, { number, againAtMs: now + pauseAfter(content?.length ?? 0) });
   }
   const waiting = self.state.due.find(({ kind }) => kind === 'save-files');
   if (waiting !== undefined) dropTask(self, waiting);
   if (Number.isFinite(nextMs)) addTask(self, { at: nextMs, kind: 'save-files' });
+}
+
+/** How long Linux keeps a write in its page cache (`vm.dirty_expire_centisecs`). */
+const writeBackMs = 30_000;
+
+/** Makes the node's disk take what the program has written without a sync. */
+export function writeBack(self: AppContainerSelf): void {
+  const files = filesOf(self);
+  const volume = files.cachedIn;
+  if (volume === undefined) return;
+  files.cachedIn = undefined;
+  const planned = self.state.due.find(({ kind }) => kind === 'write-back');
+  if (planned !== undefined) dropTask(self, planned);
+  files.unconfirmed?.add(++files.sendCount);
+  const body = { volume, path: '', isSynced: true, isOnlySync: true } as const;
+  self.request<VolumeWrite>(self.state.input.pause, 'volume.write', body, { ...systemCall, note: files.sendCount });
 }
 
 /** Returns up to which write the volumes have all of them, as far as the container knows. */
@@ -122,7 +138,8 @@ function confirmedCount({ unconfirmed, sendCount }: ScriptFiles): number {
 
 /** Sends all written files. When the volumes have confirmed them, their contents are fetched for the program. */
 export function syncFiles(self: AppContainerSelf, purpose: Purpose): void {
-  saveFiles(self, true);
+  saveFiles(self, true, true);
+  writeBack(self);
   const files = filesOf(self);
   files.syncs ??= [];
   files.syncs.push({ sendCount: files.sendCount, purpose });

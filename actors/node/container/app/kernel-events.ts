@@ -63,6 +63,7 @@ export type KernelEvent =
   | InformerChanged
   | InformerSynced
   | container.MemoryLeak
+  | container.ClockSkew
   | container.ProbeFail
   | container.ProbeRecover
   | WithNote<egress.ServerResponded | egress.ServerFailed | egress.ContentReceived, MessageNote>
@@ -112,6 +113,9 @@ const handlers: { readonly [Type in KernelEvent['type']]: KernelHandler<Extract<
 
   // Faults.
   'memory.leak': leak,
+  'clock.skew': ({ self }, { body }) => {
+    self.state.clockOffsetMs = body.offsetMs;
+  },
   'probe.fail': failProbes,
   'probe.recover': ({ self }) => {
     self.state.failing = undefined;

@@ -96,6 +96,8 @@ export interface ScriptFiles {
   listsAtMs: number;
   /** For a user's program: the writes that no volume has confirmed yet, the oldest first, and who waits for them. */
   unconfirmed?: Set<number>;
+  /** A folder of the node that has writes of a user's program which no sync has followed. */
+  cachedIn?: string | undefined;
   syncs?: { readonly sendCount: number; readonly purpose: Purpose }[];
 }
 
@@ -118,6 +120,7 @@ export type ScheduledWork = { at: number } & (
   | { kind: 'pool' }
   | { kind: 'accepted'; flow: string }
   | { kind: 'save-files' }
+  | { kind: 'write-back' }
   | { kind: 'save-data' }
   | { kind: 'disk-full'; volume: string }
   | { kind: 'tell' }
@@ -245,6 +248,8 @@ export interface AppContainerState {
   /** The claimed disks among these volumes. */
   disks?: Map<string, ClaimedDisk>;
   failing: FailingProbe[] | undefined;
+  /** How far a fault has set the programs' wall clock ahead of the node's. */
+  clockOffsetMs?: number;
   /** The files that programs have written or removed. Those in volumes stay until `volumes` shows them. */
   written: Map<string, string | undefined> | undefined;
   scriptFiles?: ScriptFiles;

@@ -130,7 +130,7 @@ export class ContainerProcess implements BuiltInProcess, Kernel {
   }
 
   now() {
-    return this.self.now();
+    return this.self.now() + (this.self.state.clockOffsetMs ?? 0);
   }
   monotonic() {
     return this.self.monotonic();

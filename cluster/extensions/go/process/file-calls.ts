@@ -5,9 +5,10 @@ import type { FileSystem } from '../../../../actors/programs/files/file-system.t
 import type { Inode } from '../../../../actors/programs/files/inodes.ts';
 import type { FileError } from '../../../../actors/programs/program.ts';
 import { ScriptLimitError } from '../../../../actors/programs/shell/script-limits.ts';
+import { volumePathOf } from '../../../../actors/programs/volume-paths.ts';
 import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
 import { withAuthority } from '../api/authority.ts';
-import type { GoProcess, OpenFile } from './state.ts';
+import { type GoProcess, type OpenFile, syncNote } from './state.ts';
 
 export const errno = { badFile: 8, tooLarge: 22, invalid: 28, tooManyFiles: 33, noSystemCall: 52 } as const;
 const errnoOf: Readonly<Record<FileError, number>> = {
@@ -38,6 +39,8 @@ const codeOf = (error: FileError | undefined) => (error === undefined ? 0 : errn
 export class FileCalls {
   /** Whether a call has changed a file. */
   hasWritten = false;
+  /** Whether a call has synced a file or a directory of a volume. That syncs all writes of the run. */
+  hasSynced = false;
   memory!: Buffer;
   readonly #process: GoProcess;
   readonly #print: (fd: number, bytes: Uint8Array) => void;
@@ -53,7 +56,8 @@ export class FileCalls {
   /** Ends the run. What others write to a volume arrives after a program has looked at it. */
   finish(): void {
     const process = this.#process;
-    if (this.hasWritten) process.saveFiles();
+    if (this.hasSynced) process.syncFiles(syncNote);
+    else if (this.hasWritten) process.saveFiles();
     for (const what of this.#fileSystem?.assumed.splice(0) ?? []) process.notSimulated(what);
     if (this.#fileSystem?.hasReadVolumes && process.mayFetchVolumes()) process.fetchVolumes(undefined);
   }
@@ -79,7 +83,10 @@ export class FileCalls {
   fd_close(fd: number) {
     return fd < root || this.#open.delete(fd) ? 0 : errno.badFile;
   }
-  fd_sync() {
+  fd_sync(fd: number) {
+    const path = this.#open.get(fd)?.path;
+    // The root of a volume has no path in it, but a file there has.
+    this.hasSynced ||= path !== undefined && volumePathOf(this.#process.input.config, `${path}/file`) !== undefined;
     return 0;
   }
 

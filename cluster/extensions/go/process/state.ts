@@ -45,6 +45,8 @@ export interface GoState {
   /** By the port and the peer's address. */
   udpPeers?: Map<string, UdpPeer>;
   readonly api: ApiClientState;
+  /** What it has sent in a step with an `fsync`, while the disk works. It runs again only after that. */
+  unsent?: readonly Frame[] | undefined;
   isHung: boolean;
   hasSignal: boolean;
   hasEnded: boolean;
@@ -52,6 +54,9 @@ export interface GoState {
 
 /** The stream that a socket or a look-up belongs to. */
 export type GoNote = { readonly stream: number } | undefined;
+
+/** The note of an `fsync`. */
+export const syncNote: GoNote = { stream: 0 };
 
 export type GoProcess = BuiltInProcess<GoState, GoNote>;
 

@@ -47,12 +47,21 @@ export class GoSteps {
   step(process: GoProcess, ...frames: readonly Frame[]): void {
     const { state } = process;
     state.inbox.push(...frames);
-    if (state.hasEnded || state.isHung) return;
+    if (state.hasEnded || state.isHung || state.unsent !== undefined) return;
     this.#run(process, stepInputOf(process), state.inbox.splice(0));
     if (state.hasEnded) return;
     process.updateMemory();
     state.hasEnded = process.enforceMemoryLimit();
     setTimer(process, sleepMsMin);
+  }
+
+  /** Continues a program whose `fsync` has returned. */
+  endSync(process: GoProcess): void {
+    const { unsent = [], hasEnded } = process.state;
+    process.state.unsent = undefined;
+    if (hasEnded) return;
+    for (const frame of unsent) carryOut(process, frame);
+    this.step(process);
   }
 
   /** Handles the timer. It is only ever moved to an earlier time, so the program's may not be due yet. */
@@ -65,7 +74,9 @@ export class GoSteps {
 
   #run(process: GoProcess, stepInput: StepInput, inbox?: readonly Frame[]): void {
     const system = new GoSystem(process, stepInput, inbox);
-    this.#finish(process, system.effects, execute(process, system));
+    const ending = execute(process, system);
+    if (ending === undefined && system.files.hasSynced) process.state.unsent = system.effects.frames.splice(0);
+    this.#finish(process, system.effects, ending);
   }
 
   #finish(process: GoProcess, effects: Effects, ending?: ProgramEnd): void {

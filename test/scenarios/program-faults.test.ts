@@ -1,0 +1,106 @@
+/** The faults that bugs of programs need: unsynced writes that are lost, either order after a pause, a wrong clock. */
+
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { cluster, type World } from '../../lab/harness/testing-api.ts';
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), 'troupe-program-faults-')));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const module = join(folder, 'programs.ts');
+writeFileSync(
+  module,
+  `import { checkLinearizability, defineProgram } from 'troupe/actors';
+const define = (handlers) => defineProgram({ initialState: () => ({}), ...handlers });
+const say = (p, text) => p.log(String(text), 'stderr');
+// It adds an x after each start. With SYNC it syncs a little later.
+export const writer = define({
+  onStart(p) { say(p, p.readFile('/data/file') ?? 'nothing'); p.setTimer(3000, 'write') },
+  onTimer(p, note) {
+    if (note === 'sync') return p.syncFiles(null);
+    p.writeFile('/data/file', (p.readFile('/data/file') ?? '') + 'x');
+    if (p.env.SYNC) p.setTimer(100, 'sync');
+  },
+});
+export const racer = define({
+  onStart: (p) => p.setTimer(100, null),
+  onTimer(p) {
+    const order = p.monotonic() - p.state.tickMs > 500 && (p.state.askedMs === p.monotonic() ? 'request first' : 'timer first');
+    if (order && !p.state[order]) say(p, (p.state[order] = order));
+    p.state.tickMs = p.monotonic();
+    p.setTimer(100, null);
+  },
+  onRequest(p, request) { p.state.askedMs = p.monotonic(); p.respond(request) },
+});
+export const caller = define({
+  onStart: (p) => p.setTimer(2000, null),
+  onTimer(p) { p.call({ url: 'http://racer/', timeoutMs: 9000 }, null); p.setTimer(4000, null) },
+});
+export const watch = define({
+  onStart(p) { p.state.offset = p.now() - p.monotonic(); p.setTimer(1000, null) },
+  onTimer(p) { say(p, Math.round((p.now() - p.monotonic() - p.state.offset) / 1000)); p.setTimer(5000, null) },
+});
+export const checker = define({
+  onStart(p) {
+    const register = { initial: 0, step: (value, call) => call.write ?? (call.read === value ? value : undefined), isSame: Object.is };
+    for (const startMs of [1, 3]) say(p, checkLinearizability([{ startMs: 0, endMs: 2, write: 1 }, { startMs, endMs: 4, read: 0 }], register).verdict);
+  },
+});`,
+);
+
+const images = ['writer', 'racer', 'caller', 'watch', 'checker'].map((image) => ({
+  image,
+  workload: { program: `${module}#${image}` },
+}));
+
+function podOf(name: string, image: string, container: object = {}, spec: object = {}) {
+  const containers = [{ name: 'main', image, ...container }];
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } }, spec: { containers, ...spec } };
+}
+
+function linesOf(world: World, pod: string): string[] {
+  return world.timeline.flatMap(({ text }) => (text.startsWith(`${pod}: `) ? text.slice(pod.length + 2) : []));
+}
+
+test.each([
+  ['loses an unsynced write', {}, '10s', 'nothing'],
+  ['keeps a synced write', { env: [{ name: 'SYNC', value: 'yes' }] }, '10s', 'x'],
+  ['keeps a write that is older than 30 s', {}, '45s', 'x'],
+])('a power cut %s', (_, container, after, found) => {
+  const world = cluster({ nodes: 1, images });
+  const mounted = { ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  world.apply([podOf('writer', 'writer', mounted, { volumes: [{ name: 'data', hostPath: { path: '/mnt' } }] })]);
+  world.runFor(after);
+  world.do({ crash: { node: 'node-1' }, for: '1s' });
+  world.runFor('25s');
+  expect(linesOf(world, 'writer').filter((line) => !line.startsWith('container'))).toEqual(['nothing', found]);
+});
+
+test('a program that resumes meets its timer and a request in either order', () => {
+  const world = cluster({ nodes: 1, images });
+  const service = { selector: { app: 'racer' }, ports: [{ port: 80 }] };
+  world.apply([
+    podOf('racer', 'racer', { ports: [{ containerPort: 80 }] }),
+    podOf('caller', 'caller'),
+    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'racer' }, spec: service },
+  ]);
+  world.runFor('10s');
+  for (let i = 0; i < 8; i++) {
+    world.do({ pause: { pod: 'racer' }, for: '6s' });
+    world.runFor('8s');
+  }
+  expect(linesOf(world, 'racer').sort()).toEqual(['request first', 'timer first']);
+});
+
+test('the clock of one pod is wrong, and not that of its neighbour', () => {
+  const world = cluster({ nodes: 1, images });
+  world.apply([podOf('one', 'watch'), podOf('other', 'watch'), podOf('checker', 'checker')]);
+  world.runFor('10s');
+  world.do({ skew: { pod: 'one', behind: '10m' }, for: '6s' });
+  world.runFor('15s');
+  const offsetsOf = (pod: string) => linesOf(world, pod).filter((line, i, all) => line !== all[i - 1]);
+  expect([offsetsOf('one'), offsetsOf('other')]).toEqual([['0', '-600', '0'], ['0']]);
+  expect(linesOf(world, 'checker')).toEqual(['linearizable', 'violation']);
+});

@@ -79,6 +79,25 @@ describe('findings', () => {
     expect(questions).toMatchObject([{ question: 'Can your load balancer take 18 seconds to drop a pod of ui?' }]);
   });
 
+  test('a hook covers a drain without a budget only if new pods start soon', async () => {
+    const drained = (facts: object) => find([{ name: 'ui', budget: null, facts: { startupMs: 1000, ...facts } }]);
+    expect((await drained({})).questions).toMatchObject([
+      { key: 'drain/ui', question: expect.stringContaining('take 10 seconds until its container starts') },
+    ]);
+    expect(await drained({ launchMs: 1000 })).toMatchObject({ findings: [], questions: [] });
+  });
+
+  test('a server that does not finish its requests loses them on kept connections, but not behind a proxy', async () => {
+    const report = await find([
+      { name: 'ui', facts: { onSigterm: 'exit' }, call: { origin: { source: 'manifests', detail: 'Ingress ui' } } },
+      { name: 'cart', facts: { onSigterm: 'ignore' } },
+      { name: 'stock' },
+      { name: 'prices', facts: { onSigterm: 'finish' } },
+    ]);
+    expect(report.findings).toMatchObject([{ headline: 'Each time you deploy cart, its requests in flight fail.' }]);
+    expect(report.assumptions.join()).toContain('each rollout of stock fails the requests in flight');
+  });
+
   test('known timeouts and rates bring their scenarios', async () => {
     const limited = { 'container.resources': { limits: { cpu: '250m' } } };
     const report = await check([
@@ -106,7 +125,11 @@ describe('fixes', () => {
     const [weakest] = report.findings;
     expect(weakest?.headline).toBe('Each time you deploy ui, requests fail for 1 to 10 seconds.');
     expect(titlesOf(weakest)).toEqual(['a readiness probe', 'a preStop hook']);
-    expect(weakest?.fix?.result).toBe('With both, no request failed. A second replica alone does not help.');
+    expect(weakest?.fix?.result).toBe(
+      'With both, no request failed, provided that ui finishes its requests at SIGTERM. If it exits at once, those in flight fail. A second replica alone does not help.',
+    );
+    // On a real cluster it was 25 s.
+    expect(named(report, 'node/ui')?.fix?.deadNodeLoss).toSatisfy((seconds: number) => seconds >= 10 && seconds <= 45);
     expect(titlesOf(named(report, 'node/ui'))).toContain('a second replica');
 
     const story = parseStory(weakest?.story ?? '', { file: 'rollout.yaml', folder: '', files: filesInMemory({}) });

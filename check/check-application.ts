@@ -3,7 +3,7 @@
 import { dryRunManifests } from '../cluster/manifests/dry-run.ts';
 import { type Manifest, ManifestError } from '../cluster/manifests/manifests.ts';
 import type { Application, AppWorkload } from '../lab/application/application.ts';
-import { findWorkloads } from '../lab/application/play/workloads.ts';
+import { type DeployedWorkload, findWorkloads } from '../lab/application/play/workloads.ts';
 import type { Trial } from '../lab/trial/run-trial.ts';
 import type { TrialJob } from '../lab/trial/trial-job.ts';
 import { findAssumptions, findNotTried } from './findings/caveats.ts';
@@ -12,7 +12,9 @@ import { FixSearch, type VerifiedFix } from './fixes/fix-search.ts';
 import { findMistakes } from './mistakes/find-mistakes.ts';
 import type { WiringMistake } from './mistakes/mistake.ts';
 import type { CheckCluster, CheckReport, Obstacle } from './report/check-report.ts';
-import { BrokenRun, type CheckProgress, ScenarioPlayer } from './scenarios/scenario-player.ts';
+import { abruptStops } from './scenarios/abrupt-stops.ts';
+import { isSignificant } from './scenarios/losses.ts';
+import { BrokenRun, type CheckProgress, keyOf, type Losses, ScenarioPlayer } from './scenarios/scenario-player.ts';
 import { flowsOf } from './setup/flows.ts';
 import { clusterFor, nodeGroupsFor } from './setup/nodes.ts';
 import { TestBed, withChanges } from './setup/test-bed.ts';
@@ -98,8 +100,11 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
       if (!(error instanceof BrokenRun)) throw error;
       notTried.push(`Fixes: with them, ${error.message}.`);
     }
-    const pods = await player.podsOf(beds.harsh, seed);
-    const judged = judge({ bed: beds.harsh, pods, losses, fixes, seed, accepted, mistakes, flows });
+    const [pods, abrupt] = await Promise.all([
+      player.podsOf(beds.harsh, seed),
+      playAbruptStops(beds.harsh, losses.harsh, fixes, player, seed),
+    ]);
+    const judged = judge({ bed: beds.harsh, pods, losses, fixes, abrupt, seed, accepted, mistakes, flows });
     return {
       verdict: judged.findings.length > 0 ? 'found' : 'nothing-found',
       ...empty,
@@ -113,13 +118,34 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
           ? ['The faults were played as if the wrong selectors, ports and keys were corrected.']
           : []),
         ...leftOut.map(({ what }) => `Left out, since ${what}.`),
-        ...findAssumptions(beds.harsh, application, playable.trial),
+        ...findAssumptions(beds.harsh, application, playable.trial, abrupt),
       ],
     };
   } catch (error) {
     if (!(error instanceof BrokenRun)) throw error;
     return notJudged([{ what: error.message, fix: 'watch the story to see why', story: error.story }]);
   }
+}
+
+/** Returns the workloads whose rollouts are clean, as they are or with their fix, only if they finish their requests. */
+async function playAbruptStops(
+  bed: TestBed,
+  losses: Losses,
+  fixes: ReadonlyMap<string, VerifiedFix>,
+  player: ScenarioPlayer,
+  seed: number,
+): Promise<Set<string>> {
+  const isClean = (workload: DeployedWorkload) => {
+    const [loss, fix] = [losses.get(keyOf('rollout', workload)), fixes.get(workload.name)];
+    const isFixed = fix?.cured.has('rollout') === true && fix.remainingLoss === undefined;
+    return isFixed || (loss !== undefined && !isSignificant(loss));
+  };
+  const names = bed.workloads
+    .filter((one) => one.onSigterm !== 'finish' && one.role !== 'store' && bed.flowsTo(one).length > 0 && isClean(one))
+    .map(({ name }) => name);
+  if (names.length === 0) return new Set();
+  const changes = names.flatMap((name) => fixes.get(name)?.forRollout ?? []);
+  return player.findAbrupt(abruptStops(bed.checked, changes, names), seed);
 }
 
 function obstacleOf({ what, fix, position, story }: Obstacle): Obstacle {

@@ -34,8 +34,11 @@ export function findNotTried(bed: TestBed, results: readonly ScenarioResult[]): 
 /** The assumptions of a run that a check does not state in its own words. */
 const passedOn: readonly AssumptionName[] = ['sidecars', 'proxies', 'kinds'];
 
-/** Returns a sentence for each thing that the results rest on. `start` is the run in which the application started. */
-export function findAssumptions(bed: TestBed, whole: Application, start: Trial): string[] {
+/**
+ * Returns a sentence for each thing that the results rest on. `start` is the run in which the application started, and
+ * `abrupt` has the workloads that lose requests unless they finish them at SIGTERM.
+ */
+export function findAssumptions(bed: TestBed, whole: Application, start: Trial, abrupt: ReadonlySet<string>): string[] {
   const { cluster, flows, application } = bed.checked;
   const about = (isMeant: (workload: DeployedWorkload) => unknown, sentence: (names: string) => string) => {
     const names = bed.workloads.filter(isMeant).map(({ name }) => name);
@@ -47,7 +50,12 @@ export function findAssumptions(bed: TestBed, whole: Application, start: Trial):
   const hasClaims = (one: DeployedWorkload) =>
     claimTemplatesOf(one).length > 0 || one.pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim);
   return [
-    'Start times, timeouts and retries are guessed both kindly and harshly, unless troupe-app.yaml has them; hence the ranges.',
+    about(
+      ({ name, onSigterm }) => onSigterm === undefined && abrupt.has(name),
+      (names) =>
+        `Servers finish their requests at SIGTERM. If not, each rollout of ${names} fails the requests in flight, even with a preStop hook. To test a server, send it a slow request and run docker stop: the response must still arrive. Then set onSigterm in troupe-app.yaml.`,
+    ),
+    'Launch and start times, timeouts and retries are guessed both kindly and harshly, unless troupe-app.yaml has them; hence the ranges.',
     hasGuessedNeeds &&
       'A request fails when a call that it makes fails, unless troupe-app.yaml marks the call as optional.',
     offTheWay.length > 0 && `No visitor waits for ${listSome(offTheWay)}, so no faults were played there.`,

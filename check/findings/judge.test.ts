@@ -9,7 +9,15 @@ import { judge } from './judge.ts';
 function judged(shop: Pick<CheckInput, 'manifests' | 'application'>, harsh: MadeUpLosses = {}, kind = harsh) {
   const bed = bedOf(shop);
   const losses = { kind: lossesOf(bed, kind), harsh: lossesOf(bed, harsh) };
-  const rest = { pods: [], fixes: new Map(), seed: 1, accepted: {}, mistakes: [], flows: bed.checked.flows };
+  const rest = {
+    pods: [],
+    fixes: new Map(),
+    abrupt: new Set<string>(),
+    seed: 1,
+    accepted: {},
+    mistakes: [],
+    flows: bed.checked.flows,
+  };
   const { findings, questions } = judge({ bed, losses, ...rest });
   return { findings, keys: findings.map(({ key }) => key), asked: questions.map(({ question }) => question) };
 }
@@ -67,6 +75,16 @@ test('the rollout of a single store counts only if it hangs', () => {
   expect(judged(shop, { 'rollout/ui': { isUnfinished: true } }).findings).toMatchObject([
     { key: 'rollout/ui', advice: expect.stringContaining('Recreate') },
   ]);
+});
+
+test('a Service behind the entry ranks by its whole loss, unless rates say that few visitors need it', () => {
+  const losses = { 'rollout/ui': 3, 'rollout/stock': 7 };
+  expect(judged(shopOf([{ name: 'ui' }, { name: 'stock' }]), losses).keys).toEqual(['rollout/stock', 'rollout/ui']);
+  const rare = shopOf([
+    { name: 'ui', call: { rate: 100 } },
+    { name: 'stock', call: { rate: 10 } },
+  ]);
+  expect(judged(rare, losses).keys).toEqual(['rollout/ui', 'rollout/stock']);
 });
 
 test('a tool of the team ranks below what users need', () => {

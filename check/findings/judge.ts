@@ -1,6 +1,6 @@
 /** Turns losses into findings and questions, and ranks them. */
 
-import type { Guesses } from '../../lab/application/application.ts';
+import type { Application, Guesses } from '../../lab/application/application.ts';
 import { isSideTool, wordsOf } from '../../lab/application/learn/vocabulary.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
@@ -15,6 +15,7 @@ import { chainOf, type Flow, findUnsureCall, isAssumed } from '../setup/flows.ts
 import type { TestBed } from '../setup/test-bed.ts';
 import { describeFix, describeWeakness, type Weakness } from './sentences.ts';
 import {
+  describeAbruptStop,
   findLostData,
   findTightStart,
   findUnknownProbePort,
@@ -36,6 +37,8 @@ export interface CheckMeasurements extends KnownMistakes {
   readonly pods: readonly PodSummary[];
   readonly losses: Readonly<Record<Guesses, Losses>>;
   readonly fixes: ReadonlyMap<string, VerifiedFix>;
+  /** The workloads whose rollouts lose requests unless they finish them at SIGTERM. */
+  readonly abrupt: ReadonlySet<string>;
   readonly seed: number;
 }
 
@@ -52,8 +55,8 @@ const timesAYear: Record<ScenarioName, number> = {
   data: 12,
   budget: 12,
 };
-/** The seconds that a lasting outage, a blocked drain, and lost data or a useless budget count for in that order. */
-const rankedSeconds = { lasting: 900, blocked: 20, data: 20 };
+/** The seconds that a lasting outage counts for, and what has no measured loss, such as a blocked drain or lost data. */
+const rankedSeconds = { lasting: 900, unmeasured: 5, inFlight: 0.3 };
 
 /** Returns the findings, the questions, and all results. */
 export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings' | 'questions' | 'results'> {
@@ -66,6 +69,7 @@ export function judge(measured: CheckMeasurements): Pick<CheckReport, 'findings'
   const found = bed.workloads.flatMap((workload) => [
     ...weaknessesOf(workload, measured).map((weakness) => findingOf(weakness, measured)),
     ...[
+      workload.onSigterm && measured.abrupt.has(workload.name) && describeAbruptStop(workload),
       findLostData(workload),
       findWrongAddress(workload, bed) ?? findUnknownProbePort(workload, bed) ?? findTightStart(workload, bed),
     ].flatMap((one) => (one ? [staticFindingOf(one, workload, measured)] : [])),
@@ -170,7 +174,7 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
   const { scenario, workload, harsh, onEviction } = weakness;
   const { flow } = harsh;
   const result = resultOf(scenario, workload, measured.losses);
-  const fix = describeFix(weakness, measured.fixes.get(workload.name));
+  const fix = describeFix(weakness, measured.fixes.get(workload.name), measured.abrupt.has(workload.name));
   const { advice, ...sentences } = describeWeakness(weakness);
   const finding: CheckFinding = {
     ...result,
@@ -182,20 +186,28 @@ function findingOf(weakness: Weakness, measured: CheckMeasurements): Ranked {
     story: storyOf(weakness, sentences.headline, measured),
   };
   const costOf = ({ scenario, kind, harsh }: Weakness) => {
-    const lasting = harsh.seconds === 0 ? rankedSeconds.blocked : rankedSeconds.lasting;
+    const lasting = harsh.seconds === 0 ? rankedSeconds.unmeasured : rankedSeconds.lasting;
     return (
       timesAYear[scenario] *
       (harsh.isUnfinished || harsh.isStuck ? lasting : ((kind?.seconds ?? 0) + harsh.seconds) / 2)
     );
   };
-  return { finding, weight: shareOf(flow) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)) };
+  return {
+    finding,
+    weight:
+      shareOf(flow, measured.bed.checked.application) * (costOf(weakness) + (onEviction ? costOf(onEviction) : 0)),
+  };
 }
 
-/** Returns about the share of the visitors who need the end of a flow. All need an entry, and few a tool of the team. */
-function shareOf(flow: Flow | undefined): number {
-  if (flow === undefined) return 0.2;
-  const isTool = isSideTool(wordsOf(flow.service).slice(-1));
-  return (flow.parent === undefined ? 1 : 0.3) * (isAssumed(flow) ? 0.5 : 1) * (isTool ? 0.05 : 1);
+/** Returns the share of the visitors who need the end of a flow: all, unless rates say otherwise or it is a team's tool. */
+function shareOf(flow: Flow | undefined, application?: Application): number {
+  if (flow === undefined) return 1;
+  const { service, entry, call } = flow;
+  const rates = application?.calls.filter(({ to }) => to === service).map(({ rate }) => rate ?? Number.NaN) ?? [];
+  // NaN unless all rates are known.
+  const measured = call && rates.reduce((sum, rate) => sum + rate, 0) / (entry.rate ?? Number.NaN);
+  if (measured) return Math.min(1, measured);
+  return (isAssumed(flow) ? 0.5 : 1) * (isSideTool(wordsOf(service).slice(-1)) ? 0.05 : 1);
 }
 
 function staticFindingOf(
@@ -210,7 +222,8 @@ function staticFindingOf(
   const finding = { ...result, ...sentences, ...placeOf(workload, key, known), chain, isAssumed: false };
   // What is wrong from the start needs no fault, and comes first.
   const isBroken = scenario === 'start' && sentences.question === undefined;
-  return { finding, weight: isBroken ? 1e12 * shareOf(flow) : 0.3 * timesAYear[scenario] * rankedSeconds.data };
+  if (isBroken) return { finding, weight: (1e12 * shareOf(flow)) / (flow === undefined ? 100 : chain.length) };
+  return { finding, weight: timesAYear[scenario] * rankedSeconds[scenario === 'rollout' ? 'inFlight' : 'unmeasured'] };
 }
 
 function placeOf({ object, manifest }: DeployedWorkload, key: string, { accepted }: KnownMistakes) {

@@ -1,7 +1,7 @@
 /** Says what a weak point costs, why, and what helps. */
 
 import type { ServiceCall } from '../../lab/application/application.ts';
-import { lacksReadiness, startMsOf } from '../../lab/application/play/guesses.ts';
+import { lacksReadiness, launchMsOf, startMsOf } from '../../lab/application/play/guesses.ts';
 import type { DeployedWorkload } from '../../lab/application/play/workloads.ts';
 import type { Deployment, PodDisruptionBudget } from '../../protocol/objects.ts';
 import { askAboutOnePod, askAboutRecreate, type ChoiceQuestion, keepsData } from '../fixes/choices.ts';
@@ -272,6 +272,8 @@ function questionOf({ workload, harsh, isSure, unsure, scenario, bed }: Weakness
   const isStart = harsh.wasEmpty || (lacksReadiness(workload) && harsh.seconds > 4);
   if (startupMs === undefined && (isStart || scenario === 'load'))
     return `Does ${name} take as long as ${formatRange(startMsOf(workload, 'harsh') / 1000, startMsOf(workload, 'harsh') / 1000).replace('about ', '')} to start?`;
+  if (workload.launchMs === undefined && harsh.wasEmpty)
+    return `Can a new pod of ${name} take ${launchMsOf(workload, 'harsh') / 1000} seconds until its container starts, as with an image pull?`;
   const lagSeconds = balancerLagMs(workload, bed.checked.application) / 1000;
   if (lagSeconds > 0) return `Can your load balancer take ${lagSeconds} seconds to drop a pod of ${name}?`;
   return caller === undefined
@@ -279,8 +281,8 @@ function questionOf({ workload, harsh, isSure, unsure, scenario, bed }: Weakness
     : `Does ${caller} retry failed calls to ${name} for a few seconds?`;
 }
 
-/** Returns the fix of a weakness, if one has removed it. */
-export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined): Fix | undefined {
+/** Returns the fix of a weakness, if one has removed it. With `isAbrupt`, it needs a server that finishes its requests. */
+export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, isAbrupt: boolean): Fix | undefined {
   const { scenario, workload, harsh, onEviction, bed } = weakness;
   if (fix === undefined || !fix.cured.has(scenario) || harsh.isStuck) return undefined;
   if (fix.remainingLoss !== undefined) {
@@ -296,18 +298,33 @@ export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined): F
   const isDeath = scenario === 'node' || scenario === 'zone';
   const noticed =
     harsh.flow?.call?.protocol === 'grpc'
-      ? 'for about a minute, if its callers send gRPC keepalive pings'
-      : 'for about a minute, until Kubernetes notices';
-  const failed = fix.hasStray ? 'at most one request of a run failed' : 'no request failed';
+      ? 'until Kubernetes notices, if its callers send gRPC keepalive pings'
+      : 'until Kubernetes notices';
+  const [least = 0, most = 0] = (isDeath && fix.deadNodeLoss) || [];
+  const left = most > 0 ? `${formatRange(least, most)} of requests` : 'some requests';
+  const hasEviction = onEviction !== undefined && fix.cured.has('pod');
+  const needsShutdown = isAbrupt && (hasEviction || !(isDeath || scenario === 'load'));
+  const none = fix.hasStray ? 'at most one request of a run failed' : 'no request failed';
+  const failed = !needsShutdown
+    ? none
+    : workload.onSigterm === undefined
+      ? `${none}, provided that ${workload.name} finishes its requests at SIGTERM. If it exits at once, those in flight fail`
+      : `only the requests in flight failed, which ${workload.name} does not finish at SIGTERM`;
+  const isBlocked = harsh.isUnfinished && harsh.seconds === 0;
   const port = changes.some(({ title }) => title === 'a readiness probe') && requestedPortOf(workload, bed.checked);
   const isGuessed = Boolean(port) && !workload.main.ports?.some(({ containerPort }) => containerPort === port);
   const sentences = [
     isDeath
-      ? `${withIt}, a dead node costs only some requests, ${noticed}.`
-      : `${withIt}, ${harsh.isUnfinished && harsh.seconds === 0 ? `the ${scenario} finished` : failed}.`,
-    onEviction !== undefined && fix.cured.has('pod') && `In an eviction, ${failed}.`,
+      ? `${withIt}, a dead node still costs ${left}, ${noticed}.`
+      : `${withIt}, ${isBlocked ? `the ${scenario} finished` : failed}.`,
+    hasEviction && `In an eviction, ${failed}.`,
     scenario === 'rollout' && fix.isReplicaUseless && 'A second replica alone does not help.',
     isGuessed && `The container does not declare port ${port}: the probe takes it from the Service.`,
   ];
-  return { changes, result: sentences.filter((sentence) => sentence !== false).join(' ') };
+  return {
+    changes,
+    result: sentences.filter((sentence) => sentence !== false).join(' '),
+    ...(most > 0 && { deadNodeLoss: most }),
+    ...(needsShutdown && !isBlocked && { needsGracefulShutdown: true }),
+  };
 }

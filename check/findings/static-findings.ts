@@ -1,4 +1,4 @@
-/** The weak points that need no run: data that is lost with a pod, wrong addresses, and probes that may never pass. */
+/** The weak points without a measured loss: data that is lost with a pod, wrong addresses, and probes that may never pass. */
 
 import { probedPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { allowedStartMs, unlimitedStartMs } from '../../lab/application/play/guesses.ts';
@@ -22,6 +22,16 @@ const passingVolumes = ['emptyDir', 'configMap', 'secret', 'projected', 'downwar
 /** Returns whether a store never keeps data. */
 export function isCache({ main }: DeployedWorkload): boolean {
   return cacheImage.test(main.image ?? '');
+}
+
+/** Describes a server that is known not to finish its requests at SIGTERM, and whose rollout has lost some. */
+export function describeAbruptStop({ name, onSigterm }: DeployedWorkload): StaticFinding {
+  return {
+    scenario: 'rollout',
+    headline: `Each time you deploy ${name}, its requests in flight fail.`,
+    explanation: `It ${onSigterm === 'exit' ? 'exits at once at SIGTERM' : 'ignores SIGTERM until it is killed'}, and clients keep their connections to the old pod until then.`,
+    advice: `The fix is in the code of ${name}: at SIGTERM, stop listening, finish the open requests, and then exit.`,
+  };
 }
 
 /** Finds a database or queue without a lasting volume, also one inside a program. */

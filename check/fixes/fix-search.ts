@@ -34,6 +34,8 @@ export interface VerifiedFix {
   readonly hasStray: boolean;
   /** What a rollout that hung on a disk loses once it finishes, in seconds. */
   readonly remainingLoss?: number;
+  /** What a dead node still costs until Kubernetes notices: the least and the most of the guesses, in seconds. */
+  readonly deadNodeLoss?: readonly [number, number] | undefined;
 }
 
 /** A workload with troubles, while its fix is sought. */
@@ -46,6 +48,7 @@ interface Case {
   forRollout: Set<RemedyName>;
   isReplicaUseless: boolean;
   hasStray: boolean;
+  deadNodeLoss?: VerifiedFix['deadNodeLoss'];
 }
 
 type Selection = (one: Case) => Iterable<RemedyName>;
@@ -66,8 +69,9 @@ const furtherSeeds = 2;
 /**
  * The remedies that are kept even if a run passes without them. While routes are late, a run without the hook passes
  * only if no client happens to connect to the old pod. And a second replica only hides a strategy that allows a gap.
+ * Without a budget, a drain passes only as long as new pods start before the hooks of the old ones end.
  */
-const alwaysKept: readonly RemedyName[] = ['preStop', 'strategy'];
+const alwaysKept: readonly RemedyName[] = ['preStop', 'strategy', 'budget'];
 
 /** A client that keeps its connection to a dead pod is beyond any manifest, and is reported by itself. */
 const isClean = (loss: Loss | undefined) => loss?.isStuck === true || !isSignificant(loss);
@@ -106,9 +110,9 @@ export class FixSearch {
     this.#player.beginStage('verifying fixes');
     await this.#retryWithAll(await this.#verify());
     const found = [...this.#cases].map(([name, one]): [string, VerifiedFix] => {
-      const { cured, chosen, forRollout, isReplicaUseless, hasStray } = one;
+      const { cured, chosen, forRollout, isReplicaUseless, hasStray, deadNodeLoss } = one;
       const changes = { changes: changesOf(one, chosen), forRollout: changesOf(one, forRollout) };
-      return [name, { cured, ...changes, isReplicaUseless, hasStray }];
+      return [name, { cured, ...changes, isReplicaUseless, hasStray, deadNodeLoss }];
     });
     return new Map([...found, ...recreated]);
   }
@@ -239,6 +243,8 @@ export class FixSearch {
     const failed = new Set(this.#findHarmful(whole));
     for (const one of this.#cases.values()) {
       one.hasStray = hasStray(one, [...whole, ...parts]);
+      const early = whole.flatMap((losses) => losses.get(keyOf('node', one.workload))?.untilNoticed ?? []);
+      if (early.length > 0) one.deadNodeLoss = [Math.min(...early), Math.max(...early)];
       if (![...one.cured].every((scenario) => isCuredIn(whole, scenario, one))) failed.add(one);
       if (!isCuredIn(parts, 'rollout', one))
         one.forRollout = new Set(failed.has(one) ? one.options.keys() : one.chosen);

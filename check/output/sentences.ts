@@ -138,6 +138,17 @@ export function remarksOf({ fix, advice, accepted }: ComparedFinding): string[] 
   );
 }
 
+/** Returns what is still lost with the fixes of some findings. */
+export function describeRemains(findings: readonly ComparedFinding[]): string[] {
+  const seconds = Math.round(Math.max(0, ...findings.map(({ fix }) => fix?.deadNodeLoss ?? 0)));
+  const abrupt = [...new Set(findings.filter(({ fix }) => fix?.needsGracefulShutdown).map(({ workload }) => workload))];
+  const finish = abrupt.length === 1 ? 'finishes' : 'finish';
+  return [
+    seconds > 0 && `A dead node still costs up to ${plural(seconds, 'second', 'seconds')}, until Kubernetes notices.`,
+    abrupt.length > 0 && `Requests in flight still fail unless ${listWords(abrupt, 6)} ${finish} them at SIGTERM.`,
+  ].filter((sentence) => sentence !== false);
+}
+
 /** Returns all about a finding as plain text. */
 export function findingText(finding: ComparedFinding): string {
   const fix = describeFix(finding).flatMap(({ caption, yaml }) => [

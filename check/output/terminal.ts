@@ -11,6 +11,7 @@ import {
   describeApplication,
   describeChoice,
   describeConclusion,
+  describeRemains,
   detailsOf,
   formatLoss,
   headlineOf,
@@ -161,7 +162,8 @@ class ReportPrinter {
     if (chain.length > 1) this.paragraph(`Calls: ${chain.join(' → ')}${isAssumed ? ' (assumed)' : ''}`, 6, dim);
     const where = formatLine(fix?.changes[0]?.position ?? position);
     if (accepted !== undefined) this.paragraph(`Reason: ${accepted}`, 6, dim);
-    else if (fix !== undefined) this.paragraph(`Fix: ${listChanges(fix.changes)} (${where}).`, 6);
+    else if (fix !== undefined)
+      this.paragraph([`Fix: ${listChanges(fix.changes)} (${where}).`, ...describeRemains([first])].join(' '), 6);
     else if (advice !== undefined) this.paragraph(advice, 6);
     if (others.length === 0) return;
     const names = listWords(

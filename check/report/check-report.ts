@@ -120,6 +120,10 @@ export interface Fix {
   readonly changes: readonly Change[];
   /** What the runs showed: `With both, no request failed. A second replica does not help.` */
   readonly result: string;
+  /** What a dead node still costs with it until Kubernetes notices, in seconds, under the worse of the guesses. */
+  readonly deadNodeLoss?: number;
+  /** Set if requests in flight still fail unless the server finishes them at SIGTERM. */
+  readonly needsGracefulShutdown?: true;
 }
 
 /** A change of the manifests. */

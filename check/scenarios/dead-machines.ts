@@ -28,6 +28,8 @@ export const watchedMs = 120_000;
 const evictedMs = 240_000;
 /** Outages of minutes need few requests. */
 const rate = 0.5;
+/** At that rate it takes this long until each pod of a caller has its connections, in ms since the traffic began. */
+export const deathMs = 15_000;
 
 /** Each node that has a pod dies, in a run of its own. */
 export const node: Scenario = (bed, workloads, pods) =>
@@ -75,13 +77,14 @@ function runsWithout(
   if (subjects.length === 0 || survivor === undefined) return [];
   const gone = subjects.filter((one) => isWhollyOn(bed, one, nodes, pods));
   const story = [
+    { after: formatMs(deathMs - warmUpMs) },
     ...nodes.map((node): Step => ({ say: `${node} loses power.`, crash: { node } })),
     { after: formatMs(watchedMs) },
     ...untilReplaced(bed, gone),
   ];
   const run = runOf(bed, name, { subjects, flows: flowsUpTo(bed, subjects), rate, nodes, story });
   const lasting = new Set(flowsUpTo(bed, gone).map((flow) => flow.name));
-  const until = formatMs(bed.checked.readyMs + warmUpMs + watchedMs);
+  const until = formatMs(bed.checked.readyMs + deathMs + watchedMs);
   // Visitors come through a load balancer that avoids dead nodes. Each caller opens its connections before the fault.
   const traffic = run.plot.traffic.map((plan) => ({
     ...plan,

@@ -63,7 +63,8 @@ export const load: Scenario = (bed, workloads) =>
     const doubled = 2 * busyRate * flow.workloads.length;
     const scale = Math.max(1, Math.min(doubled / rateMax, cpuMsMax / cpuMsPerRequest));
     const rate = Math.max(0.1, Math.round((doubled / scale) * 10) / 10);
-    const loaded = new TestBed(bed.checked, bed.guesses, bed.changes, new Map([[name, cpuMsPerRequest * scale]]));
+    const programs = new Map([[name, { cpuMsPerRequest: cpuMsPerRequest * scale }]]);
+    const loaded = new TestBed(bed.checked, bed.guesses, bed.changes, programs);
     return [
       runOf(loaded, `twice the load on ${name}`, {
         subjects: [workload],

@@ -5,8 +5,8 @@ import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import type { ScenarioName } from '../report/check-report.ts';
 import { chainOf, type Flow } from '../setup/flows.ts';
-import { noticedMs, watchedMs } from './dead-machines.ts';
-import { podsOf, readyEarlyMs, type ScenarioRun, warmUpMs } from './scenario.ts';
+import { deathMs, noticedMs, watchedMs } from './dead-machines.ts';
+import { podsOf, readyEarlyMs, type ScenarioRun } from './scenario.ts';
 
 /** What a scenario has cost the requests that need a workload. */
 export interface Loss {
@@ -18,6 +18,8 @@ export interface Loss {
   readonly isUnfinished: boolean;
   /** Whether callers still used a dead pod at the end, although the Service had others. */
   readonly isStuck: boolean;
+  /** After a death: the seconds that it lost until it had recovered, which `seconds` leaves out. */
+  readonly untilNoticed?: number | undefined;
   /** Why a new pod did not get ready. */
   readonly message: string | undefined;
   /** The flow that lost most, and its run. */
@@ -34,7 +36,9 @@ export function isSignificant(loss: Loss | undefined): loss is Loss {
 export function worseOf(a: Loss | undefined, b: Loss): Loss {
   const sizeOf = ({ seconds, isUnfinished, wasEmpty }: Loss) =>
     seconds + (isUnfinished ? 1e6 : 0) + (wasEmpty ? 1e-3 : 0);
-  return a !== undefined && sizeOf(a) >= sizeOf(b) ? a : b;
+  const worse = a !== undefined && sizeOf(a) >= sizeOf(b) ? a : b;
+  const early = [a?.untilNoticed ?? [], b.untilNoticed ?? []].flat();
+  return early.length === 0 ? worse : { ...worse, untilNoticed: Math.max(...early) };
 }
 
 /** Failures this close to those of a caller may be the caller's: requests wait that long. In seconds. */
@@ -77,7 +81,7 @@ function lossOfFlow(scenario: ScenarioName, run: ScenarioRun, trial: Trial, flow
     ({ service, fromMs }) => service === `${namespace}/${name}` && fromMs >= readyMs,
   );
   const isDeath = scenario === 'node' || scenario === 'zone';
-  const faultSecond = (readyMs + warmUpMs) / 1000;
+  const faultSecond = (readyMs + deathMs) / 1000;
   // A dead pod is in the Service until Kubernetes notices.
   const isInGap = (second: number) =>
     gaps.some(
@@ -99,7 +103,9 @@ function lossOfFlow(scenario: ScenarioName, run: ScenarioRun, trial: Trial, flow
   // Clients that have recovered by the end were only late in giving up their connections.
   const isFailing = own.some(([second]) => second - faultSecond >= lastSecond - 15);
   const isMultiplexed = flow.call?.protocol === 'grpc' || flow.call?.client?.http2 === true;
-  return { seconds: isFailing ? seconds : 0, wasEmpty, isStuck: isFailing && isMultiplexed };
+  const hasRecovered = lostIn(flow).every(([second]) => second - faultSecond < lastSecond - 15);
+  const untilNoticed = hasRecovered ? lostIn(flow).reduce((sum, [, count]) => sum + count, 0) / run.rate : undefined;
+  return { seconds: isFailing ? seconds : 0, wasEmpty, isStuck: isFailing && isMultiplexed, untilNoticed };
 }
 
 /** Returns whether a story gave up waiting for a workload with these pods. */

@@ -51,19 +51,20 @@ function nextRelease(workload: DeployedWorkload, { checked }: TestBed): object {
   return { spec: { template: { metadata, spec: { affinity: { podAntiAffinity } } } } };
 }
 
+/** Returns the step that deploys a new version of some workloads. */
+export function releaseOf(bed: TestBed, workloads: readonly DeployedWorkload[]): Step {
+  const patch = Object.fromEntries(workloads.map((workload) => [referenceTo(workload), nextRelease(workload, bed)]));
+  return { say: 'A new version is deployed.', patch };
+}
+
 /** A new version is deployed. */
 export const rollout: Scenario = (bed, workloads, pods) =>
   independentGroups(
     bed,
     workloads.filter((one) => one.replicas !== 0 && rollsOut(one, bed)),
   ).map((subjects) => {
-    const patch = Object.fromEntries(subjects.map((workload) => [referenceTo(workload), nextRelease(workload, bed)]));
     const withinMs = Math.max(...subjects.map((one) => replacementMs(bed, one) * (podsOf(one, pods).length + 1)));
-    const story = [
-      ...routeLag(bed),
-      { say: 'A new version is deployed.', patch },
-      ...untilServing(bed, subjects, withinMs),
-    ];
+    const story = [...routeLag(bed), releaseOf(bed, subjects), ...untilServing(bed, subjects, withinMs)];
     return runOf(bed, `a rollout of ${namesOf(subjects)}`, {
       subjects,
       flows: flowsTo(bed, subjects),

@@ -6,6 +6,7 @@ import { formatMs } from '../../lab/story/value-formats.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import type { TrialJob } from '../../lab/trial/trial-job.ts';
 import type { ScenarioName } from '../report/check-report.ts';
+import type { Flow } from '../setup/flows.ts';
 import type { TestBed } from '../setup/test-bed.ts';
 import { node, zone } from './dead-machines.ts';
 import { load, slow } from './known-figures.ts';
@@ -75,7 +76,10 @@ export class ScenarioPlayer {
 
   /** Returns the pods of a test bed before anything happens. */
   async podsOf(bed: TestBed, seed: number): Promise<readonly PodSummary[]> {
-    const plot = { name: 'nothing happens', traffic: [], story: [{ at: formatMs(bed.checked.readyMs) }] };
+    const { readyMs, cluster } = bed.checked;
+    // Like the scenarios it has a condition, so that they can start from its end.
+    const story = [{ at: formatMs(readyMs), when: { nodes: { count: cluster.nodes } } }];
+    const plot = { name: 'nothing happens', traffic: [], story };
     const trial = await this.play(bed.jobOf(plot), seed);
     if (trial.pods === undefined) throw new BrokenRun({ bed, plot }, trial);
     return trial.pods;
@@ -96,6 +100,16 @@ export class ScenarioPlayer {
     const losses = new Map<string, Loss>();
     for (const [key, loss] of (await Promise.all(played)).flat()) losses.set(key, worseOf(losses.get(key), loss));
     return losses;
+  }
+
+  /** Plays a run of `abruptStops`. Returns the names of the workloads that have lost requests. @throws BrokenRun */
+  async findAbrupt(run: ScenarioRun, seed: number): Promise<Set<string>> {
+    const trial = await this.play(run.bed.jobOf(run.plot, false), seed);
+    if (!hasOnlyTimedOut(trial)) throw new BrokenRun(run, trial);
+    const failedIn = ({ name }: Flow) =>
+      (trial.measures.traffic.find((one) => one.name === name)?.lost ?? []).reduce((sum, [, count]) => sum + count, 0);
+    const losing = run.subjects.filter((one) => run.bed.flowsTo(one).some((flow) => failedIn(flow) > 1));
+    return new Set(losing.map(({ name }) => name));
   }
 
   async #lossesOf(scenario: PlayedScenario, run: ScenarioRun, seed: number): Promise<[string, Loss][]> {

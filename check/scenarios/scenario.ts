@@ -1,6 +1,6 @@
 /** What scenarios have in common: their runs, the first steps of those, and which workloads can share a run. */
 
-import { lacksReadiness, startMsOf } from '../../lab/application/play/guesses.ts';
+import { lacksReadiness, launchMsOf, startMsOf } from '../../lab/application/play/guesses.ts';
 import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { PodSummary } from '../../lab/story/play/pod-summaries.ts';
@@ -109,9 +109,11 @@ export function replacementMs(bed: TestBed, workload: DeployedWorkload): number 
     )
     .reduce((sum, seconds) => sum + seconds, 0);
   const { minReadySeconds = 0 } = (workload.manifest.object as Deployment).spec;
-  const stopSeconds = containers.some(({ lifecycle }) => lifecycle?.preStop) ? terminationGracePeriodSeconds : 0;
+  const isSlow = workload.onSigterm === 'ignore' || containers.some(({ lifecycle }) => lifecycle?.preStop);
+  const stopSeconds = isSlow ? terminationGracePeriodSeconds : 0;
   const stopMs = Math.max(stopSeconds * 1000, workload.shutdown?.ms ?? 0);
-  return startMsOf(workload, bed.guesses) + stopMs + (probeSeconds + minReadySeconds + 30) * 1000;
+  const startMs = launchMsOf(workload, bed.guesses) + startMsOf(workload, bed.guesses);
+  return startMs + stopMs + (probeSeconds + minReadySeconds + 30) * 1000;
 }
 
 /** Returns how long a workload's pods are ready before they listen, in ms. */

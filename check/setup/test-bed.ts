@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
 import { type Manifest, yamlOptions } from '../../cluster/manifests/manifests.ts';
 import type { Application, Guesses } from '../../lab/application/application.ts';
+import { launchMsOf } from '../../lab/application/play/guesses.ts';
 import { addressOf, dependencyOf, programOf, withProgram } from '../../lab/application/play/programs.ts';
 import {
   type DeployedWorkload,
@@ -42,8 +43,8 @@ export interface Plot extends Pick<Story, 'name' | 'about' | 'expect' | 'end'> {
   readonly story: readonly Step[];
 }
 
-/** The workloads whose requests cost CPU time, with that time in ms. */
-export type CpuCosts = ReadonlyMap<string, number>;
+/** What is different about the programs of some workloads, by their names. */
+export type ProgramChanges = ReadonlyMap<string, ContainerProgram>;
 
 /** Visitors give up after this time, in ms. */
 export const visitorTimeoutMs = 10_000;
@@ -63,8 +64,13 @@ export class TestBed {
   readonly #manifests: PreparedStory['manifests'];
   readonly #key = `check ${++bedCount}`;
 
-  /** Requests cost no time, except with `costs`: the flows of a check do not have the rates of real visitors. */
-  constructor(checked: CheckedApplication, guesses: Guesses, changes: readonly Change[] = [], costs?: CpuCosts) {
+  /** Requests cost no time, except with `programs`: the flows of a check do not have the rates of real visitors. */
+  constructor(
+    checked: CheckedApplication,
+    guesses: Guesses,
+    changes: readonly Change[] = [],
+    programs?: ProgramChanges,
+  ) {
     this.checked = checked;
     this.guesses = guesses;
     this.changes = changes;
@@ -75,8 +81,8 @@ export class TestBed {
     this.objects = [
       ...supportingObjects(manifests, this.workloads, visited),
       ...(guesses === 'harsh' ? this.#balancers() : []),
-      ...this.workloads.map((workload) => this.#played(workload, costs?.get(workload.name))),
-      ...this.workloads.flatMap(({ name, autoscaler }) => (costs?.has(name) && autoscaler) || []),
+      ...this.workloads.map((workload) => this.#played(workload, programs?.get(workload.name))),
+      ...this.workloads.flatMap(({ name, autoscaler }) => (programs?.get(name)?.cpuMsPerRequest && autoscaler) || []),
     ];
     const first = this.objects.map(({ locate, ...manifest }) => manifest);
     this.#manifests = { first, applied: new Map(), placed: new Map(), leftOut: [] };
@@ -105,7 +111,7 @@ export class TestBed {
       file: plot.name,
       text: '',
       folder: '',
-      story: { cluster: { nodes: this.checked.nodes }, ...plot },
+      story: { cluster: { nodes: this.checked.nodes }, ...plot, ...(isShared && { traffic: this.#allFlows(plot) }) },
       manifests: this.#manifests,
       changes: new Map(),
       code: [],
@@ -134,6 +140,12 @@ export class TestBed {
     return stringify(story, { ...yamlOptions, aliasDuplicateObjects: false, lineWidth: 120 });
   }
 
+  /** Stories share a beginning only if their flows have the same names. So those that a plot lacks never begin. */
+  #allFlows({ traffic }: Plot): TrafficPlan[] {
+    const planOf = (flow: Flow) => traffic.find(({ name }) => name === flow.name);
+    return this.checked.flows.map((flow) => planOf(flow) ?? { ...this.trafficOf(flow, 1), from: '1000h' });
+  }
+
   #balancers(): Manifest[] {
     const { application } = this.checked;
     return application.entries.flatMap((entry) => {
@@ -145,12 +157,14 @@ export class TestBed {
     });
   }
 
-  #played(workload: DeployedWorkload, cpuMsPerRequest = 0): Manifest {
+  #played(workload: DeployedWorkload, own?: ContainerProgram): Manifest {
     const program: ContainerProgram = {
       ...programOf(workload, this.guesses),
-      cpuMsPerRequest,
+      launchMs: launchMsOf(workload, this.guesses),
+      cpuMsPerRequest: 0,
       latencyMs: 0,
       dependencies: this.#dependenciesOf(workload),
+      ...own,
     };
     const object = playedWorkload(workload, withProgram(workload, program), zoneOf(this.checked.cluster, 0));
     return { ...workload.manifest, object };

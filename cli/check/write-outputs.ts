@@ -6,7 +6,7 @@ import { listChanges, listWords } from '../../check/edit/fix-text.ts';
 import { annotationsOf, summaryOf } from '../../check/output/github.ts';
 import { checkJunitOf } from '../../check/output/junit.ts';
 import { sarifOf } from '../../check/output/sarif.ts';
-import { describeConclusion } from '../../check/output/sentences.ts';
+import { describeConclusion, describeRemains } from '../../check/output/sentences.ts';
 import { printCheckReport, printParagraph, printYaml } from '../../check/output/terminal.ts';
 import { type ComparedFinding, type ComparedReport, conclusionOf, failingFindings } from '../../check/report/base.ts';
 import { emptyReport } from '../../check/report/joined-reports.ts';
@@ -75,6 +75,7 @@ function printFixes(output: TextOutput, { edits, fixed, patches }: FixPlan, repo
   const left = failing.filter(({ fix }) => fix === undefined).map(({ key }) => key);
   if (fixed.length > 0) output.print(`Fixed ${fixed.length} of ${plural(failing.length, 'finding', 'findings')}.`);
   else if (patches.length === 0) output.print('There is no fix to write.');
+  for (const sentence of describeRemains(failing)) printParagraph(output, sentence);
   if (left.length > 0) printParagraph(output, `No change of the manifests was found for ${listWords(left, 8)}.`);
 }
 

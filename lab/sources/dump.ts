@@ -58,8 +58,8 @@ function startTimesOf(objects: readonly KubernetesObject[]): Dump['starts'] {
         ? `Deployment ${namespace}/${name.slice(0, name.lastIndexOf('-'))}`
         : `${kind} ${namespace}/${name}`;
     for (const container of pod.spec?.containers ?? []) {
-      const start = startTimeOf(pod, container);
-      if (start !== undefined) appendTo(samples, owner, { name: container.name, start });
+      const start = { ...launchTimeOf(pod, container), ...startTimeOf(pod, container) };
+      if (Object.keys(start).length > 0) appendTo(samples, owner, { name: container.name, start });
     }
   }
   const summarize = (some: readonly { name: string; start: StartTime }[]) =>
@@ -71,6 +71,15 @@ function startTimesOf(objects: readonly KubernetesObject[]): Dump['starts'] {
 
 /** A pod that became ready later than this, in seconds, has probably been ready before. */
 const startSecondsMax = 600;
+
+/** Returns the time until a container first started. The wait for a node is left out: a check has room for all pods. */
+function launchTimeOf({ metadata, status }: Pod, { name }: Container): StartTime | undefined {
+  const since = status?.conditions?.find(({ type }) => type === 'PodScheduled')?.lastTransitionTime;
+  const { state, restartCount = 0 } = status?.containerStatuses?.find((one) => one.name === name) ?? {};
+  const ms = Date.parse(String(state?.running?.startedAt)) - Date.parse(String(since ?? metadata.creationTimestamp));
+  // Both times are whole seconds.
+  return restartCount === 0 && ms >= 0 && ms <= startSecondsMax * 1000 ? { launchMs: Math.max(1000, ms) } : undefined;
+}
 
 /** Returns what the time from a container's start to the readiness of its pod says about its program. */
 function startTimeOf({ status }: Pod, { name, startupProbe, readinessProbe }: Container): StartTime | undefined {
@@ -93,11 +102,13 @@ function startTimeOf({ status }: Pod, { name, startupProbe, readinessProbe }: Co
   return { startupMs: Math.round(answered <= 2 ? answered : answered - periodSeconds / 2) * 1000 };
 }
 
-/** Returns the median of the measured times, or else the lowest limit. */
+/** Returns the median start, or else the lowest limit, and the longest launch: that of a node that had to pull the image. */
 function typicalOf(starts: readonly StartTime[]): StartTime {
-  const measured = starts.flatMap(({ startupMs }) => startupMs ?? []).sort((a, b) => a - b);
+  const sorted = (field: keyof StartTime) => starts.flatMap((one) => one[field] ?? []).sort((a, b) => a - b);
+  const [measured, [startupMsMax], launchMs] = [sorted('startupMs'), sorted('startupMsMax'), sorted('launchMs').at(-1)];
   const startupMs = measured[Math.floor((measured.length - 1) / 2)];
-  return startupMs === undefined
-    ? { startupMsMax: Math.min(...starts.flatMap(({ startupMsMax }) => startupMsMax ?? [])) }
-    : { startupMs };
+  return {
+    ...(launchMs !== undefined && { launchMs }),
+    ...(startupMs === undefined ? startupMsMax !== undefined && { startupMsMax } : { startupMs }),
+  };
 }

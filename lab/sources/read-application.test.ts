@@ -123,7 +123,7 @@ test('a Rollout is played as a Deployment, with the template of its workloadRef'
 
 describe('a dump', () => {
   const owned = (kind: string, name: string) => [{ apiVersion: 'apps/v1', kind, name, uid: name, controller: true }];
-  const running = (name: string, readinessProbe: object, readySeconds: number) => {
+  const running = (name: string, readinessProbe: object, readySeconds: number, restartCount = 0) => {
     const [deployment, service] = workload(name, { namespace: 'prod', container: { readinessProbe } }) as Loose[];
     const meta = (own: string, ownerReferences: object) => ({
       name: own,
@@ -132,8 +132,11 @@ describe('a dump', () => {
       ownerReferences,
     });
     const status = {
-      conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: `2026-01-01T00:00:${readySeconds}Z` }],
-      containerStatuses: [{ name, state: { running: { startedAt: '2026-01-01T00:00:00Z' } } }],
+      conditions: [
+        { type: 'PodScheduled', status: 'True', lastTransitionTime: '2025-12-31T23:59:56Z' },
+        { type: 'Ready', status: 'True', lastTransitionTime: `2026-01-01T00:00:${readySeconds}Z` },
+      ],
+      containerStatuses: [{ name, restartCount, state: { running: { startedAt: '2026-01-01T00:00:00Z' } } }],
     };
     return [
       { ...deployment, status: { replicas: 1 } },
@@ -151,7 +154,7 @@ describe('a dump', () => {
   const scaler = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'shop' }, maxReplicas: 4 };
   const items = [
     ...running('shop', { tcpSocket: { port: 80 }, periodSeconds: 4 }, 22),
-    ...running('cart', { tcpSocket: { port: 80 }, initialDelaySeconds: 30 }, 35),
+    ...running('cart', { tcpSocket: { port: 80 }, initialDelaySeconds: 30 }, 35, 1),
     ...workload('coredns', { namespace: 'kube-system' }),
     {
       apiVersion: 'autoscaling/v2',
@@ -176,6 +179,8 @@ describe('a dump', () => {
       [20_000, undefined],
       [undefined, 35_000],
     ]);
+    // The start of a container that was restarted says nothing about its launch.
+    expect(found.application.workloads.map(({ launchMs }) => launchMs)).toEqual([4000, undefined]);
     expect(found.nodes?.flatMap(({ zones }) => zones)).toEqual(['a', 'b']);
   });
 

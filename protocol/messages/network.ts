@@ -91,7 +91,7 @@ export type Payload =
   | {
       kind: 'reset';
       reason: 'refused' | 'unreachable';
-      /** Why a real server has not responded, in the words of its client: a wrong certificate, a broken connection. */
+      /** Why a server that was reached has not responded, as its client says it: a wrong certificate, a broken connection. */
       message?: string;
     };
 

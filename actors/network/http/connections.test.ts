@@ -44,6 +44,21 @@ describe('a client that keeps its connections', () => {
     expect(world.results('visitors').failed).toBe(0);
   });
 
+  test('does not repeat the gRPC calls that a server has read before it exits', () => {
+    const world = new ServedWorld();
+    const endpoints = world.startPods(8, { onSigterm: 'exit', latencyMs: 500 });
+    const { containers } = world.requestRuntime('runtime.list', {}).body;
+    for (const [i, { containerId }] of containers.slice(0, -1).entries()) {
+      world.serve(endpoints.slice(i, i + 1));
+      world.send(`g${i}`, { client: 'grpc', ratePerSecond: 30, timeoutMs: 60_000 });
+      world.engine.runFor(2000);
+      world.serve(endpoints.slice(-1));
+      world.requestRuntime('container.stop', { containerId, timeoutSeconds: 30 });
+      world.engine.runFor(1000);
+      expect(world.results(`g${i}`).failed).toBeGreaterThan(5);
+    }
+  });
+
   test('has its answers from an old pod until that ends, if the program keeps its connections', () => {
     const answeredByNew = (keepsConnections: boolean) => {
       const world = new ServedWorld();

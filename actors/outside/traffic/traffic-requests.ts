@@ -259,7 +259,7 @@ export function handleReply(self: TrafficSelf, { body }: Pick<PacketForward, 'bo
   const exchange = requestOf(pending, body);
   if (exchange === undefined)
     for (const broken of handleStray(self, connections, body, pending)) breakOff(self, broken, false);
-  else if (payload.kind === 'reset') breakOff(self, exchange, true);
+  else if (payload.kind === 'reset') breakOff(self, exchange, payload.message === undefined);
   else if (payload.kind === 'response') {
     if (isByEntry(self, exchange)) state.heardMs = self.monotonic();
     releaseRequest(self, connections, exchange, payload.closes);

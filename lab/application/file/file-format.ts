@@ -104,7 +104,7 @@ export const applicationFileSchema: SchemaPart = object({
 /** The fields that Troupe writes, by section. The record has their values in this order. */
 export const learntFields = {
   entries: ['port', 'rate'],
-  workloads: ['role', 'java', 'startup', 'startupAtMost'],
+  workloads: ['role', 'java', 'startup', 'startupAtMost', 'launch'],
   calls: ['need', 'port', 'protocol', 'rate'],
 } as const;
 

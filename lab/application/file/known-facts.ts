@@ -96,6 +96,7 @@ function factOf<Fact>(key: LineKey, line: FactLine | undefined, written: Written
 const removable: Partial<Record<keyof FactLine, string>> = {
   rate: 'rate',
   java: 'isJava',
+  launch: 'launchMs',
   startup: 'startupMs',
   startupAtMost: 'startupMsMax',
 };

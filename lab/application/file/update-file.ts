@@ -96,10 +96,16 @@ function learntLines({ entries, workloads, calls }: Application): Map<LineKey, F
     ...entries.map(({ service, port, rate, origin }) =>
       line(`entries ${service}`, { port, rate: perSecond(rate) }, origin),
     ),
-    ...workloads.map(({ name, role, isJava, startupMs, startupMsMax, origin }) =>
+    ...workloads.map(({ name, role, isJava, launchMs, startupMs, startupMsMax, origin }) =>
       line(
         `workloads ${name}`,
-        { role, java: isJava, startup: seconds(startupMs), startupAtMost: seconds(startupMsMax) },
+        {
+          role,
+          java: isJava,
+          launch: seconds(launchMs),
+          startup: seconds(startupMs),
+          startupAtMost: seconds(startupMsMax),
+        },
         origin,
       ),
     ),

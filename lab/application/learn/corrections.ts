@@ -44,10 +44,11 @@ export class Corrections {
     );
   }
 
-  /** Returns the start time that an earlier run has taken from a dump. */
-  storedStart(workload: string): StartTime {
-    const { startupMs, startupMsMax } = this.#known.workloads.get(workload)?.stored ?? {};
-    return { ...(startupMs !== undefined && { startupMs }), ...(startupMsMax !== undefined && { startupMsMax }) };
+  /** Returns the times of a dump. Where it shows none, they are those that an earlier run has taken from one. */
+  withStoredStart(workload: string, dumped: StartTime = {}): StartTime {
+    const { stored = {} } = this.#known.workloads.get(workload) ?? {};
+    const { startupMs, startupMsMax } = (dumped.startupMs ?? dumped.startupMsMax) === undefined ? stored : dumped;
+    return withCorrections({}, { launchMs: dumped.launchMs ?? stored.launchMs, startupMs, startupMsMax });
   }
 
   correctWorkload(workload: AppWorkload): AppWorkload {

@@ -178,8 +178,8 @@ function workloadOf(
   team: Corrections,
 ): AppWorkload {
   const { name, manifest, main } = part;
-  const start = manifest.starts?.get(main.container.name) ?? team.storedStart(name);
-  const isMeasured = (start.startupMs ?? start.startupMsMax) !== undefined;
+  const start = team.withStoredStart(name, manifest.starts?.get(main.container.name));
+  const isMeasured = Object.keys(start).length > 0;
   return {
     name,
     object: objectNameOf(manifest.object),

@@ -32,8 +32,8 @@ export interface SourceManifest extends Omit<Manifest, 'locate'> {
   readonly starts?: ReadonlyMap<string, StartTime>;
 }
 
-/** A measured start time, or a limit for it. */
-export type StartTime = Pick<AppWorkload, 'startupMs' | 'startupMsMax'>;
+/** A measured launch time, and a measured start time or a limit for it. */
+export type StartTime = Pick<AppWorkload, 'launchMs' | 'startupMs' | 'startupMsMax'>;
 
 /** A service of a Compose file. */
 export interface ComposeService {

@@ -11,6 +11,14 @@ const guessedStartsMs = { kind: { other: 1000, java: 5000 }, harsh: { other: 10_
 /** The harsh guess for an image of the catalogue is this many times its usual start. */
 const slowStartFactor = 3;
 
+/** From a pod's creation to its start, in ms: on an idle node that has the image, and on one that must pull it. */
+const guessedLaunchMs = { kind: 1000, harsh: 10_000 } as const;
+
+/** Returns the ms from the creation of a pod until its container starts. */
+export function launchMsOf({ launchMs }: DeployedWorkload, guesses: Guesses): number {
+  return launchMs ?? guessedLaunchMs[guesses];
+}
+
 /** Returns the ms until a program listens, without regard to its probes. */
 export function unlimitedStartMs({ startupMs, isJava, main }: DeployedWorkload, guesses: Guesses): number {
   if (startupMs !== undefined) return startupMs;

@@ -255,7 +255,7 @@ export function handleReply(self: AppContainerSelf, packet: Packet): readonly Ca
   }
   const call = requestOf(outgoing, packet);
   if (call === undefined) return breakCalls(self, handleStray(self, pool, packet, outgoing), false);
-  if (payload.kind === 'reset') return breakCalls(self, [call], true);
+  if (payload.kind === 'reset') return breakCalls(self, [call], payload.message === undefined);
   if (payload.kind !== 'response') return [];
   const { status, body = '', content, closes } = payload;
   const text = content ?? `${body}\n`;

@@ -71,6 +71,8 @@ function isFromKubelet(pause: string, { origin }: Packet): boolean {
 }
 
 const connectionRefused: Payload = { kind: 'reset', reason: 'refused' };
+/** For a request that the program has read. gRPC repeats only the others. */
+const connectionReset: Payload = { kind: 'reset', reason: 'refused', message: 'read: connection reset by peer' };
 
 /** Returns whether a request is for a port of the program, or on a connection that this process has accepted and not closed. */
 export function isForThisProcess({ state }: AppContainerSelf, { connection, dst, flow }: Packet): boolean {
@@ -232,6 +234,6 @@ export function resetWork(kernel: Kernel): void {
   for (const call of state.outgoing?.values() ?? []) dropCall(self, call);
   const { queue } = state;
   state.queue = [];
-  for (const { packet } of queue) answer(self, packet, connectionRefused);
+  for (const { packet } of queue) answer(self, packet, packet.connection ? connectionReset : connectionRefused);
   closeConnections(self);
 }

@@ -6,7 +6,10 @@ import type { Counterfactual } from './proof.ts';
 
 /** Returns the sentences of an explanation, and those on its cause: by the trace, or by the runs that have tested it. */
 export function reasonLines(reasons: Reasons, tested: readonly Counterfactual[] = []): string[] {
-  return [...reasons.sentences, ...(tested.length === 0 ? [describeCause(reasons)] : describeProof(tested))];
+  const { sentences, cause } = reasons;
+  if (tested.length === 0) return [...sentences, describeCause(reasons)];
+  const isUnproven = cause !== undefined && !tested.some(({ isCause }) => isCause);
+  return [...sentences, ...(isUnproven ? [`The trace leads to ${describeEvent(cause)}.`] : []), ...describeProof(tested)];
 }
 
 function describeCause({ cause, suspect }: Reasons): string {

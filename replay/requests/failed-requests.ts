@@ -76,7 +76,7 @@ export class FailedRequests {
   get events(): NamedEvent[] {
     const facts = this.#facts;
     const named = facts.events.all.filter((event) => event.what !== '' && !facts.isSetUp(event));
-    return [...groupBy(named, ({ momentMs }) => momentMs).values()]
+    return [...groupBy(named, ({ kind, momentMs }) => `${kind} ${momentMs}`).values()]
       .map((all) => {
         const names = [...new Set(all.map(({ what }) => what))];
         const more = names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(' and ');
@@ -96,7 +96,7 @@ export class FailedRequests {
       const explanation = explainTry(this.#facts, last, 'They');
       const { kind, cause } = explanation;
       const { failure, status, tookMs = 0 } = last.note;
-      const key = [this.#clientOf(last), this.#targetOf(last), failure, status, kind, cause?.momentMs].join('\n');
+      const key = [this.#clientOf(last), this.#targetOf(last), failure, status, kind, cause?.kind, cause?.momentMs].join('\n');
       const sentMs = last.endedMs - tookMs;
       const group = getOrCreate(found, key, () => ({
         first: last,

@@ -4,7 +4,7 @@ import type { EngineCommand, RecordedInput } from '../../engine/core/engine-inpu
 import { describeWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import type { TraceRecord } from '../../protocol/trace/records.ts';
 import { atOnceMs, FaultSpans } from '../../trace/fault-spans.ts';
-import { isFaultCommand, writeGapMs } from '../whatif/outside-inputs.ts';
+import { ChangeStarts, isFaultCommand } from '../whatif/outside-inputs.ts';
 
 /** A fault, a write of a client to the API, the restart of a component with new settings, or the end of a host. */
 export interface OutsideEvent {
@@ -24,8 +24,7 @@ export class OutsideEvents {
   readonly all: OutsideEvent[] = [];
   readonly #beginMs: number;
   readonly #spans = new FaultSpans();
-  /** The last write of each client. */
-  readonly #lastWrites = new Map<string, OutsideEvent>();
+  readonly #changes = new ChangeStarts();
   /** The components that were stopped, and are not started again yet. */
   readonly #stopped = new Map<string, OutsideEvent>();
 
@@ -59,11 +58,8 @@ export class OutsideEvents {
 
   /** Adds a client's write to the API. */
   addWrite(client: string, type: string, body: WriteBody, atMs: number): OutsideEvent {
-    const last = this.#lastWrites.get(client);
-    const momentMs = last !== undefined && atMs - last.atMs < writeGapMs ? last.momentMs : atMs;
-    const event = this.#add({ kind: 'change', atMs, momentMs, what: describeWrite(type, body), untilMs: atMs });
-    this.#lastWrites.set(client, event);
-    return event;
+    const momentMs = this.#changes.startOf(client, body, atMs);
+    return this.#add({ kind: 'change', atMs, momentMs, what: describeWrite(type, body), untilMs: atMs });
   }
 
   /** Adds that a host's records have ended before those of the others. */

@@ -44,8 +44,8 @@ export class Prover {
   readonly #events: readonly NamedEvent[];
   readonly #recorded: readonly FailedCall[];
   readonly #parts: ReadonlyMap<FailureGroup, ComparedPart>;
-  /** The failures of each run, by the time of the event that it leaves out; undefined if it could not be played. */
-  readonly #played = new Map<number, readonly FailedCall[] | undefined>();
+  /** The failures of each run, by the event that it leaves out; undefined if it could not be played. */
+  readonly #played = new Map<NamedEvent, readonly FailedCall[] | undefined>();
 
   constructor(run: Pick<RecordedRun, 'header' | 'entries'>, failed: FailedRequests, groups: readonly FailureGroup[]) {
     this.#run = run;
@@ -62,12 +62,12 @@ export class Prover {
     const part = this.#parts.get(group) as ComparedPart;
     const named = group.cause ?? group.suspect;
     const earlier = this.#events.filter(({ atMs }) => atMs <= part.firstEndMs).reverse();
-    const isNamed = ({ atMs }: NamedEvent) => atMs === named?.atMs;
+    const isNamed = ({ kind, atMs }: NamedEvent) => kind === named?.kind && atMs === named.atMs;
     const others = part.count < convincingCount ? [] : earlier.filter((event) => !isNamed(event));
     const first = part.count < convincingCount && group.cause === undefined ? [] : earlier.filter(isNamed);
     const tested: Counterfactual[] = [];
     for (const event of [...first, ...others].slice(0, eventsMax)) {
-      const without = getOrCreate(this.#played, event.atMs, () => this.#playWithout(event));
+      const without = getOrCreate(this.#played, event, () => this.#playWithout(event));
       if (without !== undefined) tested.push(this.#compare(event, part, without));
       if (wanted === 'first' && tested.at(-1)?.isCause) break;
     }
@@ -110,8 +110,8 @@ export class Prover {
     };
   }
 
-  #playWithout({ atMs }: NamedEvent): FailedCall[] | undefined {
-    const omitted = withoutFault('--without-fault', this.#run, atMs);
+  #playWithout({ kind, atMs }: NamedEvent): FailedCall[] | undefined {
+    const omitted = withoutFault('--without-fault', this.#run, atMs, kind === 'change');
     if (omitted === undefined) return undefined;
     const untilMs = Math.max(...[...this.#parts.values()].map(({ endedMs }) => endedMs)) + 2;
     const calls: FailedCall[] = [];

@@ -1,6 +1,7 @@
 /** Tells which inputs of a run break something, and which actors are clients outside the cluster. */
 
 import type { EngineInput } from '../../engine/core/engine-input.ts';
+import type { WriteBody } from '../../protocol/text/api-writes.ts';
 
 /** The inputs that break something. */
 const faultInputs: ReadonlySet<string> = new Set([
@@ -19,8 +20,26 @@ const faultInputs: ReadonlySet<string> = new Set([
   'setDisk',
 ]);
 
-/** Writes of a client that follow each other within this many ms are one change, such as one `kubectl apply`. */
-export const writeGapMs = 250;
+/** The most ms between two writes of one change, such as one `kubectl apply`, and between two tries of an eviction. */
+const [writeGapMs, evictionGapMs] = [250, 10_000];
+
+/** Tells which writes of clients belong together. It gets them in their order. */
+export class ChangeStarts {
+  /** The last write of each client, and its last try to evict each pod. */
+  readonly #last = new Map<string, { readonly atMs: number; readonly startMs: number }>();
+
+  /** Returns when the change began that a write belongs to. */
+  startOf(client: string, { subresource, namespace, name }: WriteBody, atMs: number): number {
+    const eviction = subresource === 'eviction' ? `${client} ${namespace}/${name}` : undefined;
+    const tried = this.#last.get(eviction ?? '');
+    const isRetry = tried !== undefined && atMs - tried.atMs < evictionGapMs;
+    const last = this.#last.get(client);
+    const startMs = isRetry ? tried.startMs : last !== undefined && atMs - last.atMs < writeGapMs ? last.startMs : atMs;
+    if (!isRetry) this.#last.set(client, { atMs, startMs });
+    if (eviction !== undefined) this.#last.set(eviction, { atMs, startMs });
+    return startMs;
+  }
+}
 
 /** Returns whether an input is of a kind that breaks something. Some of these kinds also heal. */
 export function isFaultCommand(deed: EngineInput): boolean {

@@ -2,26 +2,27 @@
 
 import type { EngineInput, RecordedInput } from '../../engine/core/engine-input.ts';
 import { nodeOf } from '../../protocol/subjects.ts';
-import { isWrite } from '../../protocol/text/api-writes.ts';
+import { isWrite, type WriteBody } from '../../protocol/text/api-writes.ts';
 import { atOnceMs } from '../../trace/fault-spans.ts';
 import type { RecordedRun } from '../rerun/recorded-run.ts';
 import type { RunChange } from './change.ts';
-import { isFaultCommand, writeGapMs } from './outside-inputs.ts';
+import { ChangeStarts, isFaultCommand } from './outside-inputs.ts';
 
 /** Changes nothing. */
 const idleInput: EngineInput = { do: 'place', args: ['outside', {}] };
 
 /**
  * Returns the change, and its exact time in ms since the beginning; undefined where nothing began at `atMs`. Commands
- * print times rounded to ms, so what begins within one ms counts.
+ * print times rounded to ms, so what begins within one ms counts. With `isChange`, the faults of that time stay.
  */
 export function withoutFault(
   option: string,
   { header, entries }: Pick<RecordedRun, 'header' | 'entries'>,
   atMs: number,
+  isChange = false,
 ): { change: RunChange; atMs: number } | undefined {
   const inputs = entries.filter((entry): entry is RecordedInput => 'deed' in entry);
-  const faults = inputsOfFaultsAt(inputs, atMs);
+  const faults = isChange ? new Set<RecordedInput>() : inputsOfFaultsAt(inputs, atMs);
   const firstFault = inputs.find((input) => faults.has(input) && isFault(input));
   const left = firstFault === undefined ? inputsOfChangeAt(inputs, atMs) : faults;
   const [first] = firstFault === undefined ? left : [firstFault];
@@ -77,16 +78,14 @@ function inputsOfFaultsAt(inputs: readonly RecordedInput[], atMs: number): Set<R
  */
 function inputsOfChangeAt(inputs: readonly RecordedInput[], atMs: number): Set<RecordedInput> {
   const found = new Set<RecordedInput>();
-  const lastWritesUs = new Map<string, number>();
+  const changes = new ChangeStarts();
   const stopped = new Set<string>();
   for (const input of inputs) {
     const { deed, atUs } = input;
     const isThen = Math.abs(atUs - atMs * 1000) < 1000;
     if ('say' in deed) {
-      const isNext = atUs - (lastWritesUs.get(deed.by) ?? Number.NEGATIVE_INFINITY) < writeGapMs * 1000;
-      if (deed.say !== 'ask' || !isWrite(deed.args[1]) || !(isThen || isNext)) continue;
-      lastWritesUs.set(deed.by, atUs);
-      found.add(input);
+      if (deed.say !== 'ask' || !isWrite(deed.args[1])) continue;
+      if (Math.abs(changes.startOf(deed.by, deed.args[2] as WriteBody, atUs / 1000) - atMs) < 1) found.add(input);
     } else if (deed.do === 'stop' && isThen) {
       stopped.add(deed.args[0]);
       found.add(input);

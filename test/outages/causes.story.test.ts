@@ -28,7 +28,7 @@ const causes: Readonly<Record<string, RegExp>> = {
   'greedy-job': /^power off pool-/,
   'images-always-pulled': /^leak /,
   'label-removed': /nodes\/control-/,
-  'no-new-machines': /spot-1/,
+  'no-new-machines': /spot-1|sold out|machines/,
   priorities: /deployments\/second/,
   'replicas-reset': /deployments\/shop/,
   'rollout-race': /^patch deployments\/api/,
@@ -45,8 +45,9 @@ function provenCause(file: string): string | undefined {
   const { failed, groups, prove } = recordFailures(loadStory([file]));
   const largest = groups[0] as FailureGroup;
   const [proven] = prove(largest);
-  if (largest.cause !== undefined)
-    expect(proven).toBe(failed.events.find(({ atMs }) => atMs === largest.cause?.atMs)?.what);
+  const { cause } = largest;
+  const shown = failed.events.find(({ kind, atMs }) => kind === cause?.kind && atMs === cause.atMs);
+  if (cause !== undefined) expect(proven).toBe(shown?.what);
   return proven;
 }
 

@@ -9,7 +9,11 @@ export function reasonLines(reasons: Reasons, tested: readonly Counterfactual[] 
   const { sentences, cause } = reasons;
   if (tested.length === 0) return [...sentences, describeCause(reasons)];
   const isUnproven = cause !== undefined && !tested.some(({ isCause }) => isCause);
-  return [...sentences, ...(isUnproven ? [`The trace leads to ${describeEvent(cause)}.`] : []), ...describeProof(tested)];
+  return [
+    ...sentences,
+    ...(isUnproven ? [`The trace leads to ${describeEvent(cause)}.`] : []),
+    ...describeProof(tested),
+  ];
 }
 
 function describeCause({ cause, suspect }: Reasons): string {

@@ -96,7 +96,15 @@ export class FailedRequests {
       const explanation = explainTry(this.#facts, last, 'They');
       const { kind, cause } = explanation;
       const { failure, status, tookMs = 0 } = last.note;
-      const key = [this.#clientOf(last), this.#targetOf(last), failure, status, kind, cause?.kind, cause?.momentMs].join('\n');
+      const key = [
+        this.#clientOf(last),
+        this.#targetOf(last),
+        failure,
+        status,
+        kind,
+        cause?.kind,
+        cause?.momentMs,
+      ].join('\n');
       const sentMs = last.endedMs - tookMs;
       const group = getOrCreate(found, key, () => ({
         first: last,

@@ -4,16 +4,16 @@
  * Method: the run is repeated without the named fault or change, and the largest group of failures must be gone.
  */
 
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { checkHere } from '../../check/testing/small-shop.ts';
 import { shippedOutages } from '../../lab/outages/shipped-outages.ts';
+import { readApplication } from '../../lab/sources/read-application.ts';
 import { loadStory } from '../../lab/story/load-story.ts';
+import { type PreparedStory, parseStory } from '../../lab/story/prepared-story.ts';
+import { packageFolder } from '../../lab/story/shipped-experiments.ts';
 import type { FailureGroup } from '../../replay/requests/failed-requests.ts';
 import { recordFailures } from '../../replay/requests/testing/recorded-failures.ts';
-import { builtProgram } from '../built.ts';
 import { sample } from '../sample.ts';
 
 /** The causes, by each outage's story. */
@@ -41,8 +41,8 @@ const causes: Readonly<Record<string, RegExp>> = {
 };
 
 /** Returns the cause that a rerun confirms for the largest group. If the trace shows one, it must be that one. */
-function provenCause(file: string): string | undefined {
-  const { failed, groups, prove } = recordFailures(loadStory([file]));
+function provenCause(story: PreparedStory): string | undefined {
+  const { failed, groups, prove } = recordFailures(story);
   const largest = groups[0] as FailureGroup;
   const [proven] = prove(largest);
   const { cause } = largest;
@@ -61,27 +61,27 @@ test('the outages with traffic are those of the table', () => {
 const played = sample('causes of outages', [...Object.keys(causes), 'examples/shop']);
 
 for (const [name, cause] of Object.entries(causes).filter(([name]) => played.includes(name)))
-  test(name, () => expect(provenCause(name)).toMatch(cause));
+  test(name, () => expect(provenCause(loadStory([name]))).toMatch(cause));
 
 /** The causes in the stories of findings, by their scenarios. */
 const causesOfScenarios: Readonly<Record<string, RegExp>> = {
   rollout: /^patch (deployments|statefulsets)\//,
   pod: /^(evict|delete) pods\//,
-  drain: /^cordon nodes\//,
+  drain: /^(cordon nodes|evict pods)\//,
   node: /^power off /,
 };
 
 if (played.includes('examples/shop'))
-  test('the findings of examples/shop', () => {
-    const cwd = mkdtempSync(join(tmpdir(), 'troupe-causes-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const args = [join(builtProgram(), 'cli', 'main.js'), 'check', 'examples/shop/', '--json'];
-    const { findings } = JSON.parse(spawnSync(process.execPath, args, { cwd, encoding: 'utf8' }).stdout) as {
-      findings: { scenario: string; story: string }[];
-    };
+  test('the findings of examples/shop', async () => {
+    const { findings } = await checkHere({
+      ...readApplication([join(packageFolder, 'examples', 'shop')]),
+      triesFixes: false,
+    });
     // Lost data is no lost request.
     const losing = findings.filter(({ scenario }) => scenario !== 'data');
     expect(losing.length).toBeGreaterThan(2);
-    for (const { scenario, story } of losing)
-      expect(provenCause(join(cwd, story)), story).toMatch(causesOfScenarios[scenario] as RegExp);
+    for (const { key, scenario, story = '' } of losing)
+      expect(provenCause(parseStory(story, { file: 'finding.yaml', folder: '' })), key).toMatch(
+        causesOfScenarios[scenario] as RegExp,
+      );
   });

@@ -13,6 +13,7 @@ const sizes = {
   experiments: 4, // 3
   'stories of the reference': 2, // 3
   outages: 2, // 10
+  'generated applications': 2, // 4
   'causes of outages': 1, // 10
   'commands on released files': 25, // 0.5
   'refusals of released files': 3, // 2

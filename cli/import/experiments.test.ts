@@ -317,7 +317,7 @@ describe('an experiment of Litmus', () => {
       expect(text).toContain('PodChaos it: commands and exec probes still run');
       expect(text).toContain('pod-cpu-hog of ChaosEngine engine: this fault is not supported');
     }
-    expect(loadStory([story]).story.about).toContain('The comments in this story list the differences');
+    expect(loadStory([story]).story.about).toMatch(/The comments in this story list the differences\. Different in /);
   });
 
   test('breaks only workloads of its kind', async () => {

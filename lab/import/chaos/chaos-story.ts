@@ -25,6 +25,9 @@ const leadMs = 10_000;
 /** Time from the end of the last fault to the expectations. Until probes and the node monitor notice, all looks ready. */
 const noticeMs = 60_000;
 
+/** The most differences that a run repeats. */
+const toldMax = 5;
+
 /** Returns the content of the story's file. */
 export function formatExperimentStory(
   { plan, objects }: ExperimentFile,
@@ -36,9 +39,11 @@ export function formatExperimentStory(
     ...plan.leftOut.map(({ experiment, text }) => `Left out: ${experiment}: ${text}`),
   ];
   const caveat = notes.length === 0 ? '' : ' The comments in this story list the differences.';
+  // A run prints this text, and not the comments.
+  const played = plan.differences.map(({ experiment, text }) => ` Different in ${experiment}: ${text}.`);
   const story: Story = {
     name,
-    about: `The experiments of ${basename(source)}.${caveat}`,
+    about: `The experiments of ${basename(source)}.${caveat}${played.slice(0, toldMax).join('')}`,
     cluster: { nodes: typeof nodes === 'number' ? nodes : [nodes] },
     ...(applied.length > 0 && { manifests: applied }),
     story: [{ when: { ready: 'all' } }, ...stepsOf(plan.actions), lastStepOf(plan.actions)],

@@ -1,0 +1,16 @@
+/** Holds Troupe against what generated applications have lost on a whole real cluster. */
+
+import { expect, test } from 'vitest';
+import { sample } from '../sample.ts';
+import { differencesOf, type RealFigures, simulatedFigures } from './cluster/figures.ts';
+import { generatedStories } from './cluster/generated.ts';
+import { readMeasured } from './measured.ts';
+
+const measured = readMeasured<RealFigures>();
+
+test.each(sample('generated applications', generatedStories()))('Troupe agrees: $name', (story) => {
+  const real = measured[story.name];
+  if (real === undefined) throw new Error('it was not measured: npm run check:linux -- generated --keep');
+  const ours = simulatedFigures(story, real);
+  expect(differencesOf(real, ours), JSON.stringify({ real, ours })).toEqual([]);
+});

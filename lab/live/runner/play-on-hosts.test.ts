@@ -49,7 +49,9 @@ expect:
   });
 
   test('adds no node to a host whose key allows only those that it has', () => {
-    const story = storyOf('story: [{ join: 1 }, { after: 5s, join: 1 }]\nend: 15s\nexpect: [{ ready: node/node-5 }]');
+    const story = storyOf(
+      'story: [{ join: { count: 1 } }, { after: 5s, join: { count: 1 } }]\nend: 15s\nexpect: [{ ready: node/node-5 }]',
+    );
     const site = new VirtualSite(clusterSpecOf(story.story), ['a', 'b']);
     expect(site.play(story, { keepsObjects: true }).passed).toBe(true);
     const kubelets = site.joined.hosts.map(({ engine }) => engine.actors('c.node.*.kubelet').length);

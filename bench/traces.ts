@@ -1,4 +1,4 @@
-/** The cost of traces: the guestbook story without a recording, recorded at each level, rerun and replayed. */
+/** The cost of traces: the guestbook story without a recording, recorded at each level, rerun, replayed, read and explained. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -39,6 +39,8 @@ export function measureTraces(): Figures {
       full: record('full'),
       rerun: ['rerun', trace],
       replay: ['replay', trace],
+      read: ['trace', 'cat', trace],
+      why: ['trace', 'why', trace, '--request', '1'],
     };
     return { ...compare(variants), bytesPerMessage: bytesPerMessage(trace) };
   } finally {

@@ -153,7 +153,8 @@ function explainLoss(facts: RunFacts, tried: Try, hop: Hop, furthest: Hop, subje
   if (dead !== undefined && pod !== undefined) return routed(facts, tried, pod, after('dead', [`${went}.`], dead));
   if (lost.startsWith('nothing lives') && isAtPod)
     return routed(facts, tried, pod, after('gone', [`${went}, which was gone.`], explainPod(facts, pod, atMs)));
-  const between = `between ${facts.nameOf(from)} and ${facts.nameOf(to)}`;
+  const [sender, receiver] = [facts.nameOf(from), facts.nameOf(to)];
+  const between = sender === receiver ? `in ${sender}` : `between ${sender} and ${receiver}`;
   const fate = hop.lost === undefined ? `was held up ${between}` : `was lost ${between}: ${lost}`;
   const names = [from, to, tried.client, furthest.to].flatMap((address) => [address, nodeOf(address) ?? address]);
   const onActor = facts.faultsOn(place, atMs, tried.endedMs).at(-1);

@@ -91,6 +91,8 @@ export class FailedRequests {
       string,
       { first: Try; explanation: Explanation; isAlike: boolean; requests: number[]; fromMs: number; toMs: number }
     >();
+    // What fails during the set-up must not stand for what a fault does later.
+    const firstEventMs = this.events[0]?.atMs ?? 0;
     for (const [index, tries] of this.#facts.tries.failed.entries()) {
       const last = tries.at(-1) as Try;
       const explanation = explainTry(this.#facts, last, 'They');
@@ -104,6 +106,7 @@ export class FailedRequests {
         kind,
         cause?.kind,
         cause?.momentMs,
+        last.endedMs < firstEventMs,
       ].join('\n');
       const sentMs = last.endedMs - tookMs;
       const group = getOrCreate(found, key, () => ({

@@ -24,12 +24,16 @@ export function simulateProxy(scenario: ProxyScenario, seed = 1): ProxyFigures {
   const count = Math.max(pods, ...steps.map(({ pod }) => pod + 1));
   for (let i = 0; i < count; i++) {
     const metadata = { name: `web-${i}`, labels: { app: i < pods ? 'web' : 'spare' } };
-    const containers = [{ name: 'web', image: 'httpd:2.4', ports: [{ containerPort: 80 }] }];
+    const containers = [
+      { name: 'web', image: 'httpd:2.4', ports: [{ containerPort: 80 }] },
+      // The address of a real server stays when it exits, and refuses connections. This keeps that of the pod.
+      { name: 'rest', image: 'busybox', command: ['sleep', '3600'] },
+    ];
     cluster.create({
       apiVersion: 'v1',
       kind: 'Pod',
       metadata,
-      spec: { nodeName: i === 0 ? 'node-2' : 'node-1', containers },
+      spec: { nodeName: i === 0 ? 'node-2' : 'node-1', containers, terminationGracePeriodSeconds: 5 },
     } as Pod);
   }
   cluster.create(webService());

@@ -125,7 +125,7 @@ test.each([
   ['lab compare LAB LAB --until 1%', 'lab compare LAB LAB --precision 1%', 0, /narrower than 1%/],
   ['pause --data-dir FOLDER', 'cluster pause --data-dir FOLDER', 1, /^no such cluster is running\n$/],
   ['completion bash', 'generate completion bash', 0, /^complete -F/m],
-  ['host -h', 'help cluster join', 0, /^ {2}troupe cluster join \[options\]$/m],
+  ['host -h', 'help cluster join', 0, /^ {2}troupe cluster join \[SERVER\] \[options\]$/m],
 ])('troupe %s prints the same as troupe %s', async (former, present, code, printed) => {
   const result = await troupe(former);
   expect(result).toMatchObject({ code, out: expect.stringMatching(printed) });

@@ -84,7 +84,8 @@ describe('pods that go away', () => {
       cluster.delete('pods', `web-${i}`);
       cluster.advance(100);
     }
-    expect(visit(5).failed > 5).toBe(isCostly);
+    // nginx waits 5 s for a pod that is gone, and only then tries another.
+    expect(visit(5, { timeoutMs: 4000 }).failed > 5).toBe(isCostly);
     expect(visit(2).failed).toBe(0);
   });
 

@@ -15,7 +15,7 @@ import { type HostEvent, plainMessage, realNow, type StoryPlan, type TimedEvent 
 import { MemberStore } from './member-stores.ts';
 
 /** The kinds of actors whose state values a story reads all the time, besides the control plane. */
-const followedKinds = new Set(['container', 'kube-proxy']);
+const followedKinds = new Set(['container', 'pause', 'kube-proxy']);
 const writeTypes = new Set(
   ['create', 'replace', 'patch', 'delete', 'delete-collection'].map((verb) => `object.${verb}`),
 );

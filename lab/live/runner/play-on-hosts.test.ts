@@ -36,7 +36,8 @@ expect:
   - traffic: { during: before, success: "100%" }
   - { say: nothing fails, traffic: { success: "100%" } }
 `);
-    const { verdicts, faults, invariants, live, passed } = site.play(story);
+    const { stop, verdicts, faults, invariants, live, passed } = site.play(story);
+    expect(stop).toBeUndefined();
     expect(verdicts.map(({ holds }) => holds)).toEqual([true, true, false]);
     expect(passed).toBe(false);
     expect(faults).toMatchObject([{ what: 'cut off node node-3' }]);

@@ -1,6 +1,5 @@
 /** Compares what the API says with what really runs. It reads the states of actors, and changes nothing in the run. */
 
-import type { PauseContainerState } from '../../../actors/node/container/pause/connections.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { isEndpointReady } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
@@ -126,7 +125,7 @@ function programOf(engine: Engine, container: string): unknown {
 }
 
 function holdsSandbox(engine: Engine, pause: string): boolean {
-  return runs(engine, pause) && !(engine.selfOf(pause).state as PauseContainerState).isKilled;
+  return runs(engine, pause) && engine.summarizeActor(pause)?.stateValue !== 'killed';
 }
 
 function hasDeadReadyPod(context: LagContext): boolean {

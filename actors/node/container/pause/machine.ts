@@ -4,8 +4,10 @@
  *   ──► starting ── the namespaces stand ──► holding ── signal.send ──► ending ── they are torn down ──► ended
  *           └────────────── signal.send ───────────────────────────────────────────────────────────────────►
  *
- * The runtime keeps the network namespace until it stops the sandbox. So after `pause.kill` the process counts as dead,
- * and this actor still passes packets on.
+ *   holding ── pause.kill ──► killed ── signal.send ──► ending
+ *
+ * The runtime keeps the network namespace until it stops the sandbox. So in `killed` the process is dead, and this actor
+ * still passes packets on.
  */
 
 import { actions, delays, guards } from '../../../../protocol/declare-names.ts';
@@ -22,6 +24,20 @@ import type {
 } from '../../../../protocol/messages/container.ts';
 import type { PacketForward, PortClose, PortListen, PortsList } from '../../../../protocol/messages/network.ts';
 import { setup } from '../../../../protocol/setup.ts';
+
+/** What a sandbox does as long as it has its namespaces. */
+const ofSandbox = {
+  'process.start': { guard: 'isForMe', actions: 'repeatStarted' },
+  'packet.forward': { actions: 'routePacket' },
+  'port.listen': { actions: 'listen' },
+  'port.close': { actions: 'closePorts' },
+  'ports.list': { actions: 'listPorts' },
+  'port.redirect': { actions: 'redirect' },
+  'volumes.read': { actions: 'listVolumes' },
+  'volumes.listed': { actions: 'addFolders' },
+  'volume.write': { actions: 'writeVolume' },
+  'signal.send': { guard: 'isForMe', target: 'ending', actions: 'acknowledge' },
+} as const;
 
 export const machine = setup({
   types: {
@@ -72,22 +88,8 @@ export const machine = setup({
       on: { 'process.start': { guard: 'isForMe', actions: 'storeStartRequest' } },
       after: { setup: 'holding' },
     },
-    holding: {
-      entry: 'replyStarted',
-      on: {
-        'process.start': { guard: 'isForMe', actions: 'repeatStarted' },
-        'packet.forward': { actions: 'routePacket' },
-        'pause.kill': { actions: 'reportKilled' },
-        'port.listen': { actions: 'listen' },
-        'port.close': { actions: 'closePorts' },
-        'ports.list': { actions: 'listPorts' },
-        'port.redirect': { actions: 'redirect' },
-        'volumes.read': { actions: 'listVolumes' },
-        'volumes.listed': { actions: 'addFolders' },
-        'volume.write': { actions: 'writeVolume' },
-        'signal.send': { guard: 'isForMe', target: 'ending', actions: 'acknowledge' },
-      },
-    },
+    holding: { entry: 'replyStarted', on: { ...ofSandbox, 'pause.kill': 'killed' } },
+    killed: { entry: 'reportKilled', on: { ...ofSandbox, 'pause.kill': {} } },
     ending: {
       on: {
         'packet.forward': { actions: 'routePacket' },

@@ -19,7 +19,7 @@ function storyWith(application: unknown) {
     cluster: { nodes: 1 },
     manifests: 'app.yaml',
     application,
-    traffic: [{ name: 'visitors', to: 'http://shop/', rate: '1/s', from: '50s' }],
+    traffic: [{ name: 'visitors', to: 'http://shop/', rate: '1/s', from: '50s', timeout: '10s' }],
     story: [{ at: '20s', apply: 'next.yaml' }, { delete: 'deployment/cart' }],
     end: '60s',
     expect: [{ traffic: { of: 'visitors', success: '>= 99%' } }],

@@ -15,10 +15,13 @@ import { TraceReader } from '../../trace/trace-reader.ts';
 import type { OutputDifference } from './actor-replayer.ts';
 import { TraceReplay } from './replay.ts';
 
-/** Files now have modes. Requests have headers, which add bytes, and the path of `http://back` is no longer `//back`. */
+/**
+ * Files now have modes, and are not synced at once. Requests have headers, which add bytes, and the path of `http://back` is
+ * no longer `//back`. A release says whether its connection was open.
+ */
 function withoutChanges(body: unknown): string {
   return JSON.stringify(body, (key, value) => {
-    if (key === 'attributes' || key === 'headers' || key === 'bytes') return undefined;
+    if (['attributes', 'isSynced', 'isCached', 'headers', 'bytes', 'isOpening'].includes(key)) return undefined;
     return value === '//back' ? '/' : value;
   });
 }

@@ -35,6 +35,8 @@ describe('a long timeout', () => {
     ['fault', { crash: { pod: { matching: 'app=web' }, container: 'app' } }],
   ])('does not dilute a %s with the successes before it', (during, step) => {
     const [hasty, patient] = verdictsOf({
+      // With the limit, patient clients would outwait the gap.
+      cluster: { nodes: 1, settings: { network: { 'icmp-ratelimit': '0s' } } },
       traffic: both(),
       story: [{ at: '90s', ...step }, { after: '30s' }],
       expect: ofBoth({ during, success: '>= 90%' }),

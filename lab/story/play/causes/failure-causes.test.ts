@@ -56,6 +56,8 @@ describe('in a chain of four servers, the last one is named', () => {
   const chain = (step: object, call: object = {}, last: object = {}, rest: object = {}) => ({
     cluster: {
       nodes: 2,
+      // With the limit, most calls to a Service without endpoints wait instead of being refused.
+      settings: { network: { 'icmp-ratelimit': '0s' } },
       images: images({
         front: { dependencies: [{ target: 'orders' }] },
         orders: { dependencies: [{ target: 'stock' }] },

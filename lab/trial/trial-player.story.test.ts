@@ -180,6 +180,7 @@ const hiddenFields = {
   CompiledChart: 'configurations raised lastStates',
   EventLog: 'tell',
   FailureCauses: 'engine',
+  LogSearches: 'searches',
   MacroResultCache: 'known',
   MessageCounter: 'counters',
   ObjectFields: 'texts table required',

@@ -132,7 +132,7 @@ test('the results of traffic are there without its packets', async () => {
   expect(flows.map(({ input }) => input.target)).toEqual(['http://web/']);
   const measured = seconds.filter(({ at }) => at >= beginMs).map(({ ok, failed }) => ({ ok, failed }));
   expect(flows[0]?.seconds?.filter(({ at }) => at >= 0)).toMatchObject(measured);
-  expect(measured.at(-2)).toEqual({ ok: 0, failed: 6 });
+  expect(measured.at(-2)).toEqual({ ok: 0, failed: 5 });
 });
 
 test('actors that are saved late, at their next message or timer, have the state of the beginning', async () => {

@@ -17,7 +17,7 @@ import { parseServeNats, serveNatsArg } from './hosts/serve-nats-option.ts';
 import { type ClusterOptions, parseClusterOptions, parseConfigAndName } from './live/cluster-options.ts';
 import { explainError, explainErrors } from './live/expected-errors.ts';
 import { inspectArgs, parseInspectOptions } from './live/inspect-options.ts';
-import { parseAdvertisedHost } from './live/listen-address.ts';
+import { parseAdvertisedHost, parseListenHost } from './live/listen-address.ts';
 import { metricsArgs, parseMetricsAddress } from './live/metrics-address.ts';
 import { type PageAccess, pageArgs, parsePageAccess } from './live/page-access.ts';
 import type { ReadyCluster, StartUpOutput } from './live/start-up.ts';
@@ -162,7 +162,7 @@ export const command = defineCommand({
       opensBalancers: args['load-balancers'] === true,
       waitsForNodes: !isTurnedOff(args, 'wait'),
       metrics: parseMetricsAddress(args.metrics),
-      listen: args.listen,
+      listen: parseListenHost(args.listen, 'listen', 'port'),
       advertise: parseAdvertisedHost(args.advertise),
       page: parsePageAccess(args, isAtTerminal(args) && !isHost && story === undefined),
     };

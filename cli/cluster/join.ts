@@ -13,7 +13,7 @@ import { parseNodeGroup } from '../hosts/node-group.ts';
 import { partArg, partOfNodes } from '../hosts/node-part.ts';
 import { parseClusterOptions } from '../live/cluster-options.ts';
 import { explainErrors } from '../live/expected-errors.ts';
-import { parseAdvertisedHost } from '../live/listen-address.ts';
+import { parseAdvertisedHost, parseListenHost } from '../live/listen-address.ts';
 import { metricsArgs, parseMetricsAddress } from '../live/metrics-address.ts';
 import { untilSignal } from '../live/until-signal.ts';
 import { findCluster } from '../nats/find-cluster.ts';
@@ -100,7 +100,7 @@ export const command = defineCommand({
       ...(args.nodes !== undefined && takeOver.length === 0 && { isNodeCountDefault: false }),
       releasesAtEnd: args['release-on-exit'] === true,
       port: parsePort(args.port ?? '0'),
-      listen: args.listen,
+      listen: parseListenHost(args.listen, 'listen', 'port'),
       advertise: parseAdvertisedHost(args.advertise),
       reachableHosts: repeatedValues(rawArgs, 'reach'),
       dataDir: args['data-dir'],

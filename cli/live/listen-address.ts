@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { badValue } from '../shared/arguments.ts';
+import { badValue, UsageError } from '../shared/arguments.ts';
 
 /** Where a user wants an API gateway to listen, and the name or address by which clients reach it. */
 export interface ListenOptions {
@@ -28,6 +28,12 @@ export function parseAdvertisedHost(text: string | undefined): string | undefine
   if (text === undefined || isIP(text) > 0 || hostName.test(text)) return text;
   const fix = 'write it without a scheme and a port, such as api.example.com or 10.0.0.1';
   throw badValue('advertise', 'a host name or an address', text, fix);
+}
+
+/** Parses the address of an option such as `--listen`, whose port is in `portOption`. @throws UsageError */
+export function parseListenHost(text: string | undefined, option: string, portOption: string): string | undefined {
+  if (text === undefined || isIP(text) > 0 || !/:\d+$/.test(text)) return text;
+  throw new UsageError(`--${option} takes no port`, `write only the address, and the port with --${portOption}`);
 }
 
 /** Returns the addresses for the values of `--listen` and `--advertise`. */

@@ -6,6 +6,7 @@ import { InputError } from '../../protocol/text/input-error.ts';
 import { isTurnedOff, UsageError } from '../shared/arguments.ts';
 import { flag, option, under } from '../shared/cli-command.ts';
 import { parsePort } from '../shared/ports.ts';
+import { parseListenHost } from './listen-address.ts';
 
 /** Where the page is served, and who may use it. */
 export interface PageAccess {
@@ -37,7 +38,7 @@ export function parsePageAccess(args: PageArgs, isUsual = false): PageAccess | u
   if (args.page !== true && !hasOptions && !isUsual) return undefined;
   return {
     port: parsePort(String(port ?? '0'), 'page-port'),
-    host: String(host ?? '127.0.0.1'),
+    host: parseListenHost(host?.toString(), 'page-listen', 'page-port') ?? '127.0.0.1',
     isReadOnly: isReadOnly === true,
   };
 }

@@ -98,7 +98,8 @@ describe('no Service on the way is ever called the cause', () => {
 });
 
 test('an optional call fails without the visitors', () => {
-  const graph = watch(shop([scaleDb('20s', 0)], { toDb: { required: false } })).seconds[40]!;
+  // A Service without endpoints refuses only one connection a second, so the call needs a short timeout.
+  const graph = watch(shop([scaleDb('20s', 0)], { toDb: { required: false, timeoutMs: 200 } })).seconds[40]!;
   expect(edgesOf(graph)).toEqual(['cart > db failing', 'visitors > web well', 'web > cart well']);
   expect(graph.summary).toBe('Visitors are not affected.');
 });

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import {
   chmodSync,
   existsSync,
+  linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -79,13 +80,18 @@ async function withLock(output, run) {
 
 /** Takes the lock, unless a living process has it. */
 function takeLock(lock) {
+  // Linked into place, so that no other process finds a lock without its pid.
+  const own = `${lock}.${process.pid}`;
+  writeFileSync(own, String(process.pid));
   try {
-    writeFileSync(lock, String(process.pid), { flag: 'wx' });
+    linkSync(own, lock);
     return true;
   } catch (error) {
     if (error.code !== 'EEXIST') throw error;
     if (existsSync(lock) && !isRunning(readFileSync(lock, 'utf8'))) rmSync(lock, { force: true });
     return false;
+  } finally {
+    rmSync(own);
   }
 }
 

@@ -97,7 +97,6 @@ export const command = defineCommand({
       roles,
       modules,
       takeOver,
-      ...(args.nodes !== undefined && takeOver.length === 0 && { isNodeCountDefault: false }),
       releasesAtEnd: args['release-on-exit'] === true,
       port: parsePort(args.port ?? '0'),
       listen: parseListenHost(args.listen, 'listen', 'port'),

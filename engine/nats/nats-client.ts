@@ -203,11 +203,18 @@ export async function connectNats(options: ConnectOptions): Promise<NatsClient> 
   }
 }
 
+/**
+ * A server that reloads its configuration refuses whoever is connecting at that moment, as if the key were wrong. The
+ * served NATS reloads for each machine that joins, so it is asked again this many times, this many ms apart.
+ */
+const [doubtedRefusals, doubtMs] = [4, 250];
+
 async function openConnection(options: ConnectOptions): Promise<NatsClient> {
   const { onEvent = () => {}, signal, clock = systemClock, connectTimeoutMs = defaultConnectTimeoutMs } = options;
   const credentials = readCredentials(options);
   const until = clock.now() + connectTimeoutMs;
   let lastMessage = '';
+  let doubts = options.serverName === undefined ? 0 : doubtedRefusals;
   for (;;) {
     signal?.throwIfAborted();
     const greeting = credentials.tls && (await readGreeting(credentials.servers));
@@ -221,6 +228,10 @@ async function openConnection(options: ConnectOptions): Promise<NatsClient> {
       return client;
     } catch (error) {
       const problem = await explainFailure(error, credentials, greeting);
+      if (problem.kind === 'credentials' && !problem.isTransient && doubts-- > 0) {
+        await sleep(clock, doubtMs, signal);
+        continue;
+      }
       const meaning = options.refusals?.[problem.kind];
       if (!problem.isTransient) throw meaning ? new NatsConnectionError(problem.kind, ...meaning) : problem;
       if (clock.now() + retryMs > until) throw timeoutError(problem, connectTimeoutMs);

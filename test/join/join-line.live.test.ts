@@ -105,7 +105,6 @@ describe.skipIf(!hasNatsServer)('a join line', () => {
     await second.until(/reconnected/);
     second.child.kill('SIGINT');
     expect((await second.ended).code).toBe(0);
-    expect((await start('b', `cluster join ${address} --nodes 0`).ended).text).toContain('and 0 were requested');
     second = start('b', `cluster join ${address} --nodes 4`);
     await second.until(/nodes ready 4\/4/);
   });

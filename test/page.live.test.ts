@@ -312,12 +312,17 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
       writeFileSync(story, JSON.stringify({ name: 'a dead node', ...fields, expect: [{ traffic: { failed: 0 } }] }));
       const url = await start(/http:\S+(?=\s)/, 'run', story, '--page');
       await browser.resize(width, 844);
+      // A link leads only to a moment that has been played.
+      await browser.goTo(url, `${button('Failed at 0:30.0')} !== undefined`);
+      await browser.goTo('about:blank', 'location.href === "about:blank"');
       await browser.goTo(`${url}&at=19000`, `${button('Failed at 0:30.0')} !== undefined`);
-      await browser.waitFor('document.querySelector(".node")?.getBoundingClientRect().top < 450');
+      await browser.waitFor('document.querySelector(".node")?.getBoundingClientRect().top < innerHeight - 100');
       await browser.clickOn('document.querySelector(".node .pod")');
       await browser.waitFor('document.querySelector(".pod-log pre")?.textContent.includes("GET / 200")');
       await browser.evaluate(`${button('Failed at 0:30.0')}.click()`);
       await browser.waitFor('location.hash.includes("&at=30000")');
+      await browser.evaluate('document.querySelector(".node-head").click()');
+      await browser.clickOn(button('node network'));
       await browser.waitFor('document.querySelector(".events .wrong")?.textContent.includes("its machine is off")');
       for (const name of ['Failures', 'Follow a request']) {
         await browser.waitFor(`${button(name)} !== undefined`);

@@ -61,7 +61,12 @@ const fileUses: Readonly<Record<string, readonly FileUse[]>> = {
   'trace diff': [{ reads: 'trace', args: (file) => [file, file], prints: /^SAME /m, refuses: noMessages }],
   'trace walk': [{ reads: 'trace', args: (file) => [file, ...walkSteps], prints: /^ADDRESS +KIND/m }],
   'trace why': [
-    { reads: 'trace', args: (file) => [file], prints: /^(No request has failed|Follow one: )/m, refuses: /keep no packets/ },
+    {
+      reads: 'trace',
+      args: (file) => [file],
+      prints: /^(No request has failed|Follow one: )/m,
+      refuses: /keep no packets/,
+    },
   ],
   'trace whatif': [
     {

@@ -5,7 +5,7 @@ import { describeEvent, describeState, describeTransition } from '../../snapshot
 import { openMessage } from '../messages/open-message.ts';
 import { actorEvents, run, select, shownMs } from '../viewer.ts';
 import { formatTime } from '../words.ts';
-import { selectionOf } from './actor-names.ts';
+import { nameOfPeer, selectionOf } from './actor-names.ts';
 
 /** How many of each are shown. */
 const shownMax = 30;
@@ -83,7 +83,7 @@ function Message({ event: { atMs, is, event, peer = '', about, number } }: { eve
 
 /** The other end of a message; a click selects it. */
 function Peer({ address }: { address: string }) {
-  const name = address.replace(/^[^.]+\./, '');
+  const name = nameOfPeer(address, actorEvents.value?.address ?? '');
   const selected = selectionOf(address);
   if (selected === undefined) return <>{name}</>;
   return (

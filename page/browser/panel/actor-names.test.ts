@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { actorDefinitions } from '../../../cluster/components.ts';
 import { selectedAddress } from '../../snapshot/selected-address.ts';
 import type { Selection } from '../address-state.ts';
-import { describeActor, isMainActor, selectionOf, withPart } from './actor-names.ts';
+import { describeActor, isMainActor, nameOfPeer, selectionOf, withPart } from './actor-names.ts';
 
 const kinds = new Set(actorDefinitions.map(({ kind }) => kind));
 
@@ -59,5 +59,14 @@ test('a selection with a part leads to the address of its actor', () => {
     'c.node.n1.pod.a.container.web',
     '',
     'c.registry',
+  ]);
+});
+
+test('the other end of a message is never a UID', () => {
+  const peers = ['c.node.n1.pod.u1.container.app', 'c.node.n2.pod.u2.pause', 'c.node.n2.network'];
+  expect(peers.map((peer) => nameOfPeer(peer, 'c.node.n1.pod.u1.pause'))).toEqual([
+    'container app of this pod',
+    'pause container of a pod on n2',
+    'node.n2.network',
   ]);
 });

@@ -58,6 +58,13 @@ export function describeActor(address: string): NamedActor {
   return { address, kind: '', name: address, rank: forms.length };
 }
 
+/** Names the other end of a message of `own`. The address of a pod has only its UID, which means nothing to a reader. */
+export function nameOfPeer(address: string, own: string): string {
+  const group = groupOf(address);
+  if (!isAddress(address) || !/\.node\.[^.]+\.pod\./.test(group)) return address.replace(/^[^.]+\./, '');
+  return `${describeActor(address).name} of ${group === groupOf(own) ? 'this pod' : `a pod on ${nodeOf(group)}`}`;
+}
+
 /** Returns whether an actor is one of the programs of a node, a pod or a replica, not something inside of one. */
 export function isMainActor(address: string): boolean {
   return isProcess(address) || groupOf(address) === address;

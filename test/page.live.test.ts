@@ -316,7 +316,8 @@ describe.skipIf(!hasChromium)('the page of a command', () => {
       await browser.goTo(url, `${button('Failed at 0:30.0')} !== undefined`);
       await browser.goTo('about:blank', 'location.href === "about:blank"');
       await browser.goTo(`${url}&at=19000`, `${button('Failed at 0:30.0')} !== undefined`);
-      await browser.waitFor('document.querySelector(".node")?.getBoundingClientRect().top < innerHeight - 100');
+      const topMax = width === 390 ? 450 : 744;
+      await browser.waitFor(`document.querySelector(".node")?.getBoundingClientRect().top < ${topMax}`);
       await browser.clickOn('document.querySelector(".node .pod")');
       await browser.waitFor('document.querySelector(".pod-log pre")?.textContent.includes("GET / 200")');
       await browser.evaluate(`${button('Failed at 0:30.0')}.click()`);

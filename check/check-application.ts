@@ -8,6 +8,7 @@ import type { Trial } from '../lab/trial/run-trial.ts';
 import type { TrialJob } from '../lab/trial/trial-job.ts';
 import { findAssumptions, findNotTried } from './findings/caveats.ts';
 import { judge, judgeMistakes } from './findings/judge.ts';
+import { describeLuckyRuns } from './findings/lucky-runs.ts';
 import { FixSearch, type VerifiedFix } from './fixes/fix-search.ts';
 import { findMistakes } from './mistakes/find-mistakes.ts';
 import type { WiringMistake } from './mistakes/mistake.ts';
@@ -118,6 +119,7 @@ export async function checkApplication(input: CheckInput): Promise<CheckReport> 
           ? ['The faults were played as if the wrong selectors, ports and keys were corrected.']
           : []),
         ...leftOut.map(({ what }) => `Left out, since ${what}.`),
+        ...describeLuckyRuns(beds.harsh, losses.harsh),
         ...findAssumptions(beds.harsh, application, playable.trial, abrupt),
       ],
     };

@@ -119,3 +119,12 @@ test('no story has the value of a Secret or a variable', () => {
   expect(findings[0]?.story).toContain('kind: Deployment');
   expect(JSON.stringify(findings)).not.toContain('hush');
 });
+
+test('an eviction is part of the finding on rollouts, unless those stop all pods first', () => {
+  expect(judged(shopOf([{ name: 'ui' }]), { 'rollout/ui': 9, 'pod/ui': 2 }).keys).toEqual(['rollout/ui']);
+  const recreated = shopOf([{ name: 'ui', set: { 'spec.strategy': { type: 'Recreate' } } }]);
+  expect(judged(recreated, { 'rollout/ui': { seconds: 9, wasEmpty: true }, 'pod/ui': 2 })).toMatchObject({
+    keys: ['pod/ui'],
+    asked: ['Can an old and a new pod of ui run at once?'],
+  });
+});

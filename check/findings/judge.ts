@@ -151,7 +151,8 @@ function weaknessesOf(workload: DeployedWorkload, { bed, losses }: CheckMeasurem
     for (const one of [onEviction, isBlocked ? undefined : drain]) merged.add(one);
   } else if (pod !== undefined && rollout?.harsh.isUnfinished === false && (rollout.isSure || !pod.isSure)) {
     // A pod that does not end or start cleanly shows in every scenario, and most often in rollouts.
-    merged.add(pod);
+    // But a rollout that stops all pods first has a cause of its own, which the team may accept.
+    if (pod.harsh.wasEmpty || !rollout.harsh.wasEmpty) merged.add(pod);
   }
   // Teams do not deploy a single database with their releases. Unless it hangs, its rollout is like its eviction.
   if (workload.role === 'store' && workload.replicas === 1 && !rollout?.harsh.isUnfinished) merged.add(rollout);

@@ -304,7 +304,9 @@ export function describeFix(weakness: Weakness, fix: VerifiedFix | undefined, is
   const left = most > 0 ? `${formatRange(least, most)} of requests` : 'some requests';
   const hasEviction = onEviction !== undefined && fix.cured.has('pod');
   const needsShutdown = isAbrupt && (hasEviction || !(isDeath || scenario === 'load'));
-  const none = fix.hasStray ? 'at most one request of a run failed' : 'no request failed';
+  // A drain also moves the other workloads, whose losses are findings of their own.
+  const whose = scenario === 'drain' && bed.workloads.length > 1 ? ` because of ${workload.name}` : '';
+  const none = `${fix.hasStray ? 'at most one request of a run failed' : 'no request failed'}${whose}`;
   const failed = !needsShutdown
     ? none
     : workload.onSigterm === undefined

@@ -68,10 +68,11 @@ const furtherSeeds = 2;
 
 /**
  * The remedies that are kept even if a run passes without them. While routes are late, a run without the hook passes
- * only if no client happens to connect to the old pod. And a second replica only hides a strategy that allows a gap.
- * Without a budget, a drain passes only as long as new pods start before the hooks of the old ones end.
+ * only if no client happens to connect to the old pod, and one without the probe if none connects to the new one. A
+ * second replica only hides a strategy that allows a gap. Without a budget, a drain passes only as long as new pods
+ * start before the hooks of the old ones end.
  */
-const alwaysKept: readonly RemedyName[] = ['preStop', 'strategy', 'budget'];
+const alwaysKept: readonly RemedyName[] = ['readiness', 'preStop', 'strategy', 'budget'];
 
 /** A client that keeps its connection to a dead pod is beyond any manifest, and is reported by itself. */
 const isClean = (loss: Loss | undefined) => loss?.isStuck === true || !isSignificant(loss);

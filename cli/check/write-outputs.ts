@@ -77,6 +77,8 @@ function printFixes(output: TextOutput, { edits, fixed, patches }: FixPlan, repo
   else if (patches.length === 0) output.print('There is no fix to write.');
   for (const sentence of describeRemains(failing)) printParagraph(output, sentence);
   if (left.length > 0) printParagraph(output, `No change of the manifests was found for ${listWords(left, 8)}.`);
+  const asked = report.questions.filter(({ accepted }) => accepted === undefined).map(({ key }) => key);
+  if (asked.length > 0) printParagraph(output, `Still open, as questions: ${listWords(asked, 8)}.`);
 }
 
 /** Stories are long, so the JSON names their files. */

@@ -8,7 +8,8 @@ import { parseSeedRange, seedsOf } from '../../cli/lab/seeds.ts';
 import { type ApiFigures, apiScenarios } from './api-scenario.ts';
 import { simulateApi } from './api-simulated.ts';
 import { differencesOf, simulatedFigures } from './cluster/figures.ts';
-import { generatedStories } from './cluster/generated.ts';
+import { playFixed } from './cluster/fixed.ts';
+import { generatedStories, keptSeeds } from './cluster/generated.ts';
 import { lifeCycleStories } from './cluster/life-cycles.ts';
 import { measureCluster } from './cluster/measure.ts';
 import { writtenStories } from './cluster/stories.ts';
@@ -36,8 +37,9 @@ need traefik and Debian's nginx with libnginx-mod-http-lua.
 
 The scenarios with "gRPC" in their names need Go. They take four more minutes.
 
-The scenarios with "cluster" in their names play stories on a whole real cluster. They take about 25 more minutes, and
-need Debian, cgroup v1, Go and micromamba. The first run downloads Kubernetes and containerd.
+The scenarios with "cluster" in their names play stories on a whole real cluster. They take about 45 more minutes, and
+need Debian, cgroup v1, Go and micromamba. The first run downloads Kubernetes and containerd. "fixed" plays the
+generated applications with the fixes of troupe check, and fails if they lose what its report has not said.
 
   WORD     Only scenarios whose names contain one of the words.
   --seeds  The seeds of the generated applications, instead of those that are kept.
@@ -123,9 +125,8 @@ else {
       () => measureGrpc(one),
       () => simulateGrpc(one),
     );
-  const generated =
-    values.seeds === undefined ? generatedStories() : generatedStories([...seedsOf(parseSeedRange(values.seeds))]);
-  const stories = [...writtenStories(), ...lifeCycleStories(), ...generated].filter(isChosen);
+  const seeds = values.seeds === undefined ? keptSeeds : [...seedsOf(parseSeedRange(values.seeds))];
+  const stories = [...writtenStories(), ...lifeCycleStories(), ...generatedStories(seeds)].filter(isChosen);
   const canStart = stories.length > 0 && areInstalled(clusterTools);
   const figures = canStart ? await measureCluster(stories) : {};
   for (const one of stories) {
@@ -137,4 +138,6 @@ else {
     compare(one.name, clusterTools, () => real, simulated);
   }
   if (values.keep) writeFileSync(measuredFile, `${JSON.stringify({ ...readMeasured(), ...measured }, undefined, 2)}\n`);
+  if (isChosen({ name: 'cluster: fixed' }) && areInstalled(clusterTools) && !(await playFixed(seeds)))
+    process.exitCode = 1;
 }

@@ -13,7 +13,7 @@ const strategies = {
 };
 
 /** The seeds whose real figures are kept. The model was not mended by them. */
-const keptSeeds = Array.from({ length: 40 }, (_, i) => 1001 + i);
+export const keptSeeds = Array.from({ length: 40 }, (_, i) => 2001 + i);
 
 /** Returns the story of each seed. */
 export function generatedStories(seeds: readonly (number | string)[] = keptSeeds): ClusterStory[] {

@@ -5,16 +5,27 @@
  */
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 /** A character that stands for a byte from 0x80 on. */
 const byteCharacter = /[\uef80-\uefff]/g;
 const firstByteCharacter = 0xef00;
+/** What the decoder makes of a byte that is no UTF-8, and the characters that stand for bytes. */
+const unclearCharacter = /[\uef80-\uefff\ufffd]/;
+/** Up to this length a loop is faster than a call of the decoder. */
+const shortBytes = 256;
 
 /** Returns the bytes of a text. */
 export function encodeBytes(text: string): Uint8Array {
   if (text.search(byteCharacter) < 0) return encoder.encode(text);
   const bytes = new Uint8Array(3 * text.length);
-  let end = 0;
+  return bytes.slice(0, writeBytes(text, bytes, 0));
+}
+
+/** Writes the bytes of a text, which are at most three for each of its units. Returns where they end. */
+export function writeBytes(text: string, bytes: Uint8Array, start: number): number {
+  if (text.length > shortBytes && text.search(byteCharacter) < 0)
+    return start + encoder.encodeInto(text, bytes.subarray(start)).written;
+  let end = start;
   for (let at = 0; at < text.length; at++) {
     const code = text.codePointAt(at) ?? 0;
     if (code < 0x80) bytes[end++] = code;
@@ -25,7 +36,7 @@ export function encodeBytes(text: string): Uint8Array {
       if (code > 0xffff) at++;
     }
   }
-  return bytes.slice(0, end);
+  return end;
 }
 
 /** Joins pieces of bytes. */
@@ -41,36 +52,30 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Returns the text of bytes. */
 export function decodeBytes(bytes: Uint8Array): string {
-  try {
+  if (bytes.length > shortBytes) {
     const text = decoder.decode(bytes);
-    if (text.search(byteCharacter) < 0) return text;
-  } catch {
-    // Some bytes are no UTF-8.
+    if (!unclearCharacter.test(text)) return text;
   }
-  const units = new Uint16Array(bytes.length);
-  let count = 0;
+  let text = '';
+  let units: number[] = [];
   for (let at = 0; at < bytes.length; ) {
+    // A call takes only so many arguments.
+    if (units.length >= 8192) {
+      text += String.fromCharCode(...units);
+      units = [];
+    }
     const first = bytes[at] ?? 0;
     const length = sequenceLength(bytes, at);
     let code = length === 0 ? firstByteCharacter + first : length === 1 ? first : first & (0x7f >> length);
     for (let i = 1; i < length; i++) code = (code << 6) | ((bytes[at + i] ?? 0) & 0x3f);
     if (code > 0xffff) {
-      units[count++] = 0xd800 + ((code - 0x10000) >> 10);
+      units.push(0xd800 + ((code - 0x10000) >> 10));
       code = 0xdc00 + (code & 0x3ff);
     }
-    units[count++] = code;
+    units.push(code);
     at += Math.max(1, length);
   }
-  return textOf(units.subarray(0, count));
-}
-
-/** Returns the text of UTF-16 units. A call takes only so many of them. */
-function textOf(units: Uint16Array): string {
-  let text = '';
-  for (let at = 0; at < units.length; at += 8192) {
-    text += Reflect.apply(String.fromCharCode, undefined, units.subarray(at, at + 8192));
-  }
-  return text;
+  return text + String.fromCharCode(...units);
 }
 
 /** Returns how many bytes at a place are one character, or 0 if they are none. */

@@ -25,13 +25,23 @@ interface LastBuild {
 /** With these, the same source gives the same binary on every machine. */
 const buildFlags = ['-trimpath', '-ldflags=-s -w -buildid='];
 
+/** Raise it when `wasm/metering.ts` makes another binary of the same one, so that the cache builds again. */
+const editsVersion = 2;
+
 const realProcess = 'run it as a real process, with troupe up or troupe test controller (docs/guides/controllers.md)';
 
 /** Returns the binary of the main package in a folder. @throws InputError if it cannot be built */
 export function buildGoPackage(folder: string): GoBinary {
   try {
     const go = findToolchain(realpathSync(folder));
-    const inputs = JSON.stringify([go.folder, go.settings, buildFlags, currentInterface(), overlayHash('modules')]);
+    const inputs = JSON.stringify([
+      go.folder,
+      go.settings,
+      buildFlags,
+      editsVersion,
+      currentInterface(),
+      overlayHash('modules'),
+    ]);
     const record = `${createHash('sha256').update(inputs).digest('hex').slice(0, 24)}.json`;
     const last = readLastBuild(record);
     const file = last && stampOf(last.sources) === last.stamp ? cachedBinary(last.hash) : undefined;

@@ -1,6 +1,6 @@
 /** What a Go program and its host send each other. `overlay/troupe/` is the other end. */
 
-import { encodeBytes } from '../../../../protocol/byte-text.ts';
+import { writeBytes } from '../../../../protocol/byte-text.ts';
 
 /** In the order of their numbers, from 1. */
 const kinds = [
@@ -35,10 +35,19 @@ export function kindOf(number: number): Frame['kind'] {
   return kinds[number - 1] as Frame['kind'];
 }
 
+const numbersBytes = 12;
+
+/** A small frame is a part of Node's shared buffer, so do not keep it. */
 export function encodeFrame({ kind, id, head = '', body = '' }: Frame): Uint8Array {
-  const text = Buffer.from(head);
-  const numbers = Uint32Array.of(kinds.indexOf(kind) + 1, id, text.length);
-  return Buffer.concat([new Uint8Array(numbers.buffer), text, typeof body === 'string' ? encodeBytes(body) : body]);
+  const bytes = Buffer.allocUnsafe(numbersBytes + 3 * head.length + (typeof body === 'string' ? 3 : 1) * body.length);
+  const headBytes = head === '' ? 0 : bytes.write(head, numbersBytes);
+  bytes.writeUInt32LE(kinds.indexOf(kind) + 1, 0);
+  bytes.writeUInt32LE(id >>> 0, 4);
+  bytes.writeUInt32LE(headBytes, 8);
+  const start = numbersBytes + headBytes;
+  if (typeof body === 'string') return bytes.subarray(0, writeBytes(body, bytes, start));
+  bytes.set(body, start);
+  return bytes.subarray(0, start + body.length);
 }
 
 export function formatHead(first: string, headers: Readonly<Record<string, string | readonly string[]>>): string {

@@ -2,7 +2,7 @@
 
 import type { ServedRequest, WholeCallResult } from '../../../../actors/programs/built-in-program.ts';
 import type { Socket } from '../../../../actors/programs/program.ts';
-import { decodeBytes } from '../../../../protocol/byte-text.ts';
+import { decodeBytes, encodeBytes } from '../../../../protocol/byte-text.ts';
 import { type ApiOutput, GoApiClient } from '../api/api-client.ts';
 import { closeUdpPort, sendDatagram } from './datagrams.ts';
 import { type Frame, formatHead, parseHead } from './frames.ts';
@@ -28,7 +28,11 @@ export function apiClientOf(process: GoProcess): GoApiClient {
 export function carryOut(process: GoProcess, { kind, id, head = '', body }: Frame): void {
   const { sockets, accepted } = process.state;
   const socket = sockets.get(id);
-  const bytes = body as Uint8Array;
+  if (kind === 'data' && socket !== undefined) {
+    process.send(socket, body as string);
+    return;
+  }
+  const bytes = typeof body === 'string' ? encodeBytes(body) : (body as Uint8Array);
   const { first, headers } = parseHead(head);
   if (kind === 'request') {
     const [method = '', url = '', host = '', port] = first;
@@ -50,8 +54,7 @@ export function carryOut(process: GoProcess, { kind, id, head = '', body }: Fram
   else if (socket === undefined) {
     if (kind === 'data') apiClientOf(process).send(id, bytes);
     else if (kind === 'close') apiClientOf(process).cancel(id);
-  } else if (kind === 'data') process.send(socket, decodeBytes(bytes));
-  else if (kind === 'end') process.end(socket);
+  } else if (kind === 'end') process.end(socket);
   else {
     process.close(socket);
     sockets.delete(id);

@@ -16,6 +16,7 @@ const outputBytesMax = 4 * 1024 * 1024;
 const sentBytesMax = 256 * 1024 * 1024;
 /** The part of its room at which the collector keeps the heap. The rest is for gaps, which are never returned. */
 const softLimitPart = 0.8;
+const wordValues = 2 ** 32;
 const noSoftLimit = 2n ** 63n - 1n;
 
 /** What a run takes from outside the program. */
@@ -95,12 +96,12 @@ class ProcessCalls {
     const { monotonicNs, wallMs } = this.#input;
     const ns = Math.max(monotonicNs, state.clockNs + clockStepNs);
     state.clockNs = ns;
-    if (clock === 0)
-      this.memory.writeBigInt64LE(BigInt(Math.round(wallMs * 1000)) * 1000n + BigInt(ns - monotonicNs), at);
-    else {
-      this.memory.writeUInt32LE(ns % 2 ** 32, at);
-      this.memory.writeUInt32LE(Math.floor(ns / 2 ** 32), at + 4);
-    }
+    // The nanoseconds of the wall clock do not fit into a number, so its microseconds are split first.
+    const wallUs = clock === 0 ? Math.round(wallMs * 1000) : 0;
+    const highUs = Math.floor(wallUs / wordValues);
+    const rest = (wallUs - highUs * wordValues) * 1000 + (clock === 0 ? ns - monotonicNs : ns);
+    this.memory.writeUInt32LE(rest >>> 0, at);
+    this.memory.writeInt32LE(highUs * 1000 + Math.floor(rest / wordValues), at + 4);
     return 0;
   }
   random_get(at: number, size: number) {
@@ -156,19 +157,17 @@ class ProcessCalls {
   take(at: number) {
     this.memory.set(this.#inbox.pop() ?? [], at);
   }
-  send(kind: number, id: number, headAt: number, headSize: number, at: number, size: number) {
+  send(number: number, id: number, headAt: number, headSize: number, at: number, size: number) {
     this.#sentBytes += 1000 + size;
     if (this.#sentBytes > sentBytesMax) {
       this.#effects.omissions.add('sending more than 256 MiB at one moment');
       return;
     }
-    const head = this.memory.toString('utf8', headAt, headAt + headSize);
-    this.#effects.frames.push({
-      kind: kindOf(kind),
-      id,
-      head,
-      body: new Uint8Array(this.memory.subarray(at, at + size)),
-    });
+    const head = headSize === 0 ? '' : this.memory.toString('utf8', headAt, headAt + headSize);
+    const kind = kindOf(number);
+    const bytes = new Uint8Array(this.memory.buffer, at, size);
+    // Sockets carry text, so their data needs no copy of the bytes.
+    this.#effects.frames.push({ kind, id, head, body: kind === 'data' ? decodeBytes(bytes) : bytes.slice() });
   }
   omit(at: number, size: number) {
     const { omissions } = this.#effects;

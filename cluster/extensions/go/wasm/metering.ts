@@ -3,6 +3,9 @@
  * in every run. Go compiles each function to one `loop` at its start, which every call and backward jump passes.
  */
 
+import { jumpDirectly } from './direct-jumps.ts';
+import { Reader } from './reader.ts';
+
 /** The globals of Go's linker that the host reads, and the counter that is added after them. */
 const globals = { sp: 0, g: 2, rounds: 8 } as const;
 const sections = { import: 2, global: 6, export: 7, code: 10 } as const;
@@ -14,42 +17,12 @@ const loopStarts = [
   [0x23, 0, 0x21, 1, 0x02, 0x40, 0x03, 0x40],
 ];
 
-/** Reads the numbers of a binary, which are in LEB128. */
-class Reader {
-  readonly bytes: Buffer;
-  at = 0;
-
-  constructor(bytes: Uint8Array) {
-    this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  }
-
-  number(): number {
-    let value = 0;
-    for (let factor = 1; ; factor *= 128) {
-      const byte = this.bytes.readUInt8(this.at++);
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80) return value;
-    }
-  }
-
-  /** Reads bytes after their count. */
-  sized(): Buffer {
-    const size = this.number();
-    this.at += size;
-    return this.bytes.subarray(this.at - size, this.at);
-  }
-
-  rest(): Buffer {
-    return this.bytes.subarray(this.at);
-  }
-}
-
 /** Returns a number in a form of LEB128 that is right both with and without a sign. */
 function encode(value: number): number[] {
   return value < 64 ? [value] : [(value % 128) | 0x80, ...encode(Math.floor(value / 128))];
 }
 
-/** Returns the binary that Troupe runs, from the output of Go's linker. @throws Error if that has another form */
+/** Returns the binary that Troupe runs, from the output of Go's linker, which it changes. @throws Error if that has another form */
 export function meterLoops(linked: Uint8Array): Uint8Array {
   const reader = new Reader(linked);
   reader.at = 8;
@@ -100,6 +73,7 @@ function withTicks(reader: Reader, tick: number): Uint8Array {
     const start = loopStarts.find((codes) => codes.every((code, k) => body.bytes[body.at + k] === code));
     const added = start === undefined ? [] : tickCode(firstFunction + i, tick);
     const end = body.at + (start?.length ?? 0);
+    if (start !== undefined) jumpDirectly(body.bytes.subarray(end));
     const head = [...encode(body.bytes.length + added.length), ...body.bytes.subarray(0, end), ...added];
     parts.push(Uint8Array.from(head), body.bytes.subarray(end));
     if (start !== undefined) meteredCount++;

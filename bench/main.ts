@@ -7,7 +7,7 @@ import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printScaleOut } from './nats/scale-out.ts';
-import { compare, comparisonLines } from './other-version.ts';
+import { printComparison } from './other-version/main.ts';
 import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { measureQuietDay } from './quiet-day.ts';
@@ -36,17 +36,11 @@ function formatFigure(figures: Figures, name: string): string {
   return wholeNumber.format(figures[name] ?? Number.NaN);
 }
 
-/** Prints the whole table, with the ratios against another version's `dist` if that is given. Returns the exit code. */
-function printTable(other?: string): number {
+/** Prints the whole table. Returns the exit code. */
+function printTable(): number {
   console.log(`${describeMachine()}\n`);
   console.log('| what | measured | row |\n|---|---|---|');
-  const isCompared =
-    other === undefined ||
-    printLines(
-      comparisonLines,
-      once((row) => compare(row, other)),
-    );
-  return printLines([...tableLines, ...furtherLines], once(runAlone)) && isCompared ? 0 : 1;
+  return printLines([...tableLines, ...furtherLines], once(runAlone)) ? 0 : 1;
 }
 
 /** Returns a function that measures each row only once, and reports one that fails. */
@@ -119,8 +113,8 @@ if (requestedRow === 'growth') {
   console.log(JSON.stringify(measureQuietDay(Number(requestedSize || 24))));
 } else if (requestedRow === 'go-controller') {
   console.log(JSON.stringify(measureGoController()));
-} else if (requestedRow === 'against' && requestedSize !== '') {
-  process.exitCode = printTable(requestedSize);
+} else if (requestedRow === 'against') {
+  process.exitCode = await printComparison(process.argv.slice(3));
 } else if (requestedRow === 'pull-requests') {
   process.exitCode = await judgePullRequests(requestedSize);
 } else if (requestedRow === 'peer') {

@@ -29,11 +29,13 @@ export interface LiveServer {
 }
 
 /** Starts a cluster with this many nodes and more options, and waits until it is ready. @throws Error when it ends before */
-export async function startServer(nodes: number, more: readonly string[] = []): Promise<LiveServer> {
+export async function startServer(
+  nodes: number,
+  more: readonly string[] = [],
+  program = fileURLToPath(new URL('../../cli/main.js', import.meta.url)),
+): Promise<LiveServer> {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-bench-'));
   const kubeconfig = join(folder, 'kubeconfig');
-  // The variable names the `cli/main.js` of another version, to compare with.
-  const program = process.env.TROUPE_BENCH_PROGRAM ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
   const startedAt = performance.now();
   const args = ['up', '--nodes', String(nodes), '--port', '0', '--kubeconfig', kubeconfig, ...more];
   const child = spawn(process.execPath, [...heapOptions(), program, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });

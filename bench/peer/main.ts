@@ -12,10 +12,7 @@ export async function printPeer(folders: readonly string[]): Promise<number> {
   try {
     const programs = folders.length === 0 ? undefined : findPrograms(folders);
     const theirs = programs && (await measureOn('KWOK', () => startKwokCluster(programs)));
-    const ours = await measureOn('Troupe', async () => {
-      const server = await startServer(0);
-      return { ...server, pids: [server.pid] };
-    });
+    const ours = await measureTroupe();
     const titles = ['phase', 'CPU time: KWOK ÷ Troupe', 'Troupe: CPU, wall time, memory', 'KWOK: the same'];
     const rows = ours.map((one, i) => {
       const other = theirs?.[i];
@@ -28,6 +25,14 @@ export async function printPeer(folders: readonly string[]): Promise<number> {
     process.stderr.write(`${error instanceof Error ? error.message : error}\n`);
     return 1;
   }
+}
+
+/** Measures `troupe up`: of this version, or of the one whose `cli/main.js` is given. */
+export function measureTroupe(program?: string): Promise<PhaseCost[]> {
+  return measureOn('Troupe', async () => {
+    const server = await startServer(0, [], program);
+    return { ...server, pids: [server.pid] };
+  });
 }
 
 /** Returns the cost of each phase, and last that of all, with the most memory. */

@@ -1,20 +1,24 @@
 /** Measures whole runs of a program. */
 
-import { spawnSync } from 'node:child_process';
+import { type StdioOptions, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+/** Runs a Node program. Returns its output, and its CPU time with that of its children. @throws Error if it fails */
+export function runProgram(...args: readonly string[]): { output: string; seconds: number } {
+  const script = ['-c', '"$@" && times >&3', 'sh', process.execPath, ...args];
+  const stdio = ['ignore', 'pipe', 'pipe', 'pipe'] satisfies StdioOptions;
+  const { status, stdout, stderr, output } = spawnSync('sh', script, { encoding: 'utf8', stdio });
+  if (status !== 0) throw new Error(`${args.join(' ')} failed: ${stdout}${stderr}`);
+  const times = String(output[3]).trim().split(/\s+/);
+  const secondsOf = (time: string) => 60 * Number.parseInt(time, 10) + Number.parseFloat(time.split('m')[1] ?? '');
+  return { output: stdout, seconds: times.reduce((sum, time) => sum + secondsOf(time), 0) };
+}
+
 /** Returns the CPU time of a Node program, with that of its children. @throws Error if it fails */
 export function secondsOfProgram(...args: readonly string[]): number {
-  const script = ['-c', '"$@" >&2 && times', 'sh', process.execPath, ...args];
-  const { status, stdout, stderr } = spawnSync('sh', script, { encoding: 'utf8' });
-  if (status !== 0) throw new Error(`${args.join(' ')} failed: ${stderr}`);
-  const times = stdout.trim().split(/\s+/);
-  return times.reduce(
-    (sum, time) => sum + 60 * Number.parseInt(time, 10) + Number.parseFloat(time.split('m')[1] ?? ''),
-    0,
-  );
+  return runProgram(...args).seconds;
 }
 
 /** Writes a story into a file that lasts while a function runs. */

@@ -26,16 +26,20 @@ function groupsOf(pattern: RegExp): NonNullable<Part['figuresIn']> {
 const testCounts = groupsOf(/^(?<passed>\d+) passed, (?<failed>\d+) failed/m);
 const specCounts = groupsOf(/^(?:(?<skipped>\d+) skipped themselves\n)?(?<passed>\d+) passed, (?<failed>\d+) failed;/m);
 
-const upgrade = `release="$(mktemp -d)" && trap 'rm -rf "$release"' EXIT &&
-  git archive ${lastRelease} | tar -x -C "$release" && (cd "$release" && npm ci --no-audit --no-fund) &&
+/** Builds the last release in the folder `$release`. */
+const withRelease = `release="$(mktemp -d)" && trap 'rm -rf "$release"' EXIT &&
+  git archive ${lastRelease} | tar -x -C "$release" && (cd "$release" && npm ci --no-audit --no-fund)`;
+
+const upgrade = `${withRelease} &&
   TROUPE_UPGRADE_FROM="$release/dist/cli/main.js" npx vitest run --project=live test/rolling-upgrade`;
 
 /** The minutes of the rows that take more than one. */
 const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, variants: 3 };
 
+const jsonLine = (output: string) => JSON.parse(/^\{.*\}$/m.exec(output)?.[0] ?? 'null') ?? undefined;
+
 function benchRow(row: string): Part {
-  const figuresIn = (output: string) => JSON.parse(/^\{.*\}$/m.exec(output)?.[0] ?? 'null') ?? undefined;
-  return { command: `npm run --silent bench alone ${row}`, minutes: longRows[row] ?? 1, figuresIn };
+  return { command: `npm run --silent bench alone ${row}`, minutes: longRows[row] ?? 1, figuresIn: jsonLine };
 }
 
 /** The parts by name, in the order in which they run. */
@@ -76,8 +80,13 @@ export const parts: Readonly<Record<string, Part>> = {
   kubernetes: { command: 'npm run check:kubernetes', minutes: 10 },
   'fast-forward': { command: 'npm run check:fast-forward', minutes: 150 },
   etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
-  linux: { command: 'npm run check:linux', minutes: 12 },
+  linux: { command: 'npm run check:linux', minutes: 50 },
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
+  'bench:release': {
+    command: `${withRelease} && npm run --silent bench against "$release/dist"`,
+    minutes: 30,
+    figuresIn: jsonLine,
+  },
 };
 
 /** Returns the parts that a word names: `bench` names all that begin with `bench:`. */

@@ -1,0 +1,73 @@
+/** The command `npm run bench against OTHER/dist [ROW…]`: what this version costs, divided by what another one does. */
+
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { packageFolder } from '../../lab/story/shipped-experiments.ts';
+import { measureTroupe } from '../peer/main.ts';
+import { secondsOfQuietCluster } from '../quiet-day.ts';
+import type { Figures } from '../shared/measure.ts';
+import { runProgram, secondsOfProgram, withStory } from '../shared/program-time.ts';
+import { lateVariants } from '../trials.ts';
+
+const own = fileURLToPath(new URL('../..', import.meta.url));
+const cliOf = (dist: string) => join(dist, 'cli/main.js');
+const benchOf = (dist: string) => join(dist, 'bench/main.js');
+const goStory = join(packageFolder, 'bench/other-version/go-peers/story.yaml');
+
+/** What one row costs in the version that is built in a folder. */
+type Cost = (dist: string) => Figures | Promise<Figures>;
+
+const ofRow = (row: string) => (dist: string) => ({ cpu: secondsOfProgram(benchOf(dist), row) });
+const secondsOfLab = (dist: string, ...words: string[]) => secondsOfProgram(cliOf(dist), 'lab', 'run', ...words);
+
+const costs: Readonly<Record<string, Cost>> = {
+  lab: (dist) => ({ cpu: secondsOfLab(dist, 'guestbook', '--seeds', '1..10') }),
+  trials: ofRow('trials'),
+  small: ofRow('small'),
+  serving: ofRow('serving'),
+  go(dist) {
+    const secondsFor = (seeds: number) => secondsOfLab(dist, goStory, '--seeds', `1..${seeds}`, '--jobs', '1');
+    // The first run builds the program. The difference leaves out the start, and the compilation of its WebAssembly.
+    const [, few = 0, many = 0] = [1, 2, 22].map(secondsFor);
+    return { cpu: (many - few) / 20 };
+  },
+  check(dist) {
+    const { seconds, output } = runProgram(benchOf(dist), 'check', '12');
+    return { cpu: seconds, memory: JSON.parse(output).peakMiB };
+  },
+  peer: async (dist) => ({ cpu: (await measureTroupe(cliOf(dist))).at(-1)?.processorSeconds ?? Number.NaN }),
+  'quiet-day': (dist) => ({ cpu: secondsOfQuietCluster(cliOf(dist), 6 * 60, true) }),
+  variants: (dist) => ({
+    cpu: withStory(lateVariants(), (file) => secondsOfLab(dist, file, '--vary', 'variants', '--seeds', '1..4')),
+  }),
+};
+
+/** Runs differ by nearly this much on an idle machine. */
+const ratioMax = 1.1;
+
+/** Prints a line for each row, and last all ratios as JSON. Returns 1 if this version costs clearly more in any. */
+export async function printComparison([other, ...chosen]: readonly string[]): Promise<number> {
+  const unknown = chosen.find((row) => !Object.hasOwn(costs, row));
+  if (other === undefined || unknown !== undefined) {
+    console.error(`npm run bench against OTHER/dist [ROW…]\nrows: ${Object.keys(costs).join(', ')}`);
+    return 2;
+  }
+  const ratios: Figures = {};
+  for (const [row, costOf] of Object.entries(costs)) {
+    if (chosen.length > 0 && !chosen.includes(row)) continue;
+    const runs: Figures[] = [];
+    // A drift in the machine's speed cancels out in this order.
+    for (const dist of [other, own, own, other]) runs.push(await costOf(dist));
+    for (const name of Object.keys(runs[0] ?? {})) {
+      const [a = 0, b = 0, c = 0, d = 0] = runs.map((run) => run[name]);
+      const key = name === 'cpu' ? row : `${row}-${name}`;
+      ratios[key] = (b + c) / (a + d);
+      const [ours, theirs] = [b + c, a + d].map((sum) => (sum / 2).toPrecision(3));
+      console.log(
+        `${key.padEnd(14)}${ratios[key].toFixed(2)} ×   ${ours} against ${theirs} ${name === 'cpu' ? 's' : 'MiB'}`,
+      );
+    }
+  }
+  console.log(JSON.stringify(ratios));
+  return Object.values(ratios).every((ratio) => ratio <= ratioMax) ? 0 : 1;
+}

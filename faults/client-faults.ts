@@ -4,15 +4,22 @@
  */
 
 import type { Engine } from '../engine/engine.ts';
+import {
+  type ClientWrite,
+  isResource,
+  mayBeStale,
+  type WriteSelector,
+} from '../protocol/kubernetes/client-requests.ts';
 import { failure } from '../protocol/kubernetes/status.ts';
 import type { Message } from '../protocol/message.ts';
-import type { ObjectGet, ObjectList } from '../protocol/messages/api.ts';
+import type { ObjectGet } from '../protocol/messages/api.ts';
 import type { ContainerInput } from '../protocol/messages/container.ts';
 import { accountFolder } from '../protocol/messages/tokens.ts';
 import { wildcardTest } from '../protocol/wildcards.ts';
 import type { ApiError } from './api-errors.ts';
-import { type ClientWrite, isResource, type WriteSelector } from './client-write.ts';
 import { FaultError } from './fault-error.ts';
+
+export { mayBeStale };
 
 /** Who sends a request. */
 export interface OutsideClient {
@@ -84,11 +91,6 @@ export function isClient(name: string, { user, userAgent }: OutsideClient): bool
   return names.test(user) || names.test(userAgent.split('/')[0] ?? '');
 }
 
-/** Returns whether a list may come from a cache that is behind. Without a version it asks for the newest objects. */
-export function mayBeStale({ resourceVersion = '', resourceVersionMatch, ...page }: ObjectList['body']): boolean {
-  return resourceVersion !== '' && resourceVersionMatch !== 'Exact' && !page.continue;
-}
-
 /** How kube-apiserver refuses a streaming list without the feature `WatchList`. */
 export const streamingListRefusal = {
   ...failure.badRequest('sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'),
@@ -135,14 +137,14 @@ export class ClientFaults {
   checkIsOutside(client: string, engine: Engine): void {
     for (const address of engine.actors()) {
       if (engine.summarizeActor(address)?.kind !== 'container') continue;
-      const { config, workload, pod } = (engine.inspectActor(address) as { input: ContainerInput }).input;
+      const { config, workload, pod, namespace } = (engine.inspectActor(address) as { input: ContainerInput }).input;
       const user = config.files?.[`${accountFolder}/token`]?.split('\0')[0] ?? '';
       const userAgent = (config.command ?? workload.entrypoint)?.[0]?.split('/').at(-1) ?? '';
       if (workload.go === undefined || !isClient(client, { user, userAgent })) continue;
       throw new FaultError(
         'fault.client',
-        `"${client}" matches the Go program in the pod ${pod}, but faults of a single client only affect clients outside the cluster`,
-        'use hold, drop or refuse on the messages of the pod, or troupe test controller --virtual',
+        `"${client}" matches the Go program in the pod ${pod}, but such names select only clients outside the cluster`,
+        `name the pod: ${namespace}/pod/${pod}`,
       );
     }
   }

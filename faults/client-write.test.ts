@@ -1,7 +1,8 @@
 /** Goal: a text such as `delete statefulsets/web #2` selects the writes that a reader would expect. */
 
 import { expect, test } from 'vitest';
-import { describeWrite, parseWriteSelector } from './client-write.ts';
+import { parseWriteSelector } from '../protocol/kubernetes/client-requests.ts';
+import { describeWrite } from './client-write.ts';
 
 const ofRabbit = { verb: 'update', resource: 'rabbitmqclusters.rabbitmq.com', name: 'r' };
 

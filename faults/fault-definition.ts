@@ -10,7 +10,7 @@ import type { CloudPart, ZonePart } from '../protocol/messages/cloud.ts';
 import { apiErrors } from './api-errors.ts';
 import { clientWriteFormat } from './client-write.ts';
 import type { ActiveFault, FaultContext, FaultTiming } from './fault-context.ts';
-import type { FaultLink, FaultTarget } from './fault-target.ts';
+import type { FaultLink, FaultTarget, PodClients } from './fault-target.ts';
 import { type Assignments, type FieldFormat, fieldFormats } from './field-formats.ts';
 import type { ImpactCounter, ImpactUnit } from './impact-counter.ts';
 
@@ -83,8 +83,8 @@ export const faultAims = {
   'the image registry': { form: 'registry' },
   'the cloud': { form: 'cloud' },
   zones: { form: 'zone' },
-  /** Clients from outside, which exist only in live clusters. */
-  clients: { form: 'client' },
+  /** Programs in pods that call the API, and in a live cluster the clients from outside. */
+  clients: { form: 'client', missing: 'no program is running' },
 } as const satisfies Record<string, { form: keyof AimedAt; noun?: string; missing?: string }>;
 export type FaultAim = keyof typeof faultAims;
 /** The form in which the target of a fault is written. */
@@ -115,8 +115,8 @@ export interface AimedAt {
   /** A part of the cloud. */
   readonly cloud: CloudPart;
   readonly zone: ZonePart;
-  /** A client's user, or the program in its user agent; `*` stands for any text. */
-  readonly client: string;
+  /** Pods, or an outside client's user or the program in its user agent, where `*` stands for any text. */
+  readonly client: string | PodClients;
 }
 
 /** Some messages: those of a link, from an address, to one, of a type and so on. A field that is not set selects all. */

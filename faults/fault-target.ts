@@ -46,6 +46,9 @@ export interface PodTarget {
   readonly addresses?: readonly string[];
 }
 
+/** Programs that call the API: the containers of pods, or one by its address. */
+export type PodClients = PodTarget | { readonly address: string };
+
 /** Whom a fault affects. */
 export type FaultTarget =
   | PlaceTarget

@@ -48,7 +48,10 @@ const targetArgs = {
   zone: { zone: positional('A zone') },
   cloud: { zone: positional('Only in this zone'), group: stringOption('Only a node group', 'NAME') },
   client: {
-    client: positional('An external client: its user name, or the program in its user agent; * is a wildcard'),
+    client: positional(
+      '[NAMESPACE/]pod/NAME; pods/SELECTOR; or an external client by its user name or the program in its user agent, where * is a wildcard',
+    ),
+    container: stringOption('One container of the pod; all by default', 'NAME'),
   },
 } as const satisfies Record<AimForm, ArgsDef>;
 

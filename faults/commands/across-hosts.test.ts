@@ -249,6 +249,26 @@ describe('on several hosts', () => {
     expect([outcomes, hosts.heal()]).toEqual([['done', outcome, 'done', 'done'], 1]);
   });
 
+  test('a fault of a pod reaches the API server on another host, and nobody else', async () => {
+    const [container = ''] = hosts.joined.hosts.flatMap(({ engine }) => engine.actors('c.node.*.pod.*.container.web'));
+    const inPod = hosts.joined.hosts[1]?.engine.addExternalActor(`${container}.client`, undefined, {
+      machine: 'node-1',
+    });
+    const answers = await hosts.inject('fail-write pod/web --container web --write create_secrets/* --error 500');
+    expect(answers).toMatchObject([{ met: [] }, { met: [container] }]);
+    const replies = [hosts.clients[2], inPod, inPod].map((client, i) => {
+      const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: `secret-${i}` } };
+      client?.request<ObjectCreate>('c.master.apiserver', 'object.create', {
+        resource: 'secrets',
+        namespace: 'default',
+        object,
+      });
+      hosts.joined.runFor(100);
+      return client?.takeReceived().at(-1)?.type;
+    });
+    expect([replies, hosts.heal()]).toEqual([['request.succeeded', 'request.refused', 'request.succeeded'], 1]);
+  });
+
   test('a node without routes gets nothing from other hosts', async () => {
     const [sender, , receiver] = hosts.clients as [ExternalActor, ExternalActor, ExternalActor];
     await hosts.inject('flush-routes node-1');

@@ -71,11 +71,11 @@ export function checkAcrossHosts(
 }
 
 /**
- * Returns whether several hosts would count for a fault. Every fault of a client gets a counter, which also makes hosts
+ * Returns whether several hosts would count for a fault. Every fault of an outside client gets a counter, which also makes hosts
  * of earlier releases refuse it.
  */
 export function needsCounter({ kind, aimedAt }: AimedFault): boolean {
-  if (formOf(kind) !== 'messages') return formOf(kind) === 'client';
+  if (formOf(kind) !== 'messages') return formOf(kind) === 'client' && typeof aimedAt === 'string';
   const messages = aimedAt as MessageChoice;
   return (messages.count ?? messages.skip) !== undefined && !isDecidedByOneHost(messages);
 }

@@ -8,6 +8,7 @@ import { FaultError } from '../fault-error.ts';
 import { type FaultLink, type FaultTarget, isPlace, isPod, type NamedTarget } from '../fault-target.ts';
 import { type FaultKind, faultCatalog, formOf } from '../kinds/fault-catalog.ts';
 import { isAddressPattern } from '../parse-target.ts';
+import { checkPodClients } from '../pod-client-faults.ts';
 import type { FaultSpec, FaultSpecOf, LinkSpec, TargetFields } from './fault-command.ts';
 
 /** A fault with its target as data. */
@@ -57,7 +58,13 @@ const readers: TargetReaders = {
   registry: (_, { is }) => is,
   cloud: readCloudPart,
   zone: (inventory, { zone }) => ({ zone, ...readCloudPart(inventory, { zone }) }),
-  client: (_, { client }) => client,
+  client(inventory, fields) {
+    if ('client' in fields) return fields.client;
+    const { whom, container, pods } = fields;
+    const target = checkPodClients(parseFaultTarget(inventory, whom, 'fault.whom'), whom);
+    const addresses = ownField(pods, whom);
+    return isPod(target) ? { ...target, container, ...(addresses && { addresses }) } : target;
+  },
 };
 
 function readLink(

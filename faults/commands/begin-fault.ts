@@ -34,7 +34,7 @@ export function missingTarget(fault: FaultSpec, applied: readonly AppliedFault[]
     return new FaultError('fault', 'the cloud is not running', fix);
   }
   const name =
-    form === 'target' && isNowhere && 'whom' in fault
+    isNowhere && 'whom' in fault
       ? fault.whom
       : applied[0]?.missingEnds?.find((end) => applied.every(({ missingEnds }) => missingEnds?.includes(end)));
   if (name === undefined) return undefined;

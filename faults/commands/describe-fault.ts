@@ -18,7 +18,7 @@ const targetDescriptions: { readonly [Form in AimForm]: (fields: TargetFields[Fo
   registry: ({ is }) => is,
   cloud: describeCloudPart,
   zone: ({ zone }) => `zone ${zone}`,
-  client: ({ client }) => client,
+  client: (fields) => ('client' in fields ? fields.client : describeTarget(fields)),
 };
 
 /** Describes a fault in a few words: `cut node-3 and node-4`, `slow object.patch from c.node.n7.> by 200ms`. */

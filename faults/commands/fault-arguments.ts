@@ -43,7 +43,7 @@ const targetArguments: Readonly<Record<AimForm, TargetArguments>> = {
   registry: { places: ['is'], hint: registryFailures.join(' or ') },
   cloud: { places: ['zone'], options: ['group'], hint: 'a zone' },
   zone: { places: ['zone'], hint: 'a zone' },
-  client: { places: ['client'], hint: 'a client: its user, or its program' },
+  client: { places: ['client'], options: ['container'], hint: 'a client: pod/NAME, its user, or its program' },
 };
 
 /** Reads the words of a line such as `crash node-2 --for 5m`. @throws FaultError */
@@ -153,8 +153,8 @@ function readTarget(kind: FaultKind, parsed: ParsedOptions): Record<string, unkn
   if (!parsed[places[0]]) throw missingArgument(kind, hint);
   if (form === 'zone') return fieldsOfText(form, String(zone));
   if (form === 'links') return { a, b, ...(parsed['one-way'] === true && { oneWay: true }) };
-  if (form === 'target') return { whom, ...(container !== undefined && { container }) };
-  return form === 'client' ? { client } : { is: checkRegistryFailure(kind, String(is)) };
+  if (form === 'registry') return { is: checkRegistryFailure(kind, String(is)) };
+  return { ...(form === 'client' ? { client } : { whom }), ...(container !== undefined && { container }) };
 }
 
 function checkRegistryFailure(kind: FaultKind, failure: string): string {

@@ -82,7 +82,8 @@ export async function prepareCommand<Command extends Pick<FaultCommand, 'fault'>
   command: Command,
 ): Promise<Command> {
   const fault = await withFoundPods(hosts, await withComponentAddresses(hosts, command.fault));
-  const mayCount = formOf(fault.kind) === 'client' || 'count' in fault || 'skip' in fault;
+  if (formOf(fault.kind) === 'client' && 'whom' in fault) await checkAllKnow(hosts, fault);
+  const mayCount = 'client' in fault || 'count' in fault || 'skip' in fault;
   const names = mayCount ? await hosts.hostNames() : [];
   if (names.length === 1 && names[0] === localHost) return { ...command, fault };
   let older: string | undefined;
@@ -94,8 +95,20 @@ export async function prepareCommand<Command extends Pick<FaultCommand, 'fault'>
       return { ...command, fault, ...(answer.did === 'prepare' && answer.counter && { counter: answer.counter }) };
   }
   if (older === undefined) return { ...command, fault };
-  const what = `host ${older} runs an earlier release of Troupe, which cannot apply this fault to the whole cluster`;
-  throw new FaultError('hosts', what, 'upgrade the hosts first');
+  throw olderHostError(older);
+}
+
+/** Hosts up to 0.3 know no clients in pods. @throws FaultError if only some hosts can read a fault */
+async function checkAllKnow(hosts: FaultClient, fault: FaultSpec): Promise<void> {
+  if ((await hosts.hostNames()).length < 2) return;
+  const { answers } = await askAllHosts(hosts, { do: 'prepare', fault });
+  const older = answers.find(({ did }) => did === 'refused');
+  if (older !== undefined && answers.some(({ did }) => did === 'prepare')) throw olderHostError(older.host);
+}
+
+function olderHostError(host: string): FaultError {
+  const what = `host ${host} runs an earlier release of Troupe, which cannot apply this fault to the whole cluster`;
+  return new FaultError('hosts', what, 'upgrade the hosts first');
 }
 
 /** Returns the refusal that says most: one that names an older host, else one of a host that has found the target. */
@@ -136,9 +149,10 @@ export async function withComponentAddresses(hosts: FaultClient, fault: FaultSpe
   return { ...fault, ...Object.fromEntries(ends.map(([name, end]) => [name, replace(end)])) };
 }
 
-/** Returns a fault with the containers of the pods at the ends of its link, if the cluster has several hosts. */
+/** Returns a fault with the containers of the pods that are its clients or the ends of its link, if the cluster has several hosts. */
 export async function withFoundPods(hosts: FaultClient, fault: FaultSpec): Promise<FaultSpec> {
-  const pods = endsOf(fault).filter((place) => parsePods(place) !== undefined);
+  const places = formOf(fault.kind) === 'client' && 'whom' in fault ? [fault.whom] : endsOf(fault);
+  const pods = places.filter((place) => parsePods(place) !== undefined);
   if (pods.length === 0 || (await hosts.hostNames()).length < 2) return fault;
   const { answers } = await askAllHosts(hosts, { do: 'find', pods });
   const found = new Map<string, string[]>();

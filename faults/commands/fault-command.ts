@@ -53,8 +53,8 @@ export interface TargetFields extends Record<AimForm, object> {
   readonly registry: { readonly is: AimedAt['registry'] };
   readonly cloud: CloudPart;
   readonly zone: ZonePart;
-  /** An outside client: its user, or the program in its user agent; `*` stands for any text. */
-  readonly client: { readonly client: string };
+  /** Pods, or an outside client: its user, or the program in its user agent; `*` stands for any text. */
+  readonly client: { readonly client: string } | (TargetName & { readonly pods?: FoundPods });
 }
 
 /** The specification of one kind of fault: what it affects, and its parameters from the catalogue. */

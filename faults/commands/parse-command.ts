@@ -5,6 +5,7 @@ import { type AimForm, type FaultDefinition, parameterFormats, registryFailures 
 import { FaultError } from '../fault-error.ts';
 import { checkFields, type FieldFormat, fieldFormats, makeRequired } from '../field-formats.ts';
 import { type FaultKind, faultCatalog, faultKinds, formOf } from '../kinds/fault-catalog.ts';
+import { parsePods } from '../parse-target.ts';
 import type { FaultCommand, FaultSpec } from './fault-command.ts';
 import { suggestFault } from './suggest-fault.ts';
 
@@ -48,6 +49,8 @@ const targetFields: Readonly<Record<AimForm, Fields>> = {
   },
   client: { client: makeRequired(fieldFormats.text) },
 };
+/** The fields of a client in a pod. */
+const podClientFields: Fields = { ...targetFields.target, pods: fieldFormats.foundPods };
 
 const kindFormat: FieldFormat = { isValid: () => true, description: 'a kind of fault', isNeeded: true };
 /** Characters that are valid in a subject's token, since IDs also appear in traces and on command lines. */
@@ -56,8 +59,9 @@ const idFormat: FieldFormat = {
   description: 'up to 64 letters, digits, "-" and "_"',
 };
 
-function fieldsOf(kind: FaultKind): Fields {
-  return { kind: kindFormat, ...targetFields[formOf(kind)], ...parameterFields(faultCatalog[kind]) };
+function fieldsOf(kind: FaultKind, fault: object): Fields {
+  const target = formOf(kind) === 'client' && 'whom' in fault ? podClientFields : targetFields[formOf(kind)];
+  return { kind: kindFormat, ...target, ...parameterFields(faultCatalog[kind]) };
 }
 
 function parameterFields({ parameters }: FaultDefinition): Fields {
@@ -78,8 +82,10 @@ export function parseFaultKind(kind: unknown): FaultKind {
 /** Parses a fault, and returns it in the form that every host understands. @throws FaultError */
 export function parseFault(value: unknown): FaultSpec {
   const kind = parseFaultKind(Object(value).kind);
-  const fault = withLinkFields(formOf(kind), value as Record<string, unknown>);
-  checkFields('fault', fault, fieldsOf(kind));
+  const { client, ...others } = value as Record<string, unknown>;
+  const isOfPods = formOf(kind) === 'client' && typeof client === 'string' && parsePods(client) !== undefined;
+  const fault = isOfPods ? { ...others, whom: client } : withLinkFields(formOf(kind), value as typeof others);
+  checkFields('fault', fault, fieldsOf(kind, fault));
   checkCombination(fault as FaultSpec);
   return fault as FaultSpec;
 }

@@ -18,7 +18,7 @@ const writers: { readonly [Form in AimForm]: (cluster: string, aimedAt: AimedAt[
   registry: (_, is) => ({ is }),
   cloud: (_, part) => part,
   zone: (_, { zone }) => ({ zone }),
-  client: (_, client) => ({ client }),
+  client: (cluster, client) => (typeof client === 'string' ? { client } : { whom: writeTarget(cluster, client) }),
 };
 
 /** Returns the specification of a fault of a story: the inverse of `readFault`. A container is named by its address. */

@@ -1,10 +1,12 @@
 /** The faults of single clients of the API: they see the past, and their writes get no answer or an error. */
 
+import { parseWriteSelector } from '../../protocol/kubernetes/client-requests.ts';
+import { statusOf } from '../api-errors.ts';
 import type { ClientFaults, WithheldWrite } from '../client-faults.ts';
-import { parseWriteSelector } from '../client-write.ts';
 import { type ActiveFault, activeFaultOn, type FaultContext } from '../fault-context.ts';
 import { defineFault } from '../fault-definition.ts';
 import { FaultError } from '../fault-error.ts';
+import { affectPodClients } from '../pod-client-faults.ts';
 
 const writeParameter = {
   format: 'clientWrite',
@@ -26,15 +28,18 @@ export const clientFaults = {
     },
     examples: [
       'freeze manager --resource deployments --for 30s',
-      'freeze manager --resource deployments --skip --for 30s',
+      'freeze pods/app=operator --resource deployments --skip --for 30s',
     ],
-    apply(context, client, { resource, revision, skip = false }) {
+    apply(context, client, { resource, revision, skip = false }, { id }) {
       const options = { isSkipped: skip, ...(revision && { revision: Number(revision) }) };
+      if (typeof client !== 'string') return affectPodClients(context, client, id, { resource, ...options });
       const clients = clientFaultsOf(context, client);
       return activeFaultOn([client], clients.freeze(client, resource, options));
     },
     describe: ({ resource, revision }, client) =>
       `freeze ${resource} for ${client}${revision === undefined ? '' : ` at ${revision}`}`,
+    heading: ({ resource, revision, skip }) =>
+      `freeze ${resource}${revision === undefined ? '' : ` at ${revision}`}${skip ? ', with a relist,' : ''} for`,
     endedBy: 'heal',
     impact: 'requests',
   }),
@@ -44,8 +49,10 @@ export const clientFaults = {
     aim: 'clients',
     parameters: { write: { ...writeParameter, example: 'delete statefulsets/web #2' } },
     examples: ["withhold manager --write 'delete statefulsets/web #2' --for 1m"],
-    apply: (context, client, { write }) =>
-      affectWrite(context, client, write, (selected) => clientFaultsOf(context, client).withhold(selected)),
+    apply: (context, client, { write }, { id }) =>
+      typeof client === 'string'
+        ? affectWrite(context, client, write, (selected) => clientFaultsOf(context, client).withhold(selected))
+        : affectPodClients(context, client, id, { write, isCarriedOut: true }),
     describe: ({ write }, client) => `withhold the answer to "${write}" from ${client}`,
     endedBy: 'heal',
     impact: 'requests',
@@ -60,11 +67,14 @@ export const clientFaults = {
       done: { format: 'yes', says: 'Applies the write anyway, as if only the response were lost.' },
     },
     examples: ["fail-write manager --write 'update statefulsets/web' --error 409 --for 1m"],
-    apply: (context, client, { write, error, done = false }) =>
-      affectWrite(context, client, write, (selected) =>
-        clientFaultsOf(context, client).failWrite({ ...selected, error, isCarriedOut: done }),
-      ),
+    apply: (context, client, { write, error, done = false }, { id }) =>
+      typeof client === 'string'
+        ? affectWrite(context, client, write, (selected) =>
+            clientFaultsOf(context, client).failWrite({ ...selected, error, isCarriedOut: done }),
+          )
+        : affectPodClients(context, client, id, { write, error: statusOf(error), isCarriedOut: done }),
     describe: ({ write, error }, client) => `answer "${write}" of ${client} with ${error}`,
+    heading: ({ write, error, done }) => `${done ? 'apply but ' : ''}answer "${write}" with ${error} for`,
     endedBy: 'heal',
     impact: 'requests',
   }),
@@ -76,8 +86,8 @@ function clientFaultsOf({ clientFaults, engine }: FaultContext, client: string):
   if (clientFaults !== undefined) return clientFaults;
   throw new FaultError(
     'fault.client',
-    'faults of a single client need a live cluster',
-    'start one with troupe up, or use lag, hold or refuse, which affect all clients',
+    'faults of a client outside the cluster need a live cluster',
+    'start one with troupe up, or name a pod: pod/NAME',
   );
 }
 

@@ -3,7 +3,8 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newestRevision } from '../../deploy/live/newest-revision.ts';
 import { ClientFaults } from '../../faults/client-faults.ts';
-import { describeWrite, parseWriteSelector, type WriteSelector } from '../../faults/client-write.ts';
+import { describeWrite } from '../../faults/client-write.ts';
+import { parseWriteSelector, type WriteSelector } from '../../protocol/kubernetes/client-requests.ts';
 import type { HttpResponse } from '../../protocol/rest/http.ts';
 import { requestOf, VirtualGateway } from '../testing/virtual-gateway.ts';
 import { faultyClient } from './faulty-client.ts';

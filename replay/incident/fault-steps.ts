@@ -147,7 +147,7 @@ function stepsOf(incident: Incident, spec: FaultSpec, fromMs: number, toMs: numb
   const length = endedBy === 'nothing' ? {} : lengthOf(fromMs, toMs);
   const stepWith = (action: unknown, lasts = length) => ({ [kind]: action, ...lasts }) as Step;
   const form = formOf(kind);
-  if (form === 'client') throw new FaultError('', 'a story has no clients outside the cluster', '');
+  if ('client' in spec) throw new FaultError('', 'a story has no clients outside the cluster', '');
   if ('is' in spec) return [stepWith(spec.is)];
   if (form === 'cloud' || form === 'zone') {
     const fields = { ...selectFields(spec, ['zone', 'group']), ...given };

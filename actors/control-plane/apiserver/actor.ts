@@ -14,6 +14,8 @@ import {
   revokeServerLease,
   serverLeaseNote,
 } from './bootstrap/endpoint-reconciler.ts';
+import { beginClientFault, endClientFault } from './client-faults/fault-messages.ts';
+import { noteCount } from './client-faults/faulty-writes.ts';
 import {
   definitionsNote,
   enqueueDefinition,
@@ -152,6 +154,9 @@ export const apiserver = defineActor({
       },
       handleRevision,
       setCacheLag,
+      beginClientFault,
+      noteCount,
+      endClientFault,
       setLimits,
       finishAnswer,
       armClock,

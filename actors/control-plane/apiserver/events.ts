@@ -2,6 +2,7 @@
 
 import type { Message, WithNote } from '../../../protocol/message.ts';
 import type * as api from '../../../protocol/messages/api.ts';
+import type { ClientFaultBegin, ClientFaultCounted, ClientFaultEnd } from '../../../protocol/messages/client-faults.ts';
 import type { ServerFailed, ServerResponded } from '../../../protocol/messages/egress.ts';
 import type * as etcd from '../../../protocol/messages/etcd.ts';
 import type { HealthReported } from '../../../protocol/messages/health.ts';
@@ -109,6 +110,9 @@ export type ApiServerEvent =
   | ClientRequest
   | api.ServerDrain
   | api.CacheLag
+  | ClientFaultBegin
+  | ClientFaultCounted
+  | ClientFaultEnd
   | api.RequestRoute
   | ContainerFind
   | TokenProject

@@ -10,6 +10,7 @@ import type { KeyChanged, KeyValue } from '../../../protocol/messages/etcd.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 import type { PublicKey } from '../../../protocol/rest/discovery/token-issuer.ts';
 import { type DeadlineHeap, makeDeadlineHeap } from '../../client-go/deadline-heap.ts';
+import type { FaultsOfClients } from './client-faults/faults-in-force.ts';
 import { type DefinitionQueue, makeDefinitionQueue } from './custom-resources/definitions/definition-queue.ts';
 import type { ApiServerNote } from './events.ts';
 import type { flags } from './flags.ts';
@@ -134,6 +135,8 @@ export interface ApiServerState {
   readonly version?: string;
   /** The public key of the cluster's tokens, from the first request of a pod on. */
   tokenKey?: PublicKey;
+  /** From the first fault of a client in a pod on. */
+  clientFaults?: FaultsOfClients;
 }
 
 /** The watches that wait for a bookmark, from `head` on. All wait equally long, so they are due in this order. */

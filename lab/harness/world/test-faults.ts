@@ -106,7 +106,7 @@ function faultSpecsOf(context: TargetContext, story: Story, fault: LiveFault): F
 }
 
 function hasObjectTarget(kind: FaultKind, fields: Readonly<Record<string, unknown>>): boolean {
-  if (!faultKindsOn('target', 'links', 'messages').some((one) => one === kind)) return false;
+  if (!faultKindsOn('target', 'client', 'links', 'messages').some((one) => one === kind)) return false;
   const ends = ['whom', 'a', 'b', 'from', 'to', 'between'].flatMap((name) => fields[name]).flat();
   return (
     ends.some((end) => typeof end === 'object') || targetFields.some((one) => one !== 'container' && one in fields)
@@ -120,7 +120,7 @@ function resolveFields(context: TargetContext, kind: FaultKind, selector: Messag
     const [address] = addressesOf(context.cluster.spec.name, target) ?? [];
     return address ?? Object.entries(target).flat().join('/');
   };
-  if (formOf(kind) === 'target')
+  if (formOf(kind) === 'target' || formOf(kind) === 'client')
     return resolveTargets(context, selector, kind === 'restart' ? 'down' : 'leader').map((one) => ({
       whom: nameOf(one),
     }));

@@ -68,6 +68,7 @@ interface StoryTargets {
   readonly links: LinkSelector;
   readonly messages: MessageSelector;
   readonly target: Target;
+  readonly client: Target;
   readonly cloud: CloudPart;
   readonly zone: ZonePart;
 }

@@ -12,12 +12,12 @@ import {
 import { drift, duration, enumSchema, objectSchema, type Schema, textSchema, trueSchema } from './schema-builders.ts';
 import { links, messages, orText, target, targetRole, whomField } from './target.ts';
 
-const targetSchemas = { links, messages, target, cloud, zone };
+const targetSchemas = { links, messages, target, client: target, cloud, zone };
 
 /** The schemas of all faults. A step can also lose the message it is at, and repair the registry. */
 export const faultSchemas: Readonly<Record<FaultKind, Schema>> = {
   ...(Object.fromEntries(
-    faultKindsOn('links', 'messages', 'target', 'cloud', 'zone').map((kind) => [kind, faultSchema(kind)]),
+    faultKindsOn('links', 'messages', 'target', 'client', 'cloud', 'zone').map((kind) => [kind, faultSchema(kind)]),
   ) as Record<FaultKind, Schema>),
   lose: {
     ...faultSchema('lose'),

@@ -138,7 +138,7 @@ function expandFault(kind: FaultKind, value: string | (MessageSelector & TargetA
     refuseBeside('whom', [...targetFields.filter((one) => one !== 'container'), 'a', 'b', 'oneWay', 'between', 'to']);
     const target = targetOf(whom, read);
     const isSeveral = [target.replica, Object(target.node).pick, Object(target.pod).pick].includes('all');
-    if (form === 'target' || !isSeveral) return { ...target, ...rest };
+    if (form === 'target' || form === 'client' || !isSeveral) return { ...target, ...rest };
     // Like a zone, they are one end of a link, and still reach each other.
     if (kind !== 'cut') refuseBeside('whom', ['from']);
     const { from = '*', container, ...parameters } = rest;

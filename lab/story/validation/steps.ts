@@ -110,15 +110,16 @@ function checkAction(
 
 function checkActionFields(validator: StoryValidator, path: YamlPath, step: StoryAction): void {
   for (const { name, definition, value } of definedActions(step)) definition.check(validator, [...path, name], value);
-  for (const action of faultKindsOn('target')) {
+  for (const action of faultKindsOn('target', 'client')) {
     const target = step[action];
     if (target !== undefined) checkTarget(validator, [...path, action], action, target);
   }
+  if (step.freeze !== undefined) validator.expectKind([...path, 'freeze', 'resource'], step.freeze.resource);
   for (const action of linkActions) {
     const which = step[action];
     if (typeof which === 'object') checkMessages(validator, [...path, action], action, which);
   }
-  for (const kind of faultKindsOn('links', 'messages', 'target', 'zone', 'cloud')) {
+  for (const kind of faultKindsOn('links', 'messages', 'target', 'client', 'zone', 'cloud')) {
     const fault = step[kind];
     if (typeof fault === 'object') checkFault(validator, [...path, kind], kind, fault);
   }

@@ -10,14 +10,14 @@ import { controlPlaneOf } from '../story-cluster.ts';
 import type { StoryValidator } from './story-validator.ts';
 
 /** The actions that have a target. */
-export const targetedActions = [...faultKindsOn('target'), 'heal'] as const;
+export const targetedActions = [...faultKindsOn('target', 'client'), 'heal'] as const;
 /** An action, an end of a link, or the target of a trigger point. */
 type TargetedAction = (typeof targetedActions)[number] | LinkActionName | 'link' | 'at';
 
 type TargetCheck = (validator: StoryValidator, path: YamlPath, target: Target) => void;
 
 /** Checks whether a target can have a fault, for everything that faults aim at. */
-const aimChecks: { readonly [Aim in AimIn<'target'>]: TargetCheck } = {
+const aimChecks: { readonly [Aim in AimIn<'target' | 'client'>]: TargetCheck } = {
   'machines and processes': () => {},
   'add-ons': () => {},
   machines(validator, path, { pod, component }) {
@@ -50,6 +50,7 @@ const aimChecks: { readonly [Aim in AimIn<'target'>]: TargetCheck } = {
     if (component !== 'kube-apiserver')
       validator.refuse(path, 'only API servers can have this fault', 'write component: kube-apiserver');
   },
+  clients: (validator, path, target) => aimChecks.programs(validator, path, target),
   programs(validator, path, { pod }) {
     if (pod === undefined)
       validator.refuse(path, 'only programs in pods can have this fault', 'choose one: {pod: {matching: app=web}}');

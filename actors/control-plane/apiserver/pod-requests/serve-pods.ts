@@ -101,7 +101,9 @@ function callSelf(self: ApiServerSelf, question: PodRequest): void {
     }
     const { type, body } = isForKubelet(question) ? kubeletCheckOf(self, question, request) : callOf(self, request);
     const deadlineMs = self.state.config['request-timeout'];
-    self.request<Message>(self.address, type, body, { note: { stage: 'reply', question }, deadlineMs });
+    const isNamed = self.state.clientFaults !== undefined && question.type === 'packet.forward';
+    const named = isNamed ? { ...(body as object), origin: question.body.origin } : body;
+    self.request<Message>(self.address, type, named, { note: { stage: 'reply', question }, deadlineMs });
   });
 }
 

@@ -5,6 +5,7 @@ import type { Message } from '../../../../protocol/message.ts';
 import type { Authorization, RequestSucceeded } from '../../../../protocol/messages/api.ts';
 import type { Status } from '../../../../protocol/objects.ts';
 import { clusterOf, nodeAddress } from '../../../../protocol/subjects.ts';
+import { replyAsShown } from '../client-faults/faulty-writes.ts';
 import { toRequestedVersion } from '../custom-resources/versions.ts';
 import type { ApiServerSelf } from '../state.ts';
 import type { ConnectTarget, InFlightRequest, RequestEnd, SuccessEnd } from './in-flight-request.ts';
@@ -50,8 +51,10 @@ export function answerRequest(self: ApiServerSelf, request: InFlightRequest, rep
   const isAnnotated = asker !== undefined && auditAnnotations !== undefined;
   const user = isAnnotated ? { authorization: { ...asker.authorization, annotations: auditAnnotations } } : asker;
   const fullReply = withAuthorization(reply, user);
-  if (request.begun !== undefined) request.begun.answer = fullReply;
-  sendReply(self, request.question, fullReply);
+  const shown = self.state.clientFaults === undefined ? fullReply : replyAsShown(self, request, fullReply);
+  if (shown === undefined) return;
+  if (request.begun !== undefined) request.begun.answer = shown;
+  sendReply(self, request.question, shown);
 }
 
 /** Sends the reply to a request. A reply to an external user has the authorizer's decision. */

@@ -17,6 +17,7 @@ import type { Message } from '../../../../protocol/message.ts';
 import type { Authorization } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
+import { requestAsShown } from '../client-faults/frozen-views.ts';
 import { takeSeat } from '../flow-control/seats.ts';
 import type { ApiServerSelf } from '../state.ts';
 import { refusalReply, sendReply } from './answer.ts';
@@ -30,8 +31,10 @@ import { isMutating, type Route, routeRequest } from './route.ts';
 import { runRequest } from './run-request.ts';
 
 /** Handles a request: runs it, or replies at once if it is refused or a duplicate. */
-export function beginRequest(self: ApiServerSelf, request: Message): void {
+export function beginRequest(self: ApiServerSelf, sent: Message): void {
   const { state } = self;
+  const request = state.clientFaults === undefined ? sent : requestAsShown(state.clientFaults, sent);
+  if (request === undefined) return;
   const entry = enterRequest(self, request);
   if ('refusal' in entry) {
     logRefusal(self, request, entry.refusal);

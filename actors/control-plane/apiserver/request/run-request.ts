@@ -10,6 +10,7 @@ import type { Status } from '../../../../protocol/objects.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { releaseQuotaLock } from '../admission/quota-lock.ts';
 import { withDefaultObjects } from '../bootstrap/default-objects.ts';
+import { refusalOfWrite } from '../client-faults/faulty-writes.ts';
 import { schedule } from '../deadlines.ts';
 import type { AnswerNote, CallReply, WebhookReply, WebhooksAnswered } from '../events.ts';
 import { leaveSeat, nextSeated } from '../flow-control/seats.ts';
@@ -131,9 +132,12 @@ function enterStage(self: ApiServerSelf, request: InFlightRequest, entry: StageE
     case 'range':
       sendCall(self, request, { type: 'kv.range', body: entry.question });
       break;
-    case 'txn':
-      sendCall(self, request, { type: 'kv.txn', body: entry.question });
+    case 'txn': {
+      const refusal = refusalOfWrite(self, request, entry.question);
+      if (refusal === undefined) sendCall(self, request, { type: 'kv.txn', body: entry.question });
+      else refuseRequest(self, request, refusal);
       break;
+    }
     case 'revision':
       request.awaits = entry.question;
       self.state.awaiting.add(request.id);

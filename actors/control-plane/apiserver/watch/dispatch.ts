@@ -9,13 +9,15 @@ import { isSelected, type Selection } from '../../../../protocol/kubernetes/stor
 import { atVersion } from '../../../../protocol/kubernetes/storage/stored-object.ts';
 import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
+import { hideEvent } from '../client-faults/frozen-views.ts';
 import { eventInVersion } from '../custom-resources/versions.ts';
+import type { ApiServerState } from '../state.ts';
 import type { CacheEvent } from './event-ring.ts';
 import { forEachAffectedWatcher, type Watcher, type WatcherIndex } from './watcher-index.ts';
 
 type WatchEventBody = ObjectChanged['body'];
 /** What the delivery of events needs of the server. */
-type WatchSender = Pick<Self, 'sendToStream' | 'endStream' | 'raise' | 'log'>;
+type WatchSender = Pick<Self<ApiServerState>, 'state' | 'sendToStream' | 'endStream' | 'raise' | 'log'>;
 
 /** Returns the event type of a change for a selection, or undefined if the change is not visible in it. */
 function eventTypeFor(
@@ -91,6 +93,7 @@ function sendChange(self: WatchSender, watcher: Watcher, event: CacheEvent, mess
 
 /** Sends an event to a watch, in the version that the watch requested. `old` is the object before the change. */
 export function sendEvent(self: WatchSender, watcher: Watcher, body: WatchEventBody, old?: KubernetesObject): void {
+  if (watcher.frozen !== undefined && hideEvent(self.state, watcher, { ...body, ...(old && { old }) })) return;
   const converted =
     watcher.unconverted !== undefined ? undefined : body.type === 'BOOKMARK' ? body : eventInVersion(watcher, body);
   if (converted === undefined) {

@@ -1,5 +1,6 @@
 /** The serving side of a watch: it opens, sends the events that its client has missed, and ends. */
 
+import type { StreamKey } from '../../../../protocol/actor.ts';
 import { groupResource, type ResourceKind } from '../../../../protocol/kubernetes/resources.ts';
 import { failure } from '../../../../protocol/kubernetes/status.ts';
 import { versionOf, versionSyntaxRefusal } from '../../../../protocol/kubernetes/storage/resource-version.ts';
@@ -9,6 +10,7 @@ import type { ObjectChanged, ObjectWatch, WatchOpened } from '../../../../protoc
 import type { KubernetesObject, Status } from '../../../../protocol/objects.ts';
 import { logRefusal } from '../../../../protocol/rest/logged-refusal.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
+import { freezeWatch, isSkipped, skippedStatus } from '../client-faults/frozen-views.ts';
 import { schedule } from '../deadlines.ts';
 import { authorizeRequest, isForbidden } from '../request/authorize.ts';
 import { exceptionStatus } from '../request/caught-exception.ts';
@@ -49,6 +51,12 @@ function beginWatch(self: ApiServerSelf, request: Message): void {
   const watcher = makeWatcher(self, request, start, route);
   // A client that opens the same stream twice (by a duplicated message) gets one watch.
   if (self.state.watchers.has(watcher.id)) return;
+  const { clientFaults, revision } = self.state;
+  if (clientFaults !== undefined && isSkipped(clientFaults, watcher, start.resumeFrom)) {
+    refuseWatch(self, request, skippedStatus);
+    return;
+  }
+  if (clientFaults !== undefined) freezeWatch(clientFaults, watcher, start.resumeFrom ?? revision);
   self.state.watchers.set(watcher.id, watcher);
   if (body.announce) {
     const opened = user === undefined ? undefined : { authorization: user.authorization };
@@ -63,7 +71,7 @@ function beginWatch(self: ApiServerSelf, request: Message): void {
 /** Ends a stream whose watch was refused. */
 export function refuseWatch(
   self: Pick<ApiServerSelf, 'sendToStream' | 'endStream'>,
-  request: Message,
+  request: StreamKey,
   status: Status,
 ): void {
   self.sendToStream<ObjectChanged>(request, 'object.changed', {

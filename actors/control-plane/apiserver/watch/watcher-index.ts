@@ -30,6 +30,8 @@ export interface Watcher extends StreamKey {
   leftOut?: { readonly markedMs: number; readonly endsMs: readonly number[] } | undefined;
   /** The events that wait for their conversion; undefined if there are none. */
   unconverted?: UnconvertedEvent[] | undefined;
+  /** While the fault with this ID lasts, the events after a revision are hidden. */
+  frozen?: { readonly id: string; readonly revision: number; readonly hidden: UnconvertedEvent[] } | undefined;
 }
 
 /** An event in the stored version. `old` is the object before a change, where the watch selects by converted fields. */

@@ -65,7 +65,7 @@ interface ResolvedAim extends Pick<AimedFault, 'aimedAt'> {
 
 /** Resolves what an action aims at, for each form of targets. */
 const resolvers: {
-  readonly [Form in Exclude<AimForm, 'client'>]: (context: ActionContext, action: never, kind: string) => ResolvedAim[];
+  readonly [Form in AimForm]: (context: ActionContext, action: never, kind: string) => ResolvedAim[];
 } = {
   links: (context, selector: MessageSelector) =>
     resolveLinks(context, selector).flatMap(({ link, ...names }) =>
@@ -81,6 +81,7 @@ const resolvers: {
       aimedAt: one.target,
       title: one.title,
     })),
+  client: (context, target, kind) => resolvers.target(context, target, kind),
   registry: (_, failure: 'unavailable' | 'silent') => [{ aimedAt: failure, title: failure }],
   zone: (context, { zone }: ZonePart) => [resolveCloudPart(context, { zone })],
   cloud: (context, part: CloudPart | 'everywhere') => [resolveCloudPart(context, part === 'everywhere' ? {} : part)],
@@ -110,7 +111,8 @@ export function faultsOf(
   kind: StoryFaultKind,
   action: FaultAction,
 ): (AimedFault & ResolvedAim)[] {
-  const parameters = selectFields(Object(action), Object.keys(faultCatalog[kind].parameters));
+  const given = selectFields(Object(action), Object.keys(faultCatalog[kind].parameters));
+  const parameters = { ...given, ...customResourceOf(context, given) };
   const aims = resolvers[formOf(kind)](context, action as never, kind);
   return aims.map((aim) => ({ kind, parameters, ...aim }));
 }

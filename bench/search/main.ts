@@ -1,7 +1,7 @@
 /** The command `npm run bench search`: the CPU time until `troupe lab explore` finds each planted bug. Needs Linux. */
 
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -20,7 +20,7 @@ interface Column {
 
 /** The end of one search. */
 interface SearchResult {
-  /** Infinity if nothing was found. */
+  /** The CPU time until the finding, or until it was given up. */
   readonly seconds: number;
   /** The line that reports the finding. */
   readonly finding?: string;
@@ -29,8 +29,8 @@ interface SearchResult {
 /** Prints the table, and each single search on stderr. Returns the exit code. */
 export async function printSearches(args: string[]): Promise<number> {
   const text = { type: 'string' } as const;
-  const options = { seeds: text, limit: text, bugs: text, columns: text, against: text };
-  const { seeds = '10', limit = '60', bugs = '', columns, against } = parseArgs({ args, options }).values;
+  const options = { seeds: text, limit: text, bugs: text, columns: text, against: text, results: text };
+  const { seeds = '10', limit = '60', bugs = '', columns, against, results } = parseArgs({ args, options }).values;
   const own = { dist: join(packageFolder, 'dist'), options: [], hasBug: true, limit: Number(limit) };
   const all: Record<string, Column> = {
     guided: own,
@@ -39,30 +39,56 @@ export async function printSearches(args: string[]): Promise<number> {
     twin: { ...own, hasBug: false, limit: 5 * own.limit },
   };
   const chosen = Object.entries(all).filter(([name]) => columns?.split(',').includes(name) ?? true);
+  const earlier = readResults(results);
   console.log(`${describeMachine()}\n\n| bug | in | faults | ${chosen.map(([name]) => name).join(' | ')} |`);
   console.log(`|${'---|'.repeat(3 + chosen.length)}`);
   let hasFalseFinding = false;
   for (const bug of plantedBugs.filter(({ name }) => new RegExp(bugs).test(name))) {
     const cells = [bug.name, bug.language, String(bug.faults)];
     for (const [name, column] of chosen) {
-      const times: number[] = [];
-      for (let seed = 1; seed <= (column.hasBug ? Number(seeds) : 1); seed++) {
-        const { seconds, finding = 'nothing' } = await search(bug, column, seed);
-        console.error(`${bug.name}, ${name}, seed ${seed}: ${describeTime(seconds, column)}: ${finding}`);
+      const searchSeed = async (seed: number, limit: number) => {
+        const key = `${bug.name}, ${name}, seed ${seed}`;
+        let result = earlier.get(key);
+        if (result === undefined || (result.finding === undefined && result.seconds < limit)) {
+          result = await search(bug, { ...column, limit }, seed);
+          if (results !== undefined) appendFileSync(results, `${JSON.stringify([key, result])}\n`);
+        }
+        const { seconds, finding } = result;
+        console.error(`${key}: ${seconds.toFixed(1)} s: ${finding ?? 'nothing'}`);
+        if (finding === undefined) return Number.POSITIVE_INFINITY;
         // Any other finding is a false one.
         const isPlanted = column.hasBug && finding.includes('the client sees nothing wrong');
-        hasFalseFinding ||= name !== 'other' && Number.isFinite(seconds) && !isPlanted;
-        times.push(isPlanted || !column.hasBug ? seconds : Number.POSITIVE_INFINITY);
-      }
-      cells.push(describeTime(times.sort((a, b) => a - b)[times.length >> 1] ?? 0, column));
+        hasFalseFinding ||= name !== 'other' && !isPlanted;
+        return isPlanted || !column.hasBug ? seconds : Number.POSITIVE_INFINITY;
+      };
+      const median = await medianOf(column.hasBug ? Number(seeds) : 1, column.limit, searchSeed);
+      cells.push(Number.isFinite(median) ? `${median.toFixed(0)} s` : `none in ${column.limit} s`);
     }
     console.log(`| ${cells.join(' | ')} |`);
   }
   return hasFalseFinding ? 1 : 0;
 }
 
-function describeTime(seconds: number, { limit }: Column): string {
-  return Number.isFinite(seconds) ? `${seconds.toFixed(0)} s` : `none in ${limit} s`;
+/** Returns the searches of an earlier call with the same `--results`. */
+function readResults(file: string | undefined): Map<string, SearchResult> {
+  const lines = file !== undefined && existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  return new Map(lines.filter((line) => line !== '').map((line) => JSON.parse(line)));
+}
+
+/** Returns the median time of some seeds. A search is cut off, or left out, as soon as it cannot change that. */
+export async function medianOf(
+  seeds: number,
+  limit: number,
+  timeOf: (seed: number, limit: number) => Promise<number>,
+): Promise<number> {
+  const [lower, upper] = [(seeds - 1) >> 1, seeds >> 1];
+  const times: number[] = [];
+  for (let seed = 1; seed <= seeds; seed++) {
+    if (times.filter(Number.isFinite).length + seeds - times.length <= upper) return Number.POSITIVE_INFINITY;
+    times.push(await timeOf(seed, Math.min(limit, times[upper] ?? limit)));
+    times.sort((a, b) => a - b);
+  }
+  return ((times[lower] ?? 0) + (times[upper] ?? 0)) / 2;
 }
 
 /** Searches until the first finding, or until the limit. */
@@ -79,7 +105,7 @@ async function search(bug: PlantedBug, { dist, options, hasBug, limit }: Column,
   const look = () => {
     const [seconds, finding] = [cpuSecondsOf(child.pid ?? 0), /✗ (run .*)\n/.exec(printed)?.[1]];
     if (result !== undefined || (finding === undefined && seconds < limit)) return;
-    result = finding === undefined ? { seconds: Number.POSITIVE_INFINITY } : { seconds, finding };
+    result = finding === undefined ? { seconds } : { seconds, finding };
     child.kill('SIGINT');
   };
   child.stderr.on('data', (bytes) => {

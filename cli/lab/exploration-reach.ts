@@ -27,7 +27,7 @@ export function printReach({ print, colours }: TextOutput, { workloads, corpus }
 function noteOf({ reach, counts, canLosePower }: WorkloadReach): string {
   if (reach === reaches.spared) return 'spared';
   if (reach === reaches.peer) return 'only its links had faults';
-  if (counts.answer + counts.call + counts.api + counts.write === 0) return 'it never served: nothing calls it';
+  if (counts.answer + counts.call + counts.api + counts.write === 0) return 'it never served';
   if (reach === reaches.disturbed) return 'never crashed';
   return counts.write > 0 && !canLosePower ? 'no power cut: its node has a pod that must not crash' : '';
 }

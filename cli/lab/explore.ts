@@ -175,9 +175,10 @@ async function runExploration(world: BaseStory, options: ExploreOptions): Promis
   if (progress.runs === 0) print(`${colours.bold(colours.yellow('STOPPED'))}   no run finished in that time`);
   else if (found.length === 0 && explorer.workloads?.hasTargets === false)
     print(`${colours.bold(colours.yellow('STOPPED'))}   no fault was injected: nothing that runs may have one`);
-  else if (found.length === 0)
-    print(`${colours.bold(colours.green('PASSED'))}   nothing failed${verdictSuffix(progress, ', ')}`);
-  else
+  else if (found.length === 0) {
+    const idle = explorer.workloads?.hasServed === false ? ', but no workload ever served' : '';
+    print(`${colours.bold(colours.green('PASSED'))}   nothing failed${idle}${verdictSuffix(progress, ', ')}`);
+  } else
     print(
       `${colours.bold(colours.red('FAILED'))}   for ${found.length === 1 ? 'one reason' : `${found.length} reasons`}`,
     );

@@ -9,6 +9,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { lowHash } from '../../engine/hash/hash.ts';
 import { describeState } from '../../engine/statechart/state-name.ts';
 import { controllerOf } from '../../protocol/kubernetes/meta.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { Packet } from '../../protocol/messages/network.ts';
 import type { Labels, Pod } from '../../protocol/objects.ts';
@@ -36,18 +37,20 @@ export interface UserProcess {
 /** What a process does at a moment. */
 export type MomentKind = keyof UserProcess['counts'] | 'receive' | 'state';
 
-/** An occurrence of a behaviour. */
+/** All that a process does in one instant. No fault can come between its parts. */
 export interface Moment {
-  /** A hash of the workload and of what it did, without numbers and generated names. */
-  readonly behaviour: number;
-  /** Whether the behaviour is only the order of two others. */
-  readonly isOrder: boolean;
-  readonly kind: MomentKind;
   /** ms since the start. */
   readonly atMs: number;
   readonly process: UserProcess;
-  /** The other end of a message, if that is a pod. */
-  readonly peer: UserProcess | undefined;
+  readonly kinds: MomentKind[];
+  /**
+   * Its behaviours, as hashes without numbers and generated names: messages and writes, states and lines of the log, and
+   * which message or write came after which.
+   */
+  readonly behaviours: Record<'event' | 'state' | 'order', number[]>;
+  /** The pods that it sends to, and the one that it has received from. */
+  readonly receivers: UserProcess[];
+  sender?: UserProcess;
 }
 
 /** The activity of one run. */
@@ -70,8 +73,13 @@ interface Observed {
   readonly process: UserProcess;
   /** What it did last; undefined where that was before the saved moment. */
   last: string | undefined;
+  /** The write after which it has crashed, until it receives something: its recovery depends on that. */
+  interrupted: string | undefined;
   state: string | undefined;
   logged: number;
+  /** Its latest moment, and whether that is in the activity. */
+  moment?: Moment;
+  isKept?: boolean;
 }
 
 /** Records the activity of one run, or of its part after a saved moment. */
@@ -79,7 +87,7 @@ export class ActivityObserver implements RunObserver {
   readonly activity = { processes: [] as UserProcess[], moments: [] as Moment[] };
   readonly #components: readonly AddonComponent[];
   readonly #observed = new Map<string, Observed>();
-  readonly #occurrences = new Map<string, number>();
+  readonly #occurrences = new Map<string, { readonly hash: number; count: number }>();
   #engine!: Engine;
 
   constructor(components: readonly AddonComponent[]) {
@@ -122,7 +130,9 @@ export class ActivityObserver implements RunObserver {
     }
     process.untilMs = Number.POSITIVE_INFINITY;
     const logged = isNew ? 0 : ((this.#engine.selfOf(address).state as ContainerState | undefined)?.log?.length ?? 0);
-    this.#observed.set(address, { process, last: isNew ? 'start' : undefined, state: undefined, logged });
+    const { last } = this.#observed.get(address) ?? {};
+    const interrupted = last?.startsWith('write ') ? last : undefined;
+    this.#observed.set(address, { process, last: isNew ? 'start' : undefined, interrupted, state: undefined, logged });
   }
 
   #containerAt(address: string): Pick<UserProcess, 'target' | 'workload' | 'node' | 'pod'> | undefined {
@@ -182,16 +192,33 @@ export class ActivityObserver implements RunObserver {
   #note(observed: Observed, kind: MomentKind, what: string, peer: UserProcess | undefined): void {
     const { last } = observed;
     observed.last = `${kind} ${what}`;
-    this.#count(observed, kind, what, peer);
-    if (last !== undefined) this.#count(observed, kind, `${what} after ${last}`, peer, true);
+    if (kind === 'receive') observed.interrupted = undefined;
+    this.#count(observed, kind, what);
+    if (last !== undefined) this.#count(observed, kind, `${what} after ${last} ${observed.interrupted ?? ''}`, true);
+    const moment = this.#momentOf(observed);
+    if (peer === undefined) return;
+    if (kind === 'receive') moment.sender = peer;
+    else if (!moment.receivers.includes(peer)) moment.receivers.push(peer);
   }
 
-  #count({ process }: Observed, kind: MomentKind, what: string, peer?: UserProcess, isOrder = false): void {
-    const name = `${process.workload} ${kind} ${what}`;
-    const occurrence = (this.#occurrences.get(name) ?? 0) + 1;
-    this.#occurrences.set(name, occurrence);
-    if (keptOccurrences.includes(occurrence))
-      this.activity.moments.push({ behaviour: lowHash(name), isOrder, kind, atMs: this.#nowMs, process, peer });
+  #count(observed: Observed, kind: MomentKind, what: string, isOrder = false): void {
+    const name = `${observed.process.workload} ${kind} ${what}`;
+    const known = getOrCreate(this.#occurrences, name, () => ({ hash: lowHash(name), count: 0 }));
+    const moment = this.#momentOf(observed);
+    moment.behaviours[isOrder ? 'order' : kind === 'state' ? kind : 'event'].push(known.hash);
+    if (!moment.kinds.includes(kind)) moment.kinds.push(kind);
+    if (!keptOccurrences.includes(++known.count) || observed.isKept) return;
+    observed.isKept = true;
+    this.activity.moments.push(moment);
+  }
+
+  #momentOf(observed: Observed): Moment {
+    const atMs = this.#nowMs;
+    if (observed.moment?.atMs === atMs) return observed.moment;
+    const behaviours = { event: [], state: [], order: [] };
+    observed.moment = { atMs, process: observed.process, kinds: [], behaviours, receivers: [] };
+    observed.isKept = false;
+    return observed.moment;
   }
 }
 

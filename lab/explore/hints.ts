@@ -23,8 +23,23 @@ export function hintsOf(story: Story): StoryAction[] {
   });
 }
 
+/** Returns the actions of a hint: one, or one for each pod if it hits several. Undefined where it may hit nothing. */
+export function drawHint(targets: FaultTargets, hint: StoryAction): StoryAction[] | undefined {
+  const [name = ''] = actionNamesIn(hint);
+  const value = hint[name as 'crash'];
+  const { pod } = typeof value === 'object' && name !== 'cut' ? value : {};
+  const { pick } = typeof pod === 'object' ? pod : {};
+  const chosen = pod === undefined ? [] : targets.processes.filter((one) => isChosen(pod, one));
+  const names = [...new Set(chosen.map(({ target }) => target.pod))];
+  const count = pick === 'all' ? names.length : typeof pick === 'number' ? pick : 1;
+  while (count > 1 && names.length > count) names.splice(targets.random.below(names.length), 1);
+  const hints = count > 1 ? names.map((pod) => ({ ...hint, [name]: { ...value, pod } })) : [hint];
+  const acts = hints.flatMap((one) => withNames(targets, one) ?? []);
+  return acts.length > 0 ? acts : undefined;
+}
+
 /** Returns a hint with names in place of its choices; undefined where it hits nothing, or what has to be spared. */
-export function drawHint(targets: FaultTargets, hint: StoryAction): StoryAction | undefined {
+function withNames(targets: FaultTargets, hint: StoryAction): StoryAction | undefined {
   const { random, aim, processes } = targets;
   const [name = ''] = actionNamesIn(hint);
   const isDeadly = ['crash', 'shutdown', 'delete', 'drain', 'leak'].includes(name);

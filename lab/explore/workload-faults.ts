@@ -1,6 +1,6 @@
 /** Draws faults for the user's processes: for their containers, links, nodes, disks, clocks and calls of the API. */
 
-import type { Moment, UserProcess } from '../coverage/activity.ts';
+import type { UserProcess } from '../coverage/activity.ts';
 import type { StoryAction } from '../story/format/step.ts';
 import type { Target } from '../story/format/target.ts';
 import { formatMs } from '../story/value-formats.ts';
@@ -15,14 +15,21 @@ export interface FaultTargets {
   readonly processes: readonly UserProcess[];
   /** The workloads that have written to a volume, and those that have called the API. */
   readonly users: Readonly<Record<'write' | 'api', ReadonlySet<string>>>;
+  /** The pairs of workloads that have exchanged a message, as `linkOf`. */
+  readonly links: ReadonlySet<string>;
 }
 
-/** Minimum and maximum length of faults, in ms. Leases of 15 s are common. */
-const [shortestMs, longestMs] = [700, 25_000];
+/** Returns the name of the link between the workloads of two processes, in either direction. */
+export function linkOf(...ends: [UserProcess, UserProcess]): string {
+  return String(ends.map(({ workload }) => workload).sort());
+}
+
+/** The lengths of faults, in ms. Most outlast a usual timeout, and some a lease of 15 s. */
+const [shortestMs, timeoutMs, longestMs] = [500, 2000, 25_000];
 
 /** Returns a random length for a fault. */
 export function drawLength(random: RandomChoice): string {
-  return formatMs(random.ms(shortestMs, longestMs));
+  return formatMs(random.chance(0.15) ? random.ms(shortestMs, timeoutMs) : random.ms(timeoutMs, longestMs));
 }
 
 /** Returns the actions of a fault; undefined where it is not possible or not allowed. */
@@ -33,8 +40,10 @@ const apiServers: Target = { component: 'kube-apiserver', replica: 'all' };
 const may = ({ aim }: FaultTargets, process: UserProcess, reach: keyof typeof reaches) =>
   aim.reachOf(process) >= reaches[reach];
 const lasting = ({ random }: FaultTargets, act: StoryAction): StoryAction[] => [{ ...act, for: drawLength(random) }];
-const othersOf = (targets: FaultTargets, { target }: UserProcess) =>
-  targets.processes.filter((one) => one.pod && one.target.pod !== target.pod && may(targets, one, 'peer'));
+const peersOf = (targets: FaultTargets, process: UserProcess) =>
+  targets.processes.filter(
+    (one) => one.pod && targets.links.has(linkOf(process, one)) && mayDisturbLink(targets, process, one),
+  );
 
 function crash(targets: FaultTargets, process: UserProcess): StoryAction[] | undefined {
   if (!may(targets, process, 'crashed')) return undefined;
@@ -47,12 +56,37 @@ function remove(targets: FaultTargets, process: UserProcess): StoryAction[] | un
   return pod !== undefined && may(targets, process, 'deleted') ? [{ delete: { pod } }] : undefined;
 }
 
+function cutPower(targets: FaultTargets, { node }: UserProcess): StoryAction[] | undefined {
+  if (node === undefined || !mayPowerOff(targets, node)) return undefined;
+  return [{ crash: { node }, for: formatMs(targets.random.ms(500, 10_000)) }];
+}
+
+/** The most processes that go down together. */
+const togetherMax = 7;
+
+/** Returns the actions that end several processes in the same way; undefined where that would hit only one. */
+function endTogether(targets: FaultTargets, processes: readonly UserProcess[]): StoryAction[] | undefined {
+  const { random, users } = targets;
+  const hasWrites = processes.some(({ workload }) => users.write.has(workload));
+  const end = random.chance(0.65) ? crash : hasWrites && random.chance(0.7) ? cutPower : remove;
+  const isFirstOfNode = ({ node }: UserProcess, i: number) => processes.findIndex((one) => one.node === node) === i;
+  const hit = end === cutPower ? processes.filter(isFirstOfNode) : processes;
+  const acts = hit.flatMap((one) => end(targets, one) ?? crash(targets, one) ?? []);
+  return acts.length > 1 && acts.length <= togetherMax ? acts : undefined;
+}
+
 /** Returns the draw of a fault of the link to a peer. */
 function ofLink(make: (targets: FaultTargets, from: Target, to: Target) => StoryAction): Draw {
-  return (targets, process, peer = targets.random.oneOf(othersOf(targets, process))) =>
-    process.pod && peer && may(targets, peer, 'peer') && peer.target.pod !== process.target.pod
+  return (targets, process, peer = targets.random.oneOf(peersOf(targets, process))) =>
+    process.pod && peer && mayDisturbLink(targets, process, peer)
       ? lasting(targets, make(targets, process.target, peer.target))
       : undefined;
+}
+
+function mayDisturbLink(targets: FaultTargets, ...ends: [UserProcess, UserProcess]): boolean {
+  const isAllowed =
+    ends.every((end) => may(targets, end, 'peer')) && ends.some((end) => may(targets, end, 'disturbed'));
+  return isAllowed && ends[0].target.pod !== ends[1].target.pod;
 }
 
 /** Returns whether all on a node may lose their power. Kubernetes's own pods are made for that. */
@@ -69,16 +103,15 @@ const draws = {
   replicas(targets, process) {
     const { random, processes } = targets;
     const others = processes.filter((one) => one !== process && one.workload === process.workload);
-    if (others.length === 0 || others.length > 6) return undefined;
     if (others.length > 1 && random.chance(0.4)) others.splice(random.below(others.length), 1);
-    const end = random.chance(0.7) ? crash : remove;
-    const acts = [process, ...others].flatMap((one) => end(targets, one) ?? []);
-    return acts.length > 0 ? acts : undefined;
+    return endTogether(targets, [process, ...others]);
   },
-  power: (targets, { node }) =>
-    node !== undefined && mayPowerOff(targets, node)
-      ? [{ crash: { node }, for: formatMs(targets.random.ms(500, 10_000)) }]
-      : undefined,
+  /** All workloads go down together, so that nothing remembers what was only in memory. */
+  all(targets) {
+    const all = targets.processes.filter((one) => may(targets, one, 'crashed'));
+    return new Set(all.map(({ workload }) => workload)).size > 1 ? endTogether(targets, all) : undefined;
+  },
+  power: cutPower,
   pause: (targets, { target, pod }) =>
     // Kubernetes's leader election does not fence, so a replica of an add-on is not paused for longer than its lease.
     pod
@@ -88,7 +121,7 @@ const draws = {
   isolate: (targets, { target }) => lasting(targets, { cut: target }),
   /** It reaches none of its replicas, but still its clients. */
   partition(targets, process) {
-    const replicas = othersOf(targets, process).filter(({ workload }) => workload === process.workload);
+    const replicas = peersOf(targets, process).filter(({ workload }) => workload === process.workload);
     if (replicas.length === 0) return undefined;
     return lasting(targets, { cut: { between: [process.target, replicas.map(({ target }) => target)] } });
   },
@@ -124,44 +157,44 @@ const draws = {
   },
 } satisfies Record<string, Draw>;
 
-type Weights = Partial<Record<keyof typeof draws, number>>;
+/** A kind of fault. */
+export type FaultName = keyof typeof draws;
 
-/** How likely each fault is at any time, and at each kind of moment. */
-const weights: Readonly<Record<Moment['kind'] | 'any', Weights>> = {
-  any: {
-    crash: 4,
-    delete: 1,
-    replicas: 2,
-    power: 2,
-    pause: 3,
-    isolate: 2,
-    partition: 2,
-    cut: 2,
-    delay: 1,
-    api: 3,
-    disk: 0.5,
-    clock: 1.5,
-  },
-  write: { crash: 6, power: 2, pause: 1 },
-  answer: { cut: 3, delay: 1, crash: 2, power: 1, pause: 1 },
-  call: { cut: 3, delay: 2, crash: 2, pause: 2 },
-  api: { api: 3, crash: 3, pause: 2 },
-  receive: { crash: 2, pause: 2, isolate: 1, cut: 1 },
-  state: { crash: 3, pause: 1, isolate: 1, power: 1 },
+/** Returns the actions of a fault of a process, or of its link to a peer; undefined where that is not allowed. */
+export function drawNamedFault(
+  targets: FaultTargets,
+  name: FaultName,
+  process: UserProcess,
+  peer?: UserProcess,
+): StoryAction[] | undefined {
+  const isAllowed = name === 'cut' || name === 'delay' || may(targets, process, 'disturbed');
+  return isAllowed ? (draws[name] as Draw)(targets, process, peer) : undefined;
+}
+
+/** How likely each fault is at a random time. */
+const weights: Readonly<Record<FaultName, number>> = {
+  crash: 4,
+  delete: 1,
+  replicas: 2,
+  all: 1,
+  power: 2,
+  pause: 3,
+  isolate: 2,
+  partition: 2,
+  cut: 2,
+  delay: 1,
+  api: 3,
+  disk: 0.5,
+  clock: 1.5,
 };
 
 /** Returns the actions of a random fault of a process; none if no fault is allowed. */
-export function drawFault(
-  targets: FaultTargets,
-  process: UserProcess,
-  moment?: Pick<Moment, 'kind' | 'peer'>,
-): StoryAction[] {
-  if (!may(targets, process, 'disturbed')) return [];
-  const left = new Map(Object.entries(weights[moment?.kind ?? 'any']));
+export function drawFault(targets: FaultTargets, process: UserProcess): StoryAction[] {
+  const left = new Set(Object.keys(weights) as FaultName[]);
   while (left.size > 0) {
-    const [name = ''] = targets.random.weighted([...left], ([, weight]) => weight) ?? [];
+    const name = targets.random.weighted([...left], (one) => weights[one]) as FaultName;
     left.delete(name);
-    const acts = (draws[name as keyof typeof draws] as Draw)(targets, process, moment?.peer);
+    const acts = drawNamedFault(targets, name, process);
     if (acts !== undefined) return acts;
   }
   return [];

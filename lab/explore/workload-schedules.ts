@@ -1,16 +1,16 @@
 /** Generates the schedules that aim at the user's workloads, and learns from their runs. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { Activity, UserProcess } from '../coverage/activity.ts';
+import type { Activity, Moment, UserProcess } from '../coverage/activity.ts';
 import type { StoryAction } from '../story/format/step.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { Aim, reaches } from './aim.ts';
 import { hitBy, withinLimit } from './fault-limit.ts';
 import { drawHint, hintsOf } from './hints.ts';
-import { type KnownMoment, MomentCorpus } from './moment-corpus.ts';
+import { type FaultAttempt, type KnownMoment, MomentCorpus } from './moment-corpus.ts';
 import type { RandomChoice } from './random-choice.ts';
 import { endOf, horizonOf, inOrder, type ScheduleCandidate, type ScheduledAction } from './schedule.ts';
-import { drawFault, type FaultTargets, mayPowerOff } from './workload-faults.ts';
+import { drawFault, drawNamedFault, type FaultTargets, linkOf, mayPowerOff } from './workload-faults.ts';
 
 /** A run without faults. */
 interface CalmRun {
@@ -18,6 +18,8 @@ interface CalmRun {
   readonly processes: readonly UserProcess[];
   /** When all have started. The runs of its seed begin from this saved moment. */
   readonly startedMs: number;
+  /** Whether a client ends late, or does something late that it never did before. It may check its results only then. */
+  readonly hasLateCheck: boolean;
 }
 
 /** What an exploration has done to a workload. */
@@ -34,14 +36,18 @@ export interface WorkloadReach {
 
 /** After so many runs the cluster gets another seed, and with it another placement and another leader. */
 const runsPerSeed = 30;
-/** A beginning that is longer than the saved one by this many ms is saved too, and serves several runs. */
-const [worthSavingMs, runsPerMoment] = [8000, 3];
+/** A beginning that is longer than the saved one by this many ms is saved too. */
+const worthSavingMs = 15_000;
+/** What happens this long after all have started is late, in ms: a short run may end before it. */
+const lateMs = 15_000;
+/** The share of faults at random times that are the story's own. */
+const usualHintShare = 0.4;
 /** The engine counts µs. */
 const instantMs = 0.001;
 
 /** Generates schedules for one base story. It needs the run without faults first. */
 export class WorkloadSchedules {
-  readonly corpus = new MomentCorpus();
+  readonly corpus: MomentCorpus;
   readonly workloads = new Map<string, WorkloadReach>();
   readonly #random: RandomChoice;
   readonly #aim: Aim;
@@ -51,13 +57,14 @@ export class WorkloadSchedules {
   readonly #users = { write: new Set<string>(), api: new Set<string>() };
   /** By seed, the latest last. */
   readonly #calmRuns = new Map<number, CalmRun>();
-  readonly #waiting: ScheduleCandidate[] = [];
+  readonly #links = new Set<string>();
   #drawn = 0;
 
   constructor(world: Pick<PreparedStory, 'story' | 'manifests'>, random: RandomChoice, isGuided: boolean) {
     this.#random = random;
     this.#aim = new Aim(world);
     this.#hints = hintsOf(world.story);
+    this.corpus = new MomentCorpus(random, this.#hints.length > 0);
     this.#horizonMs = horizonOf(world.story);
     this.#isGuided = isGuided;
   }
@@ -67,15 +74,19 @@ export class WorkloadSchedules {
     return [...this.workloads.values()].some(({ reach }) => reach >= reaches.disturbed);
   }
 
+  /** Whether any workload has answered a client, called the API or written a file in the run without faults. */
+  get hasServed(): boolean {
+    return [...this.workloads.values()].some(({ counts }) => counts.answer + counts.api + counts.write > 0);
+  }
+
   /** Returns the next schedule to try. */
   next(): ScheduleCandidate {
     const random = this.#random;
-    const waiting = this.#waiting.shift();
-    if (waiting !== undefined) return waiting;
     const calm = [...this.#calmRuns.values()].at(-1);
     if (calm === undefined || ++this.#drawn % runsPerSeed === 0) return { schedule: [], seed: 1 + random.below(1e6) };
-    const known = this.#isGuided && random.chance(0.75) ? this.corpus.draw(random, random.chance(0.6)) : undefined;
-    return known === undefined ? this.#generate(calm) : this.#branch(known);
+    // The story's author knows which faults matter, so those come first.
+    if (this.#hints.length > 0 && random.chance(Math.max(0.1, 3 / (3 + this.#drawn)))) return this.#generate(calm, 1);
+    return (this.#isGuided && random.chance(0.9) && this.#branch(random.chance(0.5))) || this.#generate(calm);
   }
 
   /** Learns from a run. Returns the number of new behaviours. */
@@ -85,16 +96,23 @@ export class WorkloadSchedules {
     this.#aim.learn(processes);
     for (const { workload, counts } of processes)
       for (const use of ['write', 'api'] as const) if (counts[use] > 0) this.#users[use].add(workload);
+    for (const { process, receivers, sender } of activity.moments)
+      for (const peer of [...receivers, ...(sender ? [sender] : [])]) this.#links.add(linkOf(process, peer));
     if (schedule.length === 0 && candidate.sharedMs === undefined) {
       const startsMs = processes.map(({ fromMs }) => fromMs).filter((ms) => ms < this.#horizonMs / 2);
-      this.#calmRuns.set(seed, { seed, processes, startedMs: Math.ceil(Math.max(0, ...startsMs)) + 1000 });
+      const startedMs = Math.ceil(Math.max(0, ...startsMs)) + 100;
+      const hasLateCheck = processes.some(
+        (one) => one.counts.answer === 0 && !this.#aim.isOfCluster(one) && actsLate(one, activity, startedMs + lateMs),
+      );
+      this.#calmRuns.set(seed, { seed, processes, startedMs, hasLateCheck });
     }
     this.#count(candidate, processes);
     // A failed run is not continued: most of its neighbours fail for the same reason.
     return this.corpus.add(
       candidate,
       activity,
-      ({ process, atMs }) => hasPassed && atMs < this.#horizonMs + 60_000 && this.#isTarget(process),
+      ({ process, atMs }) =>
+        hasPassed && atMs < this.#horizonMs + 60_000 && this.#aim.reachOf(process) > reaches.spared,
     );
   }
 
@@ -120,39 +138,45 @@ export class WorkloadSchedules {
   /** A container that has crashed is among the processes, since it is restarted under the same name. */
   #targetsOf(all: readonly UserProcess[], atMs?: number): FaultTargets {
     const processes = all.filter(({ fromMs, untilMs }) => atMs === undefined || (fromMs <= atMs && atMs < untilMs));
-    return { random: this.#random, aim: this.#aim, processes, users: this.#users };
+    return { random: this.#random, aim: this.#aim, processes, users: this.#users, links: this.#links };
   }
 
   /** Returns faults at random times. */
-  #generate({ seed, processes, startedMs }: CalmRun): ScheduleCandidate {
+  #generate({ seed, processes, startedMs, hasLateCheck }: CalmRun, hintShare = usualHintShare): ScheduleCandidate {
     const random = this.#random;
     // Most runs are short. Some programs do things late, or check their results only at the end.
-    const isWhole = random.chance(0.15);
-    const atMs = startedMs + 1000 + random.below(isWhole ? Math.max(1, this.#horizonMs - startedMs - 15_000) : 8000);
-    const actions = this.#follow(processes, [], atMs, 2 + random.below(4));
+    const isWhole = random.chance(hasLateCheck ? 0.8 : 0.15);
+    const atMs = startedMs + 2000 + random.below(isWhole ? Math.max(1, this.#horizonMs - startedMs - lateMs) : 8000);
+    const actions = this.#follow(processes, [], atMs, 2 + random.below(4), { hintShare });
     return { schedule: this.#limit(actions, processes), seed, sharedMs: startedMs, ...(isWhole && { isWhole }) };
   }
 
-  /** Returns a run that is the same until a moment, and has a fault just before or after it. */
-  #branch({ moment, before, seed, processes }: KnownMoment): ScheduleCandidate {
+  /** Returns a run that is the same until a moment, and has a fault just before or after it; undefined if none is known. */
+  #branch(isAfterFaults: boolean): ScheduleCandidate | undefined {
     const random = this.#random;
-    const { startedMs = 0 } = this.#calmRuns.get(seed) ?? {};
-    const isSaved = moment.atMs > startedMs + worthSavingMs || (before[0]?.atMs ?? startedMs) < startedMs;
-    const sharedMs = isSaved ? Math.floor(moment.atMs) - 1 : moment.atMs > startedMs + 1 ? startedMs : 0;
-    const [first, ...others] = Array.from({ length: isSaved ? runsPerMoment : 1 }, () => {
-      // A link decides on a message when it is sent.
-      const isSent = moment.kind === 'call' || moment.kind === 'answer';
-      const atMs =
-        Math.round((moment.atMs + (random.chance(isSent ? 0.7 : 0.4) ? -instantMs : instantMs)) * 1000) / 1000;
-      const targets = this.#targetsOf(processes, moment.atMs);
-      const near = [moment.process, ...(moment.peer ? [moment.peer] : [])];
-      const acts = random.chance(0.75) ? drawFault(targets, moment.process, moment) : this.#drawAny(targets, near);
-      const aimed = acts.map((act) => ({ atMs, act }));
-      const actions = this.#follow(processes, aimed, atMs, random.oneOf([0, 1, 1, 2]) ?? 0, near);
-      return { schedule: this.#limit([...before, ...actions], processes), seed, sharedMs };
-    });
-    this.#waiting.push(...others);
-    return first as ScheduleCandidate;
+    const drawn = this.corpus.draw(isAfterFaults, (known, attempt) => this.#aimAt(known, attempt));
+    if (drawn === undefined) return undefined;
+    const { moment, before, seed, processes } = drawn.known;
+    const { startedMs = 0, hasLateCheck } = this.#calmRuns.get(seed) ?? {};
+    const isSaved = moment.atMs > startedMs + worthSavingMs;
+    const startsAtRest = Math.min(moment.atMs - 1, before[0]?.atMs ?? startedMs) >= startedMs;
+    const sharedMs = isSaved ? Math.floor(moment.atMs) - 1 : startsAtRest ? startedMs : 0;
+    const near = [moment.process, ...moment.receivers, ...(moment.sender ? [moment.sender] : [])];
+    const actions = this.#follow(processes, drawn.aimed, moment.atMs, random.oneOf([0, 1, 1, 2]) ?? 0, { near });
+    const isWhole = random.chance(hasLateCheck ? 0.8 : 0.05);
+    return { schedule: this.#limit([...before, ...actions], processes), seed, sharedMs, ...(isWhole && { isWhole }) };
+  }
+
+  /** Returns the actions of an attempt; undefined where it is not allowed. */
+  #aimAt({ moment, processes }: KnownMoment, attempt: FaultAttempt): ScheduledAction[] | undefined {
+    const { fault, isBefore, hits = 'self', receiver } = attempt;
+    const targets = this.#targetsOf(processes, moment.atMs);
+    const peer = receiver === undefined ? undefined : moment.receivers[receiver];
+    const others = targets.processes.filter((one) => one !== moment.process && this.#isTarget(one));
+    const process = hits === 'self' ? moment.process : this.#random.oneOf(others);
+    const acts = fault === 'hint' ? this.#drawHint(targets) : process && drawNamedFault(targets, fault, process, peer);
+    const atMs = Math.round((moment.atMs + (isBefore ? -instantMs : instantMs)) * 1000) / 1000;
+    return acts?.map((act) => ({ atMs, act }));
   }
 
   /** Adds faults, each during or soon after the one before: faults interact when one meets the effects of another. */
@@ -161,7 +185,7 @@ export class WorkloadSchedules {
     earlier: readonly ScheduledAction[],
     fromMs: number,
     count: number,
-    near: readonly UserProcess[] = [],
+    { near = [], hintShare = usualHintShare }: { near?: readonly UserProcess[]; hintShare?: number },
   ): ScheduledAction[] {
     const random = this.#random;
     const actions = [...earlier];
@@ -171,23 +195,37 @@ export class WorkloadSchedules {
         last === undefined ? fromMs : Math.ceil(random.chance(0.5) ? endOf(last) : last.atMs) + random.ms(100, 5000);
       // What this run has after its first fault is not known.
       const targets = this.#targetsOf(processes, fromMs);
-      actions.push(...this.#drawAny(targets, near).map((act) => ({ atMs, act })));
+      actions.push(...this.#drawAny(targets, near, hintShare).map((act) => ({ atMs, act })));
     }
     return actions;
   }
 
   /** Returns a fault of any process, more often of those that are `near`, or one of the story's own. */
-  #drawAny(targets: FaultTargets, near: readonly UserProcess[]): StoryAction[] {
+  #drawAny(targets: FaultTargets, near: readonly UserProcess[], hintShare: number): StoryAction[] {
     const random = this.#random;
-    const hint = random.chance(0.4) ? random.oneOf(this.#hints) : undefined;
-    const hinted = hint && drawHint(targets, hint);
-    if (hinted !== undefined) return [hinted];
-    const isNear = near.length > 0 && random.chance(0.5);
+    const hinted = random.chance(hintShare) ? this.#drawHint(targets) : undefined;
+    if (hinted !== undefined) return hinted;
+    const isNear = near.some((one) => this.#isTarget(one)) && random.chance(0.5);
     const process = random.oneOf((isNear ? near : targets.processes).filter((one) => this.#isTarget(one)));
     return process === undefined ? [] : drawFault(targets, process);
+  }
+
+  #drawHint(targets: FaultTargets): StoryAction[] | undefined {
+    const hint = this.#random.oneOf(this.#hints);
+    return hint && drawHint(targets, hint);
   }
 
   #limit(actions: readonly ScheduledAction[], processes: readonly UserProcess[]): ScheduleCandidate['schedule'] {
     return withinLimit(inOrder(actions), processes, this.#aim.atOnce);
   }
+}
+
+/** Returns whether a process exits after some time, or does something only once and after that time. */
+function actsLate(process: UserProcess, { moments }: Activity, afterMs: number): boolean {
+  if (process.untilMs > afterMs && Number.isFinite(process.untilMs)) return true;
+  const own = moments.filter((one) => one.process.workload === process.workload);
+  const behavioursOf = ({ behaviours }: Moment) => [...behaviours.event, ...behaviours.state];
+  const all = own.flatMap(behavioursOf);
+  const late = own.filter(({ atMs }) => atMs > afterMs).flatMap(behavioursOf);
+  return late.some((one) => all.indexOf(one) === all.lastIndexOf(one));
 }

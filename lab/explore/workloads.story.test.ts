@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Activity } from '../coverage/activity.ts';
 import { loadStory } from '../story/load-story.ts';
+import { packageFolder } from '../story/shipped-experiments.ts';
 import { PoolEnded } from '../trial/pool.ts';
 import { runTrial } from '../trial/run-trial.ts';
 import { TrialPlayer } from '../trial/trial-player.ts';
@@ -74,7 +75,7 @@ manifests:
           containers: [{ name: main, image: store, ports: [{ containerPort: 80 }], volumeMounts: [{ name: data, mountPath: /data }] }]
   - { apiVersion: v1, kind: Pod, metadata: { name: client, labels: { app: client } }, spec: { restartPolicy: Never, containers: [{ name: main, image: client }] } }
 story:
-  - { at: 9s, hang: { pod: { matching: app=store, pick: random } }, for: 2s }
+  - { at: 9s, hang: { pod: { matching: app=store, pick: all } }, for: 2s }
   - { at: 12s, crash: { node: node-1 }, for: 2s }
 end: 30s
 always: [{ pods: { matching: app=client, status: Error, count: 0 }, say: the files are equal }]
@@ -101,6 +102,8 @@ test('it uses hints, but neither scales nor destroys what nothing replaces', () 
   expect([...kinds].sort()).toEqual(['crash', 'cut', 'delete', 'for', 'hang', 'hold', 'pause', 'skew', 'slow']);
   const ended = acts.flatMap(({ crash, delete: deletion }) => crash ?? deletion ?? []);
   expect(new Set(ended.map((target) => (target as { pod?: string }).pod))).toEqual(new Set(['store-0', 'store-1']));
+  const hangs = schedulesWith({}).map((schedule) => schedule.filter(({ act }) => act.hang));
+  expect(hangs.some(([first, second]) => first !== undefined && first.atMs === second?.atMs)).toBe(true);
   expect(world.awaited).toEqual(['statefulsets/store']);
 });
 
@@ -130,8 +133,22 @@ test('a run from a saved moment has the moments of one from the start, and skips
   const late = player.play(job, 1);
   expect([late.skippedSteps, late.passed, late.messages]).toEqual([[0], true, whole.messages]);
   const restartOf = (activity?: Activity) =>
-    activity?.moments.find(({ atMs, kind }) => atMs > 12_000 && kind === 'state');
+    activity?.moments.find(({ atMs, kinds }) => atMs > 12_000 && kinds.includes('state'));
   expect(restartOf(late.activity)?.atMs).toBe(restartOf(whole.activity)?.atMs ?? 'none');
+});
+
+test('a run with an add-on is the same from a saved moment', () => {
+  const scheduled = loadBaseStory([join(packageFolder, 'examples', 'scheduler', 'story.yaml')]);
+  const playWith = (length: string, sharedMs: number) => {
+    const schedule = [{ atMs: 12_000, act: { crash: { component: 'bin-packer' }, for: length } }];
+    const job = jobOf(scheduled, { schedule, seed: 1, sharedMs });
+    const watched = { ...job, script: { ...job.script, skipsFingerprint: false } };
+    const isLate = sharedMs > 0 && player.momentOf(watched, 1) !== undefined;
+    const { activity, ...trial } = player.play(watched, 1);
+    return { trial, isLate };
+  };
+  playWith('20s', 11_000);
+  expect(playWith('2s', 11_000)).toEqual({ trial: playWith('2s', 0).trial, isLate: true });
 });
 
 test('it finds the crash between two writes, and the shrunk story repeats it', async () => {

@@ -61,7 +61,7 @@ export interface PreparedStory {
   readonly warnings: readonly Mistake[];
   /** Whether its runs have an empty fingerprint, which saves a tenth of their time. */
   readonly skipsFingerprint?: boolean;
-  /** Whether its runs start from saved moments although a program in TypeScript could keep a state outside of them. */
+  /** Whether its runs start from saved moments although a program or add-on in TypeScript could keep a state outside of them. */
   readonly trustsPrograms?: boolean;
 }
 

@@ -52,7 +52,7 @@ function guardChart(chart: Chart, files: AddonFiles, failed: WeakMap<object, unk
     guards.set(instance, guard);
     return runUserCode(files, () => guard.step(step));
   };
-  return {
+  const guardedChart: Chart = {
     definition: chart.definition,
     get transitionCounts() {
       return chart.transitionCounts ?? [];
@@ -70,6 +70,8 @@ function guardChart(chart: Chart, files: AddonFiles, failed: WeakMap<object, unk
     value: (instance) => chart.value(instance),
     restore: (instance, value) => chart.restore(instance, value),
   };
+  // The counts belong to the chart. A saved moment must not take their list back.
+  return Object.defineProperty(guardedChart, 'transitionCounts', { enumerable: false });
 }
 
 /** Checks the steps of one actor. */

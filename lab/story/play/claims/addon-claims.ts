@@ -2,6 +2,7 @@
 
 import type { Addon, ClusterObservation } from '../../../../actors/addons/addon.ts';
 import { userAddonsOf } from '../../../../cluster/extensions/typescript/addon-parts.ts';
+import { keep } from '../../../../cluster/saved-state.ts';
 import { deepFreeze } from '../../../../engine/core/freeze.ts';
 import type { Engine } from '../../../../engine/engine.ts';
 import type { Flags, FlagValues } from '../../../../protocol/flags.ts';
@@ -26,12 +27,11 @@ type ObservingFunction = (observation: ClusterObservation<FlagValues<Flags>>) =>
 
 /** Returns the claims and measures of a run's add-ons. Their names begin with that of the add-on. */
 export function addonClaimsOf({ cluster, engine, vocabulary }: RunContext): AddonClaims {
-  let failure: string | undefined;
-  let isTaken = false;
+  const state = keep(engine, { failure: undefined as string | undefined, isTaken: false });
   const takeFailure = () => {
-    if (isTaken) return undefined;
-    isTaken = failure !== undefined;
-    return failure;
+    if (state.isTaken) return undefined;
+    state.isTaken = state.failure !== undefined;
+    return state.failure;
   };
   const claims: AddonClaims = { always: [], measure: [], code: new Map(), takeFailure };
   for (const { addon } of userAddonsOf(cluster.spec.addons)) {
@@ -53,7 +53,7 @@ export function addonClaimsOf({ cluster, engine, vocabulary }: RunContext): Addo
         try {
           return take(observation);
         } catch (error) {
-          failure ??= `the measure "${say}" failed: ${(error as Error).message}`;
+          state.failure ??= `the measure "${say}" failed: ${(error as Error).message}`;
           return undefined;
         }
       });
@@ -73,6 +73,7 @@ function observerOf(
   const names = definitions.flatMap(({ readings = {} }) => Object.keys(readings));
   const isOwn = (kind: string | undefined) => definitions.some((one) => one.kind === kind);
   const addresses = new Set(engine.actors().filter((address) => isOwn(engine.summarizeActor(address)?.kind)));
+  keep(engine, addresses);
   if (names.length > 0 && (addon.invariants ?? addon.measures) !== undefined) {
     engine.record({
       spawned: ({ address, kind }) => isOwn(kind) && addresses.add(address),

@@ -1,5 +1,6 @@
 /** Reduces messages, texts and states to their kind, so that a program has few of them and a new one means something. */
 
+import { writeOf } from '../../protocol/kubernetes/client-requests.ts';
 import type { Message } from '../../protocol/message.ts';
 import type { VolumeWrite } from '../../protocol/messages/container.ts';
 import type { Packet } from '../../protocol/messages/network.ts';
@@ -20,6 +21,15 @@ export function describeEvent({ type, body }: Message): string | undefined {
   if (!type.startsWith('object.') && type !== 'request.refused') return undefined;
   const { resource = '', code = '' } = (body ?? {}) as { resource?: string; code?: number };
   return `${type} ${resource}${code}`;
+}
+
+/** Returns what a request watches, or selects the writes like it, as faults take them; undefined for any other message. */
+export function describeRequest({ type, body }: Message): string | undefined {
+  if (!type.startsWith('object.')) return undefined;
+  const { resource } = body as { resource: string };
+  if (type === 'object.watch') return `watch ${resource}`;
+  const write = resource.split('.')[0] === 'events' ? undefined : writeOf(type, body as object);
+  return write && `${write.verb} ${resource}/* ${write.subresource}`.trimEnd();
 }
 
 function describePacket({ origin, payload }: Packet): string | undefined {

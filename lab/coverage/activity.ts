@@ -16,7 +16,7 @@ import type { Labels, Pod } from '../../protocol/objects.ts';
 import { nodeOf, podOf, unescapeToken } from '../../protocol/subjects.ts';
 import type { Target } from '../story/format/target.ts';
 import type { RunObserver } from '../story/play/run-observer.ts';
-import { describeEvent, shapeOf, withoutValues } from './abstractions.ts';
+import { describeEvent, describeRequest, shapeOf, withoutValues } from './abstractions.ts';
 
 /** A container of a pod, or a replica of an add-on. */
 export interface UserProcess {
@@ -32,6 +32,8 @@ export interface UserProcess {
   untilMs: number;
   /** How many messages it sent to clients, to servers and to the API, and how many files it wrote to volumes. */
   readonly counts: Record<'answer' | 'call' | 'api' | 'write', number>;
+  /** The kinds of its watches and writes in the API. */
+  requests?: readonly string[];
 }
 
 /** What a process does at a moment. */
@@ -166,6 +168,9 @@ export class ActivityObserver implements RunObserver {
     const observed = this.#observed.get(address);
     const what = observed && describeEvent(message);
     if (observed === undefined || what === undefined) return;
+    const request = address === message.from && observed.process.pod ? describeRequest(message) : undefined;
+    const { requests = [] } = observed.process;
+    if (request !== undefined && !requests.includes(request)) observed.process.requests = [...requests, request];
     const origin = message.type === 'packet.forward' ? (message.body as Packet).origin : undefined;
     const peer = (this.#observed.get(other) ?? (origin === address ? undefined : this.#observed.get(origin ?? '')))
       ?.process;

@@ -1,5 +1,6 @@
 /** What the search may do to each of the user's processes: by the story's `explore`, its claims, and what restarts. */
 
+import { addToSet } from '../../protocol/multimap.ts';
 import { InputError } from '../../protocol/text/input-error.ts';
 import type { UserProcess } from '../coverage/activity.ts';
 import { matchesSelector } from '../story/conditions/counts.ts';
@@ -48,6 +49,8 @@ function workloadOfObject({ object, kind }: PreparedStory['manifests']['first'][
 export class Aim {
   /** How many pods and add-ons may have a fault at the same time. */
   readonly atOnce: number;
+  /** The kinds of watches and writes that each workload has made in any run. */
+  readonly requests = new Map<string, Set<string>>();
   readonly #aimed: readonly string[] | undefined;
   readonly #spared: readonly string[];
   readonly #own: readonly string[];
@@ -68,6 +71,8 @@ export class Aim {
   }
 
   learn(processes: readonly UserProcess[]): void {
+    for (const { workload, requests = [] } of processes)
+      for (const one of requests) addToSet(this.requests, workload, one);
     for (const { workload, counts } of processes) if (counts.answer > 0) this.#serving.add(workload);
   }
 

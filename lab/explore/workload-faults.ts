@@ -5,6 +5,7 @@ import type { StoryAction } from '../story/format/step.ts';
 import type { Target } from '../story/format/target.ts';
 import { formatMs } from '../story/value-formats.ts';
 import { type Aim, reaches } from './aim.ts';
+import { drawClientFault } from './client-faults.ts';
 import type { RandomChoice } from './random-choice.ts';
 
 /** What a fault can be drawn for, with the rules. */
@@ -131,6 +132,8 @@ const draws = {
   ),
   api(targets, { target, workload }) {
     if (!targets.users.api.has(workload)) return undefined;
+    const own = drawClientFault(targets.random, target, targets.aim.requests.get(workload));
+    if (own !== undefined && targets.random.chance(0.6)) return lasting(targets, own);
     const [requests, replies] = [
       { from: target, to: apiServers },
       { from: apiServers, to: target },

@@ -62,7 +62,7 @@ export interface Activity {
 }
 
 /** Which occurrences of a behaviour are kept. At the first one there is often nothing to lose yet. */
-const keptOccurrences = [1, 3, 10];
+const keptOccurrences = [1, 3, 10, 100];
 
 /** The parts of a container's state that are read. */
 interface ContainerState {

@@ -1,7 +1,7 @@
 /** Generates the schedules that aim at the user's workloads, and learns from their runs. */
 
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { Activity, Moment, UserProcess } from '../coverage/activity.ts';
+import type { Activity, UserProcess } from '../coverage/activity.ts';
 import type { StoryAction } from '../story/format/step.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import { Aim, reaches } from './aim.ts';
@@ -18,7 +18,7 @@ interface CalmRun {
   readonly processes: readonly UserProcess[];
   /** When all have started. The runs of its seed begin from this saved moment. */
   readonly startedMs: number;
-  /** Whether a client ends late, or does something late that it never did before. It may check its results only then. */
+  /** Whether a client ends late, or has a new state or line late. It may check its results only then. */
   readonly hasLateCheck: boolean;
 }
 
@@ -220,12 +220,11 @@ export class WorkloadSchedules {
   }
 }
 
-/** Returns whether a process exits after some time, or does something only once and after that time. */
+/** Returns whether a process exits after some time, or if its last new state or line comes once and after that. */
 function actsLate(process: UserProcess, { moments }: Activity, afterMs: number): boolean {
   if (process.untilMs > afterMs && Number.isFinite(process.untilMs)) return true;
   const own = moments.filter((one) => one.process.workload === process.workload);
-  const behavioursOf = ({ behaviours }: Moment) => [...behaviours.event, ...behaviours.state];
-  const all = own.flatMap(behavioursOf);
-  const late = own.filter(({ atMs }) => atMs > afterMs).flatMap(behavioursOf);
-  return late.some((one) => all.indexOf(one) === all.lastIndexOf(one));
+  const last = [...new Set(own.flatMap(({ behaviours }) => behaviours.state))].at(-1);
+  const [first, second] = own.filter(({ behaviours }) => last !== undefined && behaviours.state.includes(last));
+  return first !== undefined && first.atMs > afterMs && second === undefined;
 }

@@ -179,7 +179,7 @@ export class ControllerTestSession {
     if (writes.length === 0 && leftOut !== undefined)
       refuse(
         `the controller wrote nothing that is compared, only ${leftOut}`,
-        'give it work outside kube-system, on kinds other than nodes and endpoints',
+        'add workload steps that give it other work',
       );
     if (writes.length === 0) refuse('the controller wrote nothing', 'add workload steps that give it something to do');
     const broken = brokenClaims.find(({ claim }) => !livenessProperties.some(({ name }) => name === claim));

@@ -2,7 +2,7 @@
 
 import { ownField } from '../../protocol/copy-object.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
-import type { JsonValue, StableObjects } from './stable-objects.ts';
+import { type JsonValue, type StableObjects, withoutNumber } from './stable-objects.ts';
 
 /** A field with different values; undefined where it is missing. */
 export interface FieldMismatch {
@@ -56,7 +56,7 @@ function jsonOf(object: JsonValue | undefined): string | undefined {
  * means all objects.
  */
 export function maskOf(key: string, path: string): string {
-  return `${key.replace(/ #\d+$/, '').replace(/\d+/g, '#')} ${path.replace(/\[\d+\]/g, '[]')}`;
+  return `${withoutNumber(key).replace(/\d+/g, '#')} ${path.replace(/\[\d+\]/g, '[]')}`;
 }
 
 /** Returns whether a field differs by itself, or is only there because of parts that do. */

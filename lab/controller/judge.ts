@@ -1,7 +1,7 @@
 /** Judges a run with a fault: it must end as the undisturbed runs did, and have made nothing more often. */
 
-import { compareObjects, type ObjectMismatch } from './differences.ts';
-import type { Reference } from './learn.ts';
+import type { ObjectMismatch } from './differences.ts';
+import { findMismatches, isCompared, type Reference, renameRun } from './learn.ts';
 import type { RecordedRun } from './recorded-run.ts';
 import { ownerOf, type StableObjects } from './stable-objects.ts';
 import { formatNumbered, type NumberedWrite, numberWrites } from './write-difference.ts';
@@ -29,8 +29,9 @@ export function restlessWrites({ run }: Reference): number {
 }
 
 /** Returns all that is wrong with a run. */
-export function judgeRun(reference: Reference, run: RecordedRun): ControllerError[] {
-  const mismatches = compareObjects(reference.run.objects, run.objects, reference.masked);
+export function judgeRun(reference: Reference, recorded: RecordedRun): ControllerError[] {
+  const run = renameRun(recorded, reference.varyingNames);
+  const mismatches = findMismatches(reference, run);
   const { stuck } = run;
   // All that follows from it is there, too, but says less.
   const first: ControllerError[] = stuck === undefined ? [] : [{ is: 'stuck', key: stuck.step, seen: stuck.seen }];
@@ -57,10 +58,10 @@ function errorOf(mismatch: ObjectMismatch, expected: StableObjects, actual: Stab
 }
 
 /** Returns the objects that were made more often than in any undisturbed run. Of pods their owner says it. */
-function replacedObjects({ creations }: Reference, run: RecordedRun): ControllerError[] {
+function replacedObjects(reference: Reference, run: RecordedRun): ControllerError[] {
   return Object.entries(run.creations).flatMap(([key, times]): ControllerError[] => {
-    const expectedTimes = creations[key] ?? 0;
-    if (expectedTimes === 0 || times <= expectedTimes || key.startsWith('pods ')) return [];
+    const expectedTimes = reference.creations[key] ?? 0;
+    if (expectedTimes === 0 || times <= expectedTimes || key.startsWith('pods ') || !isCompared(key, reference, run)) return [];
     return [{ is: 'replaced', key, times, expectedTimes }];
   });
 }

@@ -2,7 +2,7 @@
 
 import type { Lease } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
-import { isLeaderLock, leaderOf } from './stable-objects.ts';
+import { isLeaderLock, leaderOf } from './observed-objects.ts';
 
 export const leaseResource = 'leases.coordination.k8s.io';
 

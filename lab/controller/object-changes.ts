@@ -2,7 +2,7 @@
 
 import type { ObjectWrite } from '../invariants/cluster/stored-objects.ts';
 import { changedFields, maskOf } from './differences.ts';
-import { isObserved, stableObject } from './stable-objects.ts';
+import { stableObject } from './stable-objects.ts';
 
 /** The changes of one run. */
 export class ObjectChanges {
@@ -21,10 +21,10 @@ export class ObjectChanges {
    * their last look again and again.
    */
   note(write: ObjectWrite): boolean {
-    const { resource, key, revision, now, before } = write;
+    const { revision } = write;
     const isSlight = this.ignored.size > 0 && fieldsOf(write).length > 0 && fieldsOf(write, this.ignored).length === 0;
     if (isSlight) this.slightRevisions.add(revision);
-    if (!isSlight && isObserved(resource, key, now ?? before)) this.lastWrite = write;
+    if (!isSlight) this.lastWrite = write;
     return !isSlight && !isOnlyTimes(write);
   }
 

@@ -3,7 +3,9 @@
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { ObjectWrite } from '../invariants/cluster/stored-objects.ts';
 import type { ObjectVersion } from './recorded-run.ts';
-import { isObserved, stableKey, wantedPart } from './stable-objects.ts';
+import { stableKey, wantedPart } from './stable-objects.ts';
+import { isObserved, isSystemObject } from './observed-objects.ts';
+import { type Workload, writtenObjects } from './workload.ts';
 
 /** A version with the revision that made it, and the `namespace/name` of its object. */
 type RevisedVersion = ObjectVersion & { readonly revision: number; readonly objectKey: string };
@@ -24,6 +26,18 @@ export class ObjectHistory {
   /** The uids of deleted objects, and of all that was made for them later. */
   private readonly gone = new Set<string>();
 
+  /** The stable keys of the system objects that the controller or the workload writes. */
+  readonly systemObjects = new Set<string>();
+
+  constructor(workload: Workload) {
+    for (const { resource, name } of writtenObjects(workload)) this.include(`${resource} ${name}`);
+  }
+
+  /** Lets an object count from now on, even if it is a system object. */
+  include(key: string): void {
+    if (isSystemObject(key)) this.systemObjects.add(key);
+  }
+
   /** Notes a write. Returns whether it says something about a controller. */
   note(write: ObjectWrite): boolean {
     const { resource, revision, now, before } = write;
@@ -34,11 +48,15 @@ export class ObjectHistory {
     if (now === undefined) this.gone.add(object?.metadata.uid ?? '');
     const wanted = now === undefined ? '' : wantedPart(now);
     const last = this.last.get(key);
-    if (last?.wanted === wanted) return true;
+    if (last?.wanted === wanted) return this.counts(key);
     const version = { resource, key, nth: (last?.nth ?? 0) + 1, wanted, revision, objectKey: write.key };
     this.last.set(key, version);
     this.versions.push(version);
-    return true;
+    return this.counts(key);
+  }
+
+  private counts(key: string): boolean {
+    return !isSystemObject(key) || this.systemObjects.has(key);
   }
 
   /**
@@ -64,7 +82,7 @@ export class ObjectHistory {
 
   /** Returns the versions of objects of some kinds. */
   versionsOf(kinds: ReadonlySet<string>): ObjectVersion[] {
-    const ofKinds = this.versions.filter(({ resource }) => kinds.has(resource));
+    const ofKinds = this.versions.filter(({ resource, key }) => kinds.has(resource) && this.counts(key));
     return ofKinds.map(({ revision, objectKey, ...version }) => version);
   }
 }

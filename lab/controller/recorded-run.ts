@@ -37,6 +37,8 @@ export interface RecordedRun {
   readonly difference?: WriteDifference;
   /** The objects at the end. */
   readonly objects: StableObjects;
+  /** The stable keys of the system objects that the controller or the workload has written. Others are not compared. */
+  readonly systemObjects?: readonly string[];
   /** How often each object was created, by its stable key. */
   readonly creations: Readonly<Record<string, number>>;
   /** The versions of objects of the kinds that the controller reads. */
@@ -71,7 +73,7 @@ export interface RecordedRun {
   readonly connectionError?: string;
   /** The first error that the controller logs, without conflicts. */
   readonly firstError?: string;
-  /** Writes that have no plans, as their objects are not compared: those of nodes, and in kube-system. */
+  /** Writes that have no plans, as their objects are not compared. */
   readonly leftOut?: readonly string[];
   /** Writes of a status that have no effect, and why. */
   readonly lostStatuses?: readonly string[];

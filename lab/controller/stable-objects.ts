@@ -1,9 +1,12 @@
 /** The objects of a cluster without what differs from run to run by its nature: times, uids, addresses, random names. */
 
+import { templateGeneration } from '../../protocol/kubernetes/kinds/apps/daemon-set.ts';
 import { volumeAnnotations } from '../../protocol/kubernetes/kinds/core/volume-binding.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
+import { appendTo } from '../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
+import { isObserved } from './observed-objects.ts';
 
 /** Plain JSON. */
 export type JsonValue =
@@ -17,23 +20,8 @@ export type JsonValue =
 /** The objects of a run by their stable names: `statefulsets.apps default/web`. */
 export type StableObjects = Readonly<Record<string, JsonValue>>;
 
-/** Kinds that other components write all the time, or that only repeat what other objects say. */
-const ignoredResources: readonly string[] = [
-  'events',
-  'events.events.k8s.io',
-  'leases.coordination.k8s.io',
-  'nodes',
-  'endpoints',
-  'endpointslices.discovery.k8s.io',
-  'controllerrevisions.apps',
-  'csinodes.storage.k8s.io',
-  'componentstatuses',
-];
-const systemNamespaces = /^kube-(system|public|node-lease)\//;
-/** The ConfigMap with the cluster's own certificate, which every namespace has. */
-const rootCertificate = /\/kube-root-ca\.crt$/;
-/** With this annotation client-go's older leader election keeps its lock in any object. */
-const lockAnnotation = 'control-plane.alpha.kubernetes.io/leader';
+/** The labels with the hash in the name of a ReplicaSet and of a ControllerRevision. */
+const hashLabels = ['pod-template-hash', 'controller.kubernetes.io/hash'];
 
 /** Fields that say when and how often something was written, not what. */
 const ignoredFields: readonly string[] = [
@@ -46,43 +34,25 @@ const ignoredFields: readonly string[] = [
   'selfLink',
   'nodeName',
   volumeAnnotations.nodeNeedNotGrow,
+  // Hashes and numbers of pod templates. The templates themselves are compared.
+  ...hashLabels,
+  'controller-revision-hash',
+  'pod-template-generation',
+  templateGeneration,
+  'deployment.kubernetes.io/revision',
+  'deployment.kubernetes.io/revision-history',
 ];
 
 const replacements: readonly (readonly [RegExp, string])[] = [
   // The volume of a pod's token.
   [/\bkube-api-access-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, 'kube-api-access-*'],
+  // The names of a Deployment's pods and ReplicaSets, wherever they are quoted.
+  [/-[4-9bcdf]{6,10}-[bcdfghjklmnpqrstvwxz2456789]{5}\b/g, '-*'],
+  [/-[4-9bcdf]{6,10}" (?=has successfully progressed|is progressing|has timed out)/g, '-*" '],
   [/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)/g, '<time>'],
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g, '<uid>'],
   [/\b\d{1,3}(?:\.\d{1,3}){3}\b/g, '<ip>'],
 ];
-
-/** Returns whether writes of an object say something about a controller. */
-export function isObserved(resource: string, key: string, object: KubernetesObject | undefined): boolean {
-  if (ignoredResources.includes(resource) || systemNamespaces.test(key)) return false;
-  if (resource === 'configmaps' && rootCertificate.test(key)) return false;
-  return !isLeaderLock(object);
-}
-
-/** Returns whether a write of a controller is left out although it does work: nobody would see what is wrong with it. */
-export function isLeftOut(resource: string, key: string, object: KubernetesObject | undefined): boolean {
-  if (isObserved(resource, key, object) || isLeaderLock(object)) return false;
-  return !['events', 'events.events.k8s.io', 'leases.coordination.k8s.io'].includes(resource);
-}
-
-/** Returns whether an object is a lock of client-go's older leader election. */
-export function isLeaderLock(object: KubernetesObject | undefined): boolean {
-  return object?.metadata.annotations?.[lockAnnotation] !== undefined;
-}
-
-/** Returns who has such a lock; undefined without anybody. */
-export function leaderOf({ metadata }: KubernetesObject): string | undefined {
-  try {
-    const { holderIdentity } = JSON.parse(metadata.annotations?.[lockAnnotation] ?? '{}') ?? {};
-    return holderIdentity;
-  } catch {
-    return undefined;
-  }
-}
 
 /** The random end of a generated name. Pods of a StatefulSet have a number in its place. */
 const generatedPart = /[bcdfghjklmnpqrstvwxz2456789]{5}$/;
@@ -91,10 +61,18 @@ const generatedPart = /[bcdfghjklmnpqrstvwxz2456789]{5}$/;
 export function stableName(name: string, object: KubernetesObject | undefined): string {
   const { generateName = '' } = object?.metadata ?? {};
   const isGenerated = generateName !== '' && name.startsWith(generateName) && generatedPart.test(name);
-  const text = stableText(isGenerated ? `${generateName}*` : name);
+  const text = stableText(withoutHash(isGenerated ? `${generateName}*` : name, object));
   // Volumes have the uid of their claim as a name.
   const { claimRef } = (object as { readonly spec?: { readonly claimRef?: { readonly name: string } } })?.spec ?? {};
   return claimRef === undefined ? text : `${text} of ${claimRef.name}`;
+}
+
+/** Returns a name without the hash of the object's pod template: `web-*` for a ReplicaSet, and for each of its pods. */
+function withoutHash(name: string, object: KubernetesObject | undefined): string {
+  const { labels = {} } = object?.metadata ?? {};
+  const hash = hashLabels.map((label) => labels[label]).find(Boolean) ?? labels['controller-revision-hash'];
+  const end = hash === undefined ? undefined : [`-${hash}`, `-${hash}-*`, `-${hash}-`].find((one) => name.endsWith(one));
+  return end === undefined ? name : `${name.slice(0, -end.length)}-*`;
 }
 
 /** Returns the stable key of an object; `key` is `namespace/name`, or `name`. */
@@ -103,19 +81,43 @@ export function stableKey(resource: string, key: string, object: KubernetesObjec
   return `${resource} ${key.slice(0, slash)}${stableName(key.slice(slash), object)}`;
 }
 
-/** Returns all observed objects. Of several with the same stable name, all but the first one get a number. */
+/** Returns all observed objects, without the earlier revisions of workloads. */
 export function stableObjects(objects: StoredObjects): StableObjects {
+  return groupObjects(
+    [...objects.resources].flatMap((resource) =>
+      [...objects.of(resource)]
+        .filter(([key, object]) => isObserved(resource, key, object) && !isEarlierRevision(resource, object, objects))
+        .map(([key, object]) => [stableKey(resource, key, object), stableObject(resource, object)] as const),
+    ),
+  );
+}
+
+/** Which of these there are depends on the changes that a controller has seen, and a correct one may skip some. */
+function isEarlierRevision(resource: string, object: Revision, objects: StoredObjects): boolean {
+  const [owner] = object.metadata.ownerReferences ?? [];
+  if (resource === 'replicasets.apps') return owner?.kind === 'Deployment' && object.spec?.replicas === 0;
+  if (resource !== 'controllerrevisions.apps' || owner === undefined) return false;
+  return [...objects.of<Revision>(resource).values()].some(
+    ({ metadata, revision = 0 }) => metadata.ownerReferences?.[0]?.uid === owner.uid && revision > (object.revision ?? 0),
+  );
+}
+
+/** A ReplicaSet or a ControllerRevision. */
+type Revision = KubernetesObject & { readonly spec?: { readonly replicas?: number }; readonly revision?: number };
+
+/** Returns objects by their names. Of several with the same name, all but the first one get a number. */
+export function groupObjects(named: readonly (readonly [string, JsonValue])[]): StableObjects {
   const groups = new Map<string, JsonValue[]>();
-  for (const resource of objects.resources)
-    for (const [key, object] of objects.of(resource)) {
-      if (!isObserved(resource, key, object)) continue;
-      const name = stableKey(resource, key, object);
-      groups.set(name, [...(groups.get(name) ?? []), stableObject(resource, object)]);
-    }
+  for (const [name, object] of named) appendTo(groups, name, object);
   const entries = [...groups].flatMap(([name, all]) =>
     sortByJson(all).map((object, i) => [i === 0 ? name : `${name} #${i + 1}`, object] as const),
   );
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Returns a key without the number that tells it from others of its name. */
+export function withoutNumber(key: string): string {
+  return key.replace(/ #\d+$/, '');
 }
 
 function sortByJson(objects: readonly JsonValue[]): readonly JsonValue[] {
@@ -135,10 +137,20 @@ export function stableObject(resource: string, object: KubernetesObject): JsonVa
 /** Returns an object with the name that it has in every run. */
 function withStableName(object: KubernetesObject): KubernetesObject {
   const { metadata } = object;
-  return metadata.generateName === undefined
-    ? object
-    : { ...object, metadata: { ...metadata, name: stableName(metadata.name, object) } };
+  const { name, generateName, ownerReferences } = metadata;
+  const names = {
+    name: stableName(name, object),
+    generateName: generateName && withoutHash(generateName, object),
+    ownerReferences: ownerReferences?.map((owner) => ({ ...owner, name: withoutHash(owner.name, object) })),
+  };
+  return { ...object, metadata: { ...metadata, ...names } } as KubernetesObject;
 }
+
+/** Fields of a status that follow from other objects, or from the names of revisions. */
+const ignoredStatus: Readonly<Record<string, readonly string[]>> = {
+  nodes: ['images', 'nodeInfo', 'volumesAttached', 'volumesInUse'],
+  'statefulsets.apps': ['currentRevision', 'updateRevision'],
+};
 
 function stablePart(resource: string, object: KubernetesObject): JsonValue {
   const { status, spec, ...rest } = object as KubernetesObject & {
@@ -149,7 +161,11 @@ function stablePart(resource: string, object: KubernetesObject): JsonValue {
   if (resource === 'pods') return stableValue({ ...rest, spec, status: { phase } });
   // The rest of a claim's status says whether it has grown, or was made with this size.
   if (resource === 'persistentvolumeclaims') return stableValue({ ...rest, spec, status: { phase, capacity } });
-  return stableValue(object);
+  if (resource === 'controllerrevisions.apps') return stableValue({ ...object, revision: undefined });
+  const ignored = ignoredStatus[resource];
+  if (ignored === undefined || status === undefined) return stableValue(object);
+  const kept = Object.entries(status).filter(([name]) => !ignored.includes(name));
+  return stableValue({ ...object, status: Object.fromEntries(kept) });
 }
 
 /** Returns the key of the object that owns another one; undefined without one. */

@@ -1,18 +1,23 @@
 /** Describes the writes of a controller with names that are the same in every run. */
 
 import { type ClientWrite, describeWrite } from '../../faults/client-write.ts';
+import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
-import { isLeftOut, isObserved, stableName } from './stable-objects.ts';
+import type { ObjectHistory } from './object-history.ts';
+import { isLeftOut, isObserved } from './observed-objects.ts';
+import { stableKey, stableName } from './stable-objects.ts';
 
 /** Describes the writes of one run. */
 export class WriteDescriptions {
   readonly #objects: StoredObjects;
+  readonly #history: ObjectHistory;
   readonly #read: () => void;
   readonly #known = new WeakMap<ClientWrite, string | undefined>();
   readonly #leftOut = new Set<string>();
 
   /** `read` brings the objects up to date. */
-  constructor(objects: StoredObjects, read: () => void) {
+  constructor(objects: StoredObjects, history: ObjectHistory, read: () => void) {
+    this.#history = history;
     this.#objects = objects;
     this.#read = read;
   }
@@ -35,10 +40,16 @@ export class WriteDescriptions {
     const find = () => this.#objects.of(resource).get(key);
     // A deleted object is only known before the write is read, and a new one afterwards.
     const before = find();
+    if (before !== undefined) this.#include(resource, key, before);
     this.#read();
     const object = before ?? find();
+    this.#include(resource, key, object);
     const text = describeWrite({ ...write, name: stableName(name, object) });
     if (isLeftOut(resource, key, object)) this.#leftOut.add(text);
     return isObserved(resource, key, object) ? text : undefined;
+  }
+
+  #include(resource: string, key: string, object: KubernetesObject | undefined): void {
+    if (isObserved(resource, key, object)) this.#history.include(stableKey(resource, key, object));
   }
 }

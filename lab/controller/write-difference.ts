@@ -3,6 +3,7 @@
 import { compareObjects, describeValue, type FieldMismatch } from './differences.ts';
 import { describeCause, type WriteCause } from './heard-events.ts';
 import type { JsonValue } from './stable-objects.ts';
+import { renameKey, renameWrite, type VaryingName } from './varying-names.ts';
 
 /** One of several equal writes. */
 export interface NumberedWrite {
@@ -41,6 +42,12 @@ export interface NotedWrite {
 interface ExpectedWrites {
   readonly noted: readonly (readonly NotedWrite[])[];
   readonly masked: ReadonlySet<string>;
+  readonly varyingNames?: readonly VaryingName[];
+}
+
+/** Returns notes with `*` for the parts of names that vary. */
+export function renameNotes(notes: readonly NotedWrite[], names: readonly VaryingName[]): NotedWrite[] {
+  return notes.map((note) => ({ ...note, write: renameWrite(note.write, names), object: renameKey(note.object, names) }));
 }
 
 /** A write that no undisturbed run has, or one that only they have. */
@@ -60,10 +67,11 @@ export interface WriteDifference {
  * came. The number of writes of a status depends on how fast everybody is, so these count only if there is no other.
  */
 export function findDifference(
-  { noted, masked }: ExpectedWrites,
-  writes: readonly NotedWrite[],
+  { noted, masked, varyingNames = [] }: ExpectedWrites,
+  notes: readonly NotedWrite[],
   from: number,
 ): WriteDifference | undefined {
+  const writes = renameNotes(notes, varyingNames);
   const isSame = (a: NotedWrite, b: NotedWrite) => a.write === b.write && compareEffects(a, b, masked).length === 0;
   const timesIn = (all: readonly NotedWrite[], one: NotedWrite) => all.filter((other) => isSame(one, other)).length;
   const isNew = (one: NotedWrite, i: number) =>

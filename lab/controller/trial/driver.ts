@@ -38,8 +38,10 @@ export interface TrialDriver {
   readonly lastWriteAt: number;
   /** How many writes of the controller have counted. */
   readonly writeCount: number;
-  /** Returns whether the controller has read anything since it was started last. */
+  /** Returns whether the controller has begun to work since it was started last. */
   hasStarted(): boolean;
+  /** Says what it has not done yet. */
+  whyNotStarted(): string;
   /** Returns the same of the replica that `replace` has started. */
   hasReplacementStarted(): boolean;
   /** Returns how long nobody has written. */

@@ -1,9 +1,8 @@
 /** Plays a workload with a controller, undisturbed or with the faults of plans, live or in virtual time. */
 
 import { describeCondition } from '../../story/conditions/conditions.ts';
-import { compareObjects } from '../differences.ts';
 import { restlessWrites } from '../judge.ts';
-import type { Reference } from '../learn.ts';
+import { findMismatches, type Reference } from '../learn.ts';
 import type { TestPlan } from '../plan.ts';
 import { stableObjects } from '../stable-objects.ts';
 import { stuckError, TrialError } from '../trial-error.ts';
@@ -99,6 +98,7 @@ export class ControllerTrial {
       return quietMs >= restMs && (quietMs >= patienceMs || this.#isAsExpected());
     };
     const isOver = yield* awaited(driver.until(() => isRestless() || isAtRest(), driver.limits.restTimeoutMs));
+    if (!isOver && !driver.hasStarted()) throw stuckError({ step: 'the end', seen: driver.whyNotStarted() });
     this.isSettled = isOver && !isRestless();
   }
 
@@ -108,10 +108,10 @@ export class ControllerTrial {
 
   #isAsExpected(): boolean {
     if (this.#reference === undefined) return true;
-    const { run, masked } = this.#reference;
-    const { lastWriteAt, objects } = this.#driver;
+    const { lastWriteAt, objects, history } = this.#driver;
     if (this.#compared.writtenAt !== lastWriteAt) {
-      const isEqual = compareObjects(run.objects, stableObjects(objects), masked).length === 0;
+      const now = { objects: stableObjects(objects), systemObjects: [...history.systemObjects] };
+      const isEqual = findMismatches(this.#reference, now).length === 0;
       this.#compared = { writtenAt: lastWriteAt, isEqual };
     }
     return this.#compared.isEqual;

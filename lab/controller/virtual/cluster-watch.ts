@@ -15,7 +15,7 @@ export const stepMs = 50;
 /** Watches one cluster. What belongs to the state of the run is not `#private`, so that it can be saved. */
 export class ClusterWatch {
   readonly etcd: EtcdView;
-  readonly history = new ObjectHistory();
+  readonly history: ObjectHistory;
   readonly changes: ObjectChanges;
   readonly notes: WriteNotes;
   readonly conditions: WorkloadConditions;
@@ -27,6 +27,7 @@ export class ClusterWatch {
   constructor(engine: Engine, etcd: EtcdView, workload: Workload, ignored: readonly string[]) {
     this.#engine = engine;
     this.etcd = etcd;
+    this.history = new ObjectHistory(workload);
     this.changes = new ObjectChanges(ignored);
     this.notes = new WriteNotes(() => engine.now());
     this.conditions = new WorkloadConditions(engine, etcd, workload);

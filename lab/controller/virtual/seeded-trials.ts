@@ -1,6 +1,6 @@
 /** The trials of a test in virtual time, one for each seed. */
 
-import { compareObjects } from '../differences.ts';
+import { findMismatches, learnReference } from '../learn.ts';
 import { type VirtualRun, type VirtualTest, VirtualTrial } from './virtual-trial.ts';
 
 /** Makes each trial when it is first needed. */
@@ -42,6 +42,6 @@ function firstTrial(test: VirtualTest): VirtualTrial {
     JSON.stringify([problem, writes, leftOut, brokenClaims]);
   const smallerRun = smaller.undisturbed;
   const isSame =
-    outcomeOf(run) === outcomeOf(smallerRun) && compareObjects(run.objects, smallerRun.objects).length === 0;
+    outcomeOf(run) === outcomeOf(smallerRun) && findMismatches(learnReference([run]), smallerRun).length === 0;
   return isSame ? smaller : trial;
 }

@@ -14,6 +14,7 @@ import { clientAddress } from '../../../protocol/subjects.ts';
 import { endsMax } from '../controller-output.ts';
 import { type LeaderLock, leaderLocks, leaseResource } from '../leader-locks.ts';
 import { LostStatuses } from '../lost-status.ts';
+import { ReplicaStart } from '../replica-start.ts';
 import { WriteDescriptions } from '../write-descriptions.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
 import type { Launcher } from './launcher.ts';
@@ -33,6 +34,8 @@ export type ControllerFault = (message: Message, isSent: boolean, write: number 
 
 /** ms of virtual time until a process that has ended is started again. */
 const restartMs = 1_000;
+/** A process that lists nothing within this time of its first request has no informers. */
+const listWithinMs = 30_000;
 /** Longer than any run. */
 const pauseMs = 86_400_000;
 
@@ -60,7 +63,7 @@ export class VirtualController {
   readonly #lostStatuses: LostStatuses;
   readonly #descriptions: WriteDescriptions;
   /** The addresses of its processes, and what each has read since it was started last. */
-  private readonly replicas = new Map<string, Set<string>>();
+  private readonly replicas = new Map<string, ReplicaStart>();
   /** Sends the writes whose responses a fault replaces. */
   private readonly proxy: ExternalActor;
   private readonly pending = new Map<string, SentWrite>();
@@ -75,7 +78,7 @@ export class VirtualController {
     this.#cluster = cluster;
     this.launcher = launcher;
     this.#watch = watch;
-    this.#descriptions = new WriteDescriptions(watch.etcd.objects, () => watch.read());
+    this.#descriptions = new WriteDescriptions(watch.etcd.objects, watch.history, () => watch.read());
     this.#lostStatuses = new LostStatuses(watch.etcd.objects);
     this.proxy = engine.addExternalActor(clientAddress(spec.name, 'proxy'), undefined, { machine: externalMachine });
     engine.intercept((message, { receiver }) => this.#decide(message, receiver));
@@ -92,9 +95,15 @@ export class VirtualController {
     return [...this.replicas.keys()].every((address) => this.launcher.canBeSaved(this.#cluster, address));
   }
 
-  /** How many replicas have read anything since they were started last. */
+  /** How many replicas have begun to work since they were started last. */
   get startedReplicas(): number {
-    return [...this.replicas.values()].filter(({ size }) => size > 0).length;
+    const graceMs = this.readKinds.size > 0 ? listWithinMs : 0;
+    return [...this.replicas.values()].filter((start) => start.hasStarted(this.#cluster.engine.now(), graceMs)).length;
+  }
+
+  /** How many of them have listed or watched something. */
+  get listingReplicas(): number {
+    return [...this.replicas.values()].filter(({ hasListed }) => hasListed).length;
   }
 
   /** Whether it exits by itself again and again. */
@@ -125,7 +134,7 @@ export class VirtualController {
   /** Starts one more replica. */
   start(): void {
     const replica = this.replicas.size;
-    this.replicas.set(this.launcher.addressOf(this.#cluster, replica), new Set());
+    this.replicas.set(this.launcher.addressOf(this.#cluster, replica), new ReplicaStart());
     this.launcher.start(this.#cluster, replica);
     this.#watch.notes.heard.noteStart();
     this.#watch.noteActivity();
@@ -184,7 +193,7 @@ export class VirtualController {
     const { engine, apiserver } = this.#cluster;
     this.launcher.note(this.#cluster, address, how);
     engine.crash(address);
-    this.replicas.set(address, new Set());
+    this.replicas.set(address, new ReplicaStart());
     // As if the lock had expired: the next process need not wait.
     if (this.replicas.size === 1) this.#freeLocks();
     if (how === 'exited') this.exits++;
@@ -238,6 +247,7 @@ export class VirtualController {
     if (resource !== leaseResource) {
       this.lastRequestMs = this.#cluster.engine.now();
       this.#watch.notes.heard.noteActivity();
+      if (this.replicas.get(replica)?.noteRequest(this.lastRequestMs)) this.#watch.noteActivity();
     }
     if (type === 'object.watch') this.watches.set(`${from} ${stream}`, resource);
     if (type === 'object.list' && mayBeStale(body)) {
@@ -249,11 +259,8 @@ export class VirtualController {
   }
 
   #noteRead(resource: string, replica: string): void {
-    const read = this.replicas.get(replica);
     this.readKinds.add(resource);
-    if (read?.has(resource) !== false) return;
-    read.add(resource);
-    this.#watch.noteActivity();
+    if (this.replicas.get(replica)?.noteList(resource)) this.#watch.noteActivity();
   }
 
   /** Returns the number of a write. A request that is sent again keeps its number. */

@@ -17,6 +17,7 @@ import type {
 } from '../../../protocol/messages/api.ts';
 import { patterns } from '../patterns.ts';
 import type { StalePlan } from '../plan.ts';
+import { noRequest } from '../replica-start.ts';
 import type { CatchUp, PlanAtWrite, TrialDriver, TrialLimits } from '../trial/driver.ts';
 import { TrialError } from '../trial-error.ts';
 import { describeRejection, userMessage } from '../user-message.ts';
@@ -99,6 +100,7 @@ export class VirtualDriver implements TrialDriver {
   }
 
   readonly hasStarted = () => this.#controller.startedReplicas > 0;
+  readonly whyNotStarted = () => noRequest;
   readonly hasReplacementStarted = () => this.#controller.startedReplicas > 1;
   readonly quietMs = () => this.#watch.quietMs();
   readonly noteActivity = () => this.#watch.noteActivity();
@@ -172,8 +174,8 @@ export class VirtualDriver implements TrialDriver {
   addReplica(): boolean {
     const controller = this.#controller;
     controller.start();
-    const before = controller.startedReplicas;
-    this.until(() => controller.startedReplicas > before, busyMsMax);
+    const before = controller.listingReplicas;
+    this.until(() => controller.listingReplicas > before, busyMsMax);
     this.#awaitSilence(startRestMs, this.#settleMs);
     return true;
   }

@@ -13,7 +13,7 @@ import type { Node } from '../../../protocol/objects.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
 import { failureCauses } from '../failure-causes.ts';
-import type { Reference } from '../learn.ts';
+import { type Reference, renameRun } from '../learn.ts';
 import { planName, type TestPlan } from '../plan.ts';
 import type { RecordedRun } from '../recorded-run.ts';
 import { stableObjects } from '../stable-objects.ts';
@@ -21,8 +21,9 @@ import { playVirtual } from '../trial/driver.ts';
 import { ControllerTrial } from '../trial/trial.ts';
 import { endByError, type TrialEnd, TrialError } from '../trial-error.ts';
 import { writtenKinds } from '../user-message.ts';
+import { renameWrite } from '../varying-names.ts';
 import type { Workload } from '../workload.ts';
-import { findDifference, formatNumbered, type NumberedWrite, numberWrites } from '../write-difference.ts';
+import { findDifference, formatNumbered, numberWrites } from '../write-difference.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import type { ControllerFunction } from './controller-function.ts';
 import { FunctionLauncher } from './launcher.ts';
@@ -121,19 +122,21 @@ export class VirtualTrial {
 
   /** Plays the run with the fault of a plan. */
   play(plan: TestPlan, reference: Reference): VirtualRun {
-    const { state, stage } = this.#momentBefore(plan);
+    const request = this.#requestOf(plan, reference);
+    const { state, stage } = this.#momentBefore(plan, request);
     state.restore();
-    return this.#playFrom(stage, plan, reference, this.undisturbed);
+    return this.#playFrom(stage, plan, reference, request);
   }
 
   /** Plays the same run as `play`, but from its very beginning and on a new cluster, so that it can be recorded. */
   playAnew(plan: TestPlan, reference: Reference, makeRecorder: RecorderMaker): VirtualRun {
-    const { stage } = this.#momentBefore(plan);
+    const request = this.#requestOf(plan, reference);
+    const { stage } = this.#momentBefore(plan, request);
     const anew = new VirtualTrial(this.test, this.#seed, makeRecorder);
     const run = anew.#withoutFault();
     anew.#bringUp(run.driver);
     for (let i = 0; i < stage; i++) playStage(run, i);
-    return anew.#playFrom(stage, plan, reference, this.undisturbed);
+    return anew.#playFrom(stage, plan, reference, request);
   }
 
   #withoutFault(): DrivenTrial {
@@ -143,14 +146,19 @@ export class VirtualTrial {
     return { driver, trial: new ControllerTrial(driver, workload) };
   }
 
-  #momentBefore(plan: TestPlan): SavedMoment {
-    const { undisturbed } = this;
-    return this.#moments.findLast((one) => beginsAfter(plan, one, undisturbed)) as SavedMoment;
+  /** Returns the number of the request of a plan's write; undefined where the undisturbed run has no such write. */
+  #requestOf(plan: TestPlan, { varyingNames }: Reference): number | undefined {
+    const { writes, requests } = renameRun(this.undisturbed, varyingNames);
+    if (!('write' in plan)) return undefined;
+    return requests[numberWrites(writes).findIndex((write) => formatNumbered(write) === formatNumbered(plan))];
   }
 
-  #playFrom(first: number, plan: TestPlan, reference: Reference, undisturbed: VirtualRun): VirtualRun {
+  #momentBefore(plan: TestPlan, request: number | undefined): SavedMoment {
+    return this.#moments.findLast((one) => beginsAfter(plan, one, request)) as SavedMoment;
+  }
+
+  #playFrom(first: number, plan: TestPlan, reference: Reference, request: number | undefined): VirtualRun {
     const { workload, settleMs } = this.test;
-    const request = 'write' in plan ? requestOf(plan, undisturbed) : undefined;
     const driver = new VirtualDriver(this.#parts, { settleMs, request });
     const trial = new ControllerTrial(driver, workload, [plan], reference);
     return this.#record({ driver, trial, reference }, (run) => {
@@ -188,9 +196,10 @@ export class VirtualTrial {
     return {
       ...controller.launcher.read(cluster, watch.lastWriteMs, faultStart?.atMs),
       ...end,
-      writes: [...controller.writes],
+      writes: controller.writes.map((write) => renameWrite(write, reference?.varyingNames ?? [])),
       requests: [...controller.requests],
       objects: stableObjects(etcd.objects),
+      systemObjects: [...history.systemObjects],
       creations: { ...history.creations },
       versions: history.versionsOf(controller.readKinds),
       cachedKinds: controller.cachedKinds,
@@ -243,7 +252,7 @@ function playStage({ driver, trial }: DrivenTrial, stage: number): void {
 }
 
 /** Returns whether the fault of a plan begins after a moment, so that the run is undisturbed until then. */
-function beginsAfter(plan: TestPlan, { stage, requests }: SavedMoment, undisturbed: VirtualRun): boolean {
+function beginsAfter(plan: TestPlan, { stage, requests }: SavedMoment, request: number | undefined): boolean {
   const steps = Math.max(0, stage - 1);
   switch (plan.pattern) {
     case 'replicas':
@@ -254,14 +263,8 @@ function beginsAfter(plan: TestPlan, { stage, requests }: SavedMoment, undisturb
       return steps <= plan.from;
     default:
       if (!('write' in plan)) return steps <= plan.step;
-      return requests < (requestOf(plan, undisturbed) ?? Number.POSITIVE_INFINITY);
+      return requests < (request ?? Number.POSITIVE_INFINITY);
   }
-}
-
-/** Returns the number of the request of a plan's write; undefined where the undisturbed run has no such write. */
-function requestOf(plan: NumberedWrite, { writes, requests }: VirtualRun): number | undefined {
-  const place = numberWrites(writes).findIndex((write) => formatNumbered(write) === formatNumbered(plan));
-  return requests[place];
 }
 
 /** Returns the cluster with the controller's module. Its etcd is never compacted, so that the past can be listed. */

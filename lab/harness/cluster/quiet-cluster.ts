@@ -1,12 +1,16 @@
 /** Waits until nobody writes any more in a live cluster. */
 
 import { hasMovingPods } from '../../controller/moving-pods.ts';
-import { isObserved } from '../../controller/stable-objects.ts';
+import { isObserved, isSystemObject } from '../../controller/observed-objects.ts';
 import type { ObjectWrite } from '../../invariants/cluster/stored-objects.ts';
 import type { EphemeralCluster } from './ephemeral-cluster.ts';
 
 /** ms of real time between two looks at the cluster. */
 const lookEveryMs = 20;
+
+function isOfUsers({ resource, key, now, before }: ObjectWrite): boolean {
+  return isObserved(resource, key, now ?? before) && !isSystemObject(`${resource} ${key}`);
+}
 
 /** Follows the writes of a cluster. Leases, Events and the like do not count. */
 export class QuietWatch {
@@ -25,7 +29,7 @@ export class QuietWatch {
   /** `onWrite` is called with each write, and returns whether it counts. `clock` has the ms that are waited. */
   constructor(
     cluster: EphemeralCluster,
-    onWrite: (write: ObjectWrite) => boolean = () => true,
+    onWrite: (write: ObjectWrite) => boolean = isOfUsers,
     clock: { now(): number } = performance,
   ) {
     this.#cluster = cluster;
@@ -37,8 +41,7 @@ export class QuietWatch {
   /** Reads what was written since the last call. */
   read(): void {
     this.#cluster.read((write) => {
-      const counts = this.#onWrite(write);
-      if (!counts || !isObserved(write.resource, write.key, write.now ?? write.before)) return;
+      if (!this.#onWrite(write)) return;
       this.longestPauseMs = Math.max(this.longestPauseMs, performance.now() - this.#lastRealWriteAt);
       this.restart();
       this.lastWritten = `${write.resource} ${write.key}`;

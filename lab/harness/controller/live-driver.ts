@@ -7,6 +7,7 @@ import type { RequestRefused } from '../../../protocol/messages/api.ts';
 import { errorStatusOf } from '../../../protocol/rest/status-error.ts';
 import { patterns } from '../../controller/patterns.ts';
 import type { StalePlan } from '../../controller/plan.ts';
+import { noRequest } from '../../controller/replica-start.ts';
 import type { CatchUp, PlanAtWrite, TrialDriver, TrialLimits } from '../../controller/trial/driver.ts';
 import { TrialError, UnfairTrialError } from '../../controller/trial-error.ts';
 import { describeRejection, userMessage } from '../../controller/user-message.ts';
@@ -69,6 +70,7 @@ export class LiveDriver implements TrialDriver {
   }
 
   readonly hasStarted = () => this.#recorder.hasStarted;
+  readonly whyNotStarted = () => noRequest;
   readonly hasReplacementStarted = this.hasStarted;
   readonly noteActivity = () => this.#recorder.watch.restart();
   readonly noteFault = () => this.#recorder.noteFault();
@@ -77,7 +79,7 @@ export class LiveDriver implements TrialDriver {
   readonly replace = () => this.#run.replicas.replace();
   readonly follow: TrialDriver['follow'] = (when) => () => this.#run.conditions.evaluate(when);
 
-  /** Returns 0 until the controller has read something. */
+  /** Returns 0 until the controller has started. */
   quietMs(): number {
     const quietMs = this.#recorder.watch.quietMs();
     return this.hasStarted() ? quietMs : 0;

@@ -8,6 +8,9 @@ import { LostStatuses } from '../../controller/lost-status.ts';
 import { ObjectChanges } from '../../controller/object-changes.ts';
 import { ObjectHistory } from '../../controller/object-history.ts';
 import type { RecordedRun } from '../../controller/recorded-run.ts';
+import { ReplicaStart } from '../../controller/replica-start.ts';
+import { renameWrite } from '../../controller/varying-names.ts';
+import type { Workload } from '../../controller/workload.ts';
 import { stableObjects } from '../../controller/stable-objects.ts';
 import { WriteDescriptions } from '../../controller/write-descriptions.ts';
 import { findDifference } from '../../controller/write-difference.ts';
@@ -42,6 +45,9 @@ type RunOutcome = Pick<
 
 /** What a recording needs to know of the test. */
 interface RecordingOptions {
+  readonly workload: Workload;
+  /** ms without a write after which none is expected any more. */
+  readonly patienceMs: number;
   /** How much faster than the clock the cluster runs. */
   readonly speed: number;
   /** The fields that may differ: a write that changes nothing else does not count. */
@@ -53,7 +59,7 @@ interface RecordingOptions {
 /** Records one run. */
 export class ControllerRecorder {
   readonly watch: QuietWatch;
-  readonly history = new ObjectHistory();
+  readonly history: ObjectHistory;
   /** Leases that the controller has written: `namespace/name`. */
   readonly #leases = new Set<string>();
   readonly #cluster: EphemeralCluster;
@@ -73,11 +79,14 @@ export class ControllerRecorder {
   #notesBeforeFault: number | undefined;
   readonly #readKinds = new Set<string>();
   readonly #cachedKinds = new Set<string>();
-  /** The kinds that the controller has read since it was started last. */
-  readonly #readSinceStart = new Set<string>();
+  readonly #patienceMs: number;
+  #start = new ReplicaStart();
 
   /** `onWrite` is called after each write of anybody. */
-  constructor(cluster: EphemeralCluster, { ignored, speed, reference }: RecordingOptions, onWrite: () => void) {
+  constructor(cluster: EphemeralCluster, options: RecordingOptions, onWrite: () => void) {
+    const { workload, patienceMs, ignored, speed, reference } = options;
+    this.history = new ObjectHistory(workload);
+    this.#patienceMs = patienceMs;
     this.#cluster = cluster;
     this.#clock = new PacedClock(cluster.live.engine, speed);
     this.#reference = reference;
@@ -85,18 +94,19 @@ export class ControllerRecorder {
     this.#lostStatuses = new LostStatuses(cluster.etcd.objects);
     this.#changes = new ObjectChanges(ignored);
     const handleWrite = (write: ObjectWrite) => {
-      this.history.note(write);
+      const counts = this.history.note(write);
       this.#notes.noteStored(write);
       onWrite();
-      return this.#changes.note(write);
+      return counts && this.#changes.note(write);
     };
     this.watch = new QuietWatch(cluster, handleWrite, this.#clock);
-    this.#descriptions = new WriteDescriptions(cluster.etcd.objects, () => this.watch.read());
+    this.#descriptions = new WriteDescriptions(cluster.etcd.objects, this.history, () => this.watch.read());
     cluster.clientFaults.listingClient = outsideClients;
     cluster.clientFaults.onRequest = (_, resource) => {
       if (resource === leaseResource) return;
       this.#lastRequestAt = this.#clock.now();
       this.#notes.heard.noteActivity();
+      if (this.#start.noteRequest(this.#lastRequestAt)) this.watch.restart();
     };
     cluster.clientFaults.onReply = (_, write, body, reply) => {
       const revision = revisionOfUpdate(write, reply);
@@ -129,14 +139,14 @@ export class ControllerRecorder {
     return this.#clock.now() - this.#lastRequestAt;
   }
 
-  /** Whether the controller has read anything since it was started last. */
+  /** Whether the controller has begun to work since it was started last. */
   get hasStarted(): boolean {
-    return this.#readSinceStart.size > 0;
+    return this.#start.hasStarted(this.#clock.now(), this.#readKinds.size > 0 ? this.#patienceMs : 0);
   }
 
   /** Notes that the controller is started. */
   noteStart(): void {
-    this.#readSinceStart.clear();
+    this.#start = new ReplicaStart();
     this.#notes.heard.noteStart();
     this.watch.restart();
   }
@@ -152,7 +162,8 @@ export class ControllerRecorder {
   describe(write: ClientWrite): string | undefined {
     const { resource, namespace, name } = write;
     if (resource === leaseResource) this.#leases.add(`${namespace}/${name}`);
-    return this.#descriptions.describe(write);
+    const text = this.#descriptions.describe(write);
+    return text && renameWrite(text, this.#reference?.varyingNames ?? []);
   }
 
   /** Describes a write that has just been done. Returns undefined also for one that has changed ignored fields alone. */
@@ -190,6 +201,7 @@ export class ControllerRecorder {
       ...(this.#reference === undefined && { noted: notes }),
       ...(difference !== undefined && { difference }),
       objects: stableObjects(this.#cluster.etcd.objects),
+      systemObjects: [...this.history.systemObjects],
       creations: this.history.creations,
       versions: this.history.versionsOf(this.#readKinds),
       cachedKinds: [...this.#cachedKinds].sort(),
@@ -207,8 +219,6 @@ export class ControllerRecorder {
       this.#cachedKinds.add(resource);
       this.#notes.heard.noteList();
     }
-    if (this.#readSinceStart.has(resource)) return;
-    this.#readSinceStart.add(resource);
-    this.watch.restart();
+    if (this.#start.noteList(resource)) this.watch.restart();
   }
 }

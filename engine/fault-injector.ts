@@ -178,11 +178,24 @@ export abstract class FaultInjector extends RunInspector {
     return count;
   }
 
-  /** Lets a function decide on every message between two processes. */
+  /** Lets a function decide on every message between two processes. Its verdicts and inputs are recorded. */
   intercept(fault: MessageFault): FaultHandle {
-    this.core.recordInput({ do: 'unrepeatable', args: ['lets a function decide on messages'] });
-    this.core.reportFault('intercept');
-    return this.#handleOf(this.core.faults.install(fault));
+    const { core, faultCount } = this;
+    core.recordInput({ do: 'intercept', args: [faultCount] });
+    core.reportFault('intercept');
+    const decide: MessageFault = (message, path) => {
+      if (core.recorder?.input === undefined) return fault(message, path);
+      const before = core.currentHandler;
+      core.currentHandler = { address: message.from, count: message.seq, fault: faultCount, receiver: path.receiver };
+      try {
+        const verdict = fault(message, path);
+        if (verdict !== 'pass') core.recordInput({ do: 'verdict', args: [verdict] });
+        return verdict;
+      } finally {
+        core.currentHandler = before;
+      }
+    };
+    return this.#handleOf(core.faults.install(decide));
   }
 
   /** Heals all faults of messages and links. */

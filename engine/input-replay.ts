@@ -11,6 +11,7 @@ import type {
   HandlerPosition,
   RecordedInput,
 } from './core/engine-input.ts';
+import type { MessageFault, MessageVerdict } from './core/faults.ts';
 import type { EventLoop } from './event-loop/event-loop.ts';
 import type { ExternalActor, ExternalActorHandler } from './external-actor.ts';
 
@@ -45,7 +46,7 @@ const commandMethods = {
   setCertificate: 'setCertificate',
   tellFault: 'reportFault',
   failSync: 'failSync',
-} as const satisfies Record<Exclude<EngineCommand['do'], 'unrepeatable'>, string>;
+} as const satisfies Record<Exclude<EngineCommand['do'], 'intercept' | 'verdict' | 'unrepeatable'>, string>;
 
 /** The external actor's method for each recorded call. */
 const callMethods = {
@@ -76,6 +77,7 @@ interface ReplayingEngine
   fingerprint(): string;
   checkpoint(): RunCheckpoint;
   healFault(number: number): number;
+  intercept(fault: MessageFault): unknown;
   findExternalActor(address: string): ExternalActor | undefined;
   addExternalActor(address: string, handler: ExternalActorHandler, options: { machine?: string }): ExternalActor;
 }
@@ -185,7 +187,7 @@ export class InputReplay {
     const loop = this.loop;
     const { queue } = core;
     if ('deed' in entry && entry.during !== undefined) {
-      // The handler of an external actor makes this input, during one of the events until then.
+      // The handler of an external actor or the function of a fault makes this input, during one of the events until then.
       if (core.eventCount >= entry.events || !loop.next()) throw this.#divergedError(entry);
     } else if (core.eventCount < entry.events && queue.nextTime() <= entry.atUs) loop.next();
     else this.#applyEntry(entry);
@@ -213,19 +215,26 @@ export class InputReplay {
    * this message.
    */
   #replayHandler(externalActor: ExternalActor): void {
-    while (this.#isMadeDuring({ address: externalActor.address, count: externalActor.receivedCount })) {
+    this.#replayAt({ address: externalActor.address, count: externalActor.receivedCount });
+  }
+
+  /** Replays the inputs that were made at a position. Returns the verdict, if it is that of a fault's function. */
+  #replayAt(position: HandlerPosition): MessageVerdict {
+    while (this.#isMadeDuring(position)) {
       const { deed } = this.next as RecordedInput;
       this.#readNext();
       this.#perform(deed);
+      if ('do' in deed && deed.do === 'verdict') return deed.args[0];
     }
+    return 'pass';
   }
 
-  #isMadeDuring({ address, count }: HandlerPosition): boolean {
+  #isMadeDuring({ address, count, fault, receiver }: HandlerPosition): boolean {
     if (this.next === undefined || !('deed' in this.next)) return false;
     const { during, atUs } = this.next;
     // In a modified run the n-th message may be a different one: it counts as the same only at exactly the same time.
     if (this.isModified && atUs !== this.core.nowUs) return false;
-    return during?.address === address && during.count === count;
+    return during?.address === address && during.count === count && during.fault === fault && during.receiver === receiver;
   }
 
   #perform(input: EngineInput): void {
@@ -241,7 +250,8 @@ export class InputReplay {
   }
 
   #callEngine({ do: verb, args }: EngineCommand): void {
-    if (verb === 'cut' || verb === 'fault') this.faults.push(this.engine.faultCount);
+    if (verb === 'verdict') return;
+    if (verb === 'cut' || verb === 'fault' || verb === 'intercept') this.faults.push(this.engine.faultCount);
     if (verb === 'unrepeatable') throw new ReplayDivergedError(`${args[0]}: this cannot be recorded`, this.sameUntilMs);
     if (verb === 'puppet') {
       const [address, machine] = args;
@@ -251,7 +261,9 @@ export class InputReplay {
         (_message, externalActor) => this.#replayHandler(externalActor),
         options,
       ).keepsReceived = false;
-    } else if (verb === 'lift') this.engine.healFault(this.faults[args[0]] ?? args[0]);
+    } else if (verb === 'intercept')
+      this.engine.intercept(({ from, seq }, { receiver }) => this.#replayAt({ address: from, count: seq, fault: args[0], receiver }));
+    else if (verb === 'lift') this.engine.healFault(this.faults[args[0]] ?? args[0]);
     else (this.engine[commandMethods[verb]] as (...given: readonly unknown[]) => unknown)(...args);
   }
 

@@ -41,7 +41,7 @@ interface Span extends FaultOrigin {
 }
 
 /** The commands of the engine whose faults last until another command ends them. */
-const lastingCommands: readonly string[] = ['cut', 'fault', 'unrepeatable', 'setClock', 'powerOff'];
+const lastingCommands: readonly string[] = ['cut', 'fault', 'intercept', 'unrepeatable', 'setClock', 'powerOff'];
 
 /**
  * Matches the beginnings and ends of faults. It handles the records of a trace in their order.

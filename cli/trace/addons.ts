@@ -34,7 +34,7 @@ export function supplyAddons<Header extends TraceHeader>(
     const given = readAddonModule(path);
     if (addons.some(({ hash }) => hash === given.hash)) continue;
     const file = `--addon ${path}`;
-    const index = addons.findIndex(({ names }) => names.some((name) => given.names.includes(name)));
+    const index = addons.findIndex(({ names }) => names.some((name) => given.names.includes(name.replace(/@controller$/, ''))));
     const recorded = addons[index];
     if (recorded === undefined)
       throw new InputError([{ file, what: `the trace was recorded without ${given.names.join(', ')}`, fix: listed }]);
@@ -43,7 +43,9 @@ export function supplyAddons<Header extends TraceHeader>(
       throw new InputError([{ file, what, fix: 'pass that version; only replay and rerun can try a changed one' }]);
     }
     printNote(`using ${describeModule(given)} in place of ${describeModule(recorded)}`);
-    addons[index] = given;
+    // A test of a controller has given its program a name of its own.
+    const { names, reusesInit } = recorded;
+    addons[index] = reusesInit ? { ...given, names, programs: names, reusesInit } : given;
   }
   return cluster?.addons === undefined ? header : { ...header, cluster: { ...cluster, addons } };
 }

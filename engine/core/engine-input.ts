@@ -49,7 +49,11 @@ interface EngineCommandArguments {
   tellFault: [what: string, band: FaultBoundary];
   /** A sync that failed on a real disk: the address, the number of the sync, and the system's error message. */
   failSync: [address: string, run: number, message: string];
-  /** An input that cannot be expressed as data: a fault that is a function. */
+  /** A function decides on messages from now on. It is the n-th fault of the run. */
+  intercept: [number: number];
+  /** What such a function has decided on a message that it does not let pass. */
+  verdict: [verdict: MessageVerdict];
+  /** Only in traces of earlier releases: a function whose decisions were not recorded. */
   unrepeatable: [what: string];
 }
 
@@ -87,10 +91,13 @@ export type ExternalActorCall = {
 /** One input from outside. */
 export type EngineInput = EngineCommand | ExternalActorCall;
 
-/** The message that an external actor was handling: its `count`-th. */
+/** The message that an external actor was handling: its `count`-th. For the function of a fault: its sender and `seq`. */
 export interface HandlerPosition {
   readonly address: string;
   readonly count: number;
+  /** The number of that fault, and the receiver of the message. */
+  readonly fault?: number;
+  readonly receiver?: string;
 }
 
 /** An input and its exact place in the run. */
@@ -99,7 +106,7 @@ export interface RecordedInput {
   readonly atUs: number;
   /** How many events the run had processed by then, including the current one. */
   readonly events: number;
-  /** Set when the handler of an external actor made the input; otherwise it was made between two events. */
+  /** Set when the handler of an external actor or the function of a fault made the input; otherwise it was made between two events. */
   readonly during?: HandlerPosition;
   readonly deed: EngineInput;
 }

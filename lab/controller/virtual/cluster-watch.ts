@@ -8,6 +8,7 @@ import { ObjectHistory } from '../object-history.ts';
 import type { Workload } from '../workload.ts';
 import { WorkloadConditions } from '../workload-conditions.ts';
 import { WriteNotes } from '../write-notes.ts';
+import { RunTimers } from './run-timers.ts';
 
 /** ms of virtual time between two looks at the cluster. */
 export const stepMs = 50;
@@ -19,6 +20,7 @@ export class ClusterWatch {
   readonly changes: ObjectChanges;
   readonly notes: WriteNotes;
   readonly conditions: WorkloadConditions;
+  readonly timers: RunTimers;
   lastWriteMs: number;
   longestPauseMs = 0;
   readonly #engine: Engine;
@@ -27,6 +29,7 @@ export class ClusterWatch {
   constructor(engine: Engine, etcd: EtcdView, workload: Workload, ignored: readonly string[]) {
     this.#engine = engine;
     this.etcd = etcd;
+    this.timers = new RunTimers(engine);
     this.history = new ObjectHistory(workload);
     this.changes = new ObjectChanges(ignored);
     this.notes = new WriteNotes(() => engine.now());
@@ -63,7 +66,7 @@ export class ClusterWatch {
     const endMs = this.#engine.now() + withinMs;
     for (this.read(); !holds(); this.read()) {
       if (this.#engine.now() >= endMs) return false;
-      this.#engine.runFor(stepMs);
+      this.timers.run(stepMs);
     }
     return true;
   }

@@ -148,12 +148,12 @@ export class VirtualController {
 
   /** Pauses the first replica and starts another, which gets the lock. Returns a function that lets the first go on. */
   replace(): () => void {
-    const { engine, apiserver } = this.#cluster;
+    const { engine } = this.#cluster;
     const [address = ''] = this.replicas.keys();
     this.launcher.note(this.#cluster, address, 'paused');
     engine.pause(address, pauseMs);
     this.#freeLocks();
-    engine.after(restartMs, apiserver, () => this.start());
+    this.#watch.timers.after(restartMs, () => this.start());
     return () => {
       this.launcher.note(this.#cluster, address, 'resumed');
       engine.resume(address);
@@ -162,8 +162,7 @@ export class VirtualController {
 
   /** Carries out a write in the controller's name. The controller never gets the response. */
   carryOut({ type, body }: Message): void {
-    const { engine, apiserver } = this.#cluster;
-    engine.after(0, apiserver, () => void this.proxy.request<Message>(apiserver, type, body));
+    this.#watch.timers.after(0, () => void this.proxy.request<Message>(this.#cluster.apiserver, type, body));
   }
 
   /**
@@ -190,7 +189,7 @@ export class VirtualController {
   }
 
   #end(address: string, how: 'killed' | 'exited'): void {
-    const { engine, apiserver } = this.#cluster;
+    const { engine } = this.#cluster;
     this.launcher.note(this.#cluster, address, how);
     engine.crash(address);
     this.replicas.set(address, new ReplicaStart());
@@ -198,7 +197,7 @@ export class VirtualController {
     if (this.replicas.size === 1) this.#freeLocks();
     if (how === 'exited') this.exits++;
     if (this.isBroken) return;
-    engine.after(restartMs, apiserver, () => {
+    this.#watch.timers.after(restartMs, () => {
       this.launcher.startAgain(this.#cluster, address);
       this.#watch.notes.heard.noteStart();
     });
@@ -206,7 +205,7 @@ export class VirtualController {
 
   #freeLocks(): void {
     const { engine, apiserver } = this.#cluster;
-    engine.after(0, apiserver, () => {
+    this.#watch.timers.after(0, () => {
       for (const { target } of this.locks()) engine.inject(apiserver, 'object.delete', target);
     });
   }

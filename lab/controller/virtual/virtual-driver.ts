@@ -15,6 +15,7 @@ import type {
   RequestRefused,
   RequestSucceeded,
 } from '../../../protocol/messages/api.ts';
+import { maxRequestMs } from '../../../protocol/rest/api-core.ts';
 import { patterns } from '../patterns.ts';
 import type { StalePlan } from '../plan.ts';
 import { noRequest } from '../replica-start.ts';
@@ -125,7 +126,7 @@ export class VirtualDriver implements TrialDriver {
   }
 
   pass(ms: number): boolean {
-    this.#cluster.engine.runFor(ms);
+    this.#watch.timers.run(ms);
     return true;
   }
 
@@ -151,10 +152,10 @@ export class VirtualDriver implements TrialDriver {
 
   /** Sends a request as the user, and lets time pass until its answer. */
   ask(type: string, body: object): Message {
-    const number = this.#user.request<Message>(this.#cluster.apiserver, type, body);
+    const number = this.#user.request<Message>(this.#cluster.apiserver, type, body, { deadlineMs: maxRequestMs });
     let reply: Message | undefined;
-    this.#cluster.engine.runUntil(() => {
-      reply = this.#user.takeReceived().find(({ request }) => request === number);
+    this.#watch.timers.run(2 * maxRequestMs, () => {
+      reply ??= this.#user.takeReceived().find(({ request }) => request === number);
       return reply !== undefined;
     });
     if (reply === undefined) throw new TrialError('the API server did not respond');
@@ -279,7 +280,7 @@ export class VirtualDriver implements TrialDriver {
   }
 
   #after(ms: number, act: () => void): void {
-    this.#cluster.engine.after(ms, this.#cluster.apiserver, act);
+    this.#watch.timers.after(ms, act);
   }
 
   #awaitSilence(ms: number, withinMs: number): void {

@@ -7,6 +7,7 @@ import { SavedState } from '../../../cluster/saved-state.ts';
 import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
+import type { RunCheckpoint } from '../../../engine/input-replay.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { Node } from '../../../protocol/objects.ts';
@@ -128,15 +129,16 @@ export class VirtualTrial {
     return this.#playFrom(stage, plan, reference, request);
   }
 
-  /** Plays the same run as `play`, but from its very beginning and on a new cluster, so that it can be recorded. */
-  playAnew(plan: TestPlan, reference: Reference, makeRecorder: RecorderMaker): VirtualRun {
+  /** Plays the same run as `play`, but from its very beginning and on a new cluster, so that it can be recorded. Returns its end. */
+  playAnew(plan: TestPlan, reference: Reference, makeRecorder: RecorderMaker): RunCheckpoint {
     const request = this.#requestOf(plan, reference);
     const { stage } = this.#momentBefore(plan, request);
     const anew = new VirtualTrial(this.test, this.#seed, makeRecorder);
     const run = anew.#withoutFault();
     anew.#bringUp(run.driver);
     for (let i = 0; i < stage; i++) playStage(run, i);
-    return anew.#playFrom(stage, plan, reference, request);
+    anew.#playFrom(stage, plan, reference, request);
+    return anew.#parts.engine.checkpoint();
   }
 
   #withoutFault(): DrivenTrial {

@@ -32,11 +32,12 @@ export function playVirtualRun(
 function writeTrace(trial: VirtualTrial, plan: TestPlan, reference: Reference, path: string): void {
   let trace: RunRecorder | undefined;
   try {
-    trial.playAnew(plan, reference, ({ seed, epochMs }, cluster) => {
+    const end = trial.playAnew(plan, reference, ({ seed, epochMs }, cluster) => {
       const header = { version: version(), seed, epochMs, cluster, boots: 0, isSupervised: false, disks: new Map() };
       trace = new RunRecorder({ path, level: 'messages' }, header);
       return trace.recorder;
     });
+    trace?.recordCheckpoint(end);
   } finally {
     trace?.close();
   }

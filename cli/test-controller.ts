@@ -20,7 +20,7 @@ export const command = defineCommand({
   examples: `EXAMPLES
 
   troupe test controller ./manager --crds config/crd --workload resize.yaml
-  troupe test controller --virtual ./cmd/manager --crds config/crd --workload resize.yaml
+  troupe test controller --virtual ./cmd --manifests config/default --workload resize.yaml
   troupe test controller ./manager --workload resize.yaml --pattern crash -- --leader-elect
   troupe test controller ./manager --workload resize.yaml --plan 'crash:delete statefulsets/web'
   troupe test controller --workload resize.yaml --attach 'docker restart --time 0 manager'
@@ -34,9 +34,9 @@ For a tutorial, see docs/guides/controllers.md.
     let { command } = options;
     if ('program' in command && !isVirtual) checkProgram(command);
     checkOutputFile(options.junit);
-    const workload = loadWorkload(options.workload, options.crds, options.expected);
+    let workload = loadWorkload(options.workload, options.crds, options.expected, options.manifests);
     makeOutputFolder(options.record);
-    if ('program' in command && isVirtual) command = buildController(command, workload);
+    if ('program' in command && isVirtual) ({ controller: command, workload } = buildController(command, workload));
     const test = { workload, command, speed, settleMs, patienceMs: settleMs * patienceFactor, ignored };
     const pool = new RunPool(options.isolation);
     let code = interruptedExitCode;

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Message } from '../protocol/message.ts';
 import type { RecordedInput } from './core/engine-input.ts';
+import type { FaultHandle, MessageFault } from './core/faults.ts';
 import { Engine } from './engine.ts';
 import { ReplayDivergedError, type RunCheckpoint } from './input-replay.ts';
 import { doer, pinger } from './testing/actors.ts';
@@ -29,6 +30,11 @@ function runSession(engine: Engine, recordCheckpoint: () => void): void {
   };
   const user = engine.addExternalActor('c.user', answering, { machine: 'x' });
   const other = engine.addExternalActor('c.other', (message) => user.send('c.d', 'gossip', { of: message.type }));
+  let holding: FaultHandle | undefined;
+  const decide: MessageFault = ({ type, seq }) => {
+    if (type === 'pong') engine.pause('c.d', 1);
+    return type !== 'ping' ? 'pass' : seq % 2 === 0 ? 'hold' : { delayMs: 2 };
+  };
   for (let i = 0; i < 40; i++) {
     engine.runFor(3.137 * (i % 5));
     user.request('c.d', 'question', { i }, { deadlineMs: 40 });
@@ -39,6 +45,8 @@ function runSession(engine: Engine, recordCheckpoint: () => void): void {
     if (i === 11) engine.step();
     if (i % 7 === 0) user.close(user.open('c.d', 'watch', undefined));
     if (i === 12) engine.addMessageFault({ type: 'ping', probability: 0.3 }, 'drop');
+    if (i === 13) holding = engine.intercept(decide);
+    if (i === 17) holding?.heal();
     if (i === 18) engine.cut('m', 'x').heal();
     if (i === 20) engine.crash('c.d');
     if (i === 21) engine.restart('c.d');
@@ -60,6 +68,8 @@ test('a replayed session gives exactly the same run', () => {
   expect(again.replay(entries).play()).toMatchObject({ inputCount: entries.length - 4, checkpointCount: 4 });
   expect(again.fingerprint()).toBe(engine.fingerprint());
   expect(entries.some((entry) => 'deed' in entry && entry.during !== undefined)).toBe(true);
+  const ofFault = entries.flatMap((entry) => ('deed' in entry && entry.during?.fault ? entry.deed : []));
+  expect(new Set(ofFault.map((deed) => 'do' in deed && deed.do))).toEqual(new Set(['pause', 'verdict']));
 });
 
 test('a run that differs is reported with the last moment at which it was the same', () => {

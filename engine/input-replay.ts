@@ -234,7 +234,9 @@ export class InputReplay {
     const { during, atUs } = this.next;
     // In a modified run the n-th message may be a different one: it counts as the same only at exactly the same time.
     if (this.isModified && atUs !== this.core.nowUs) return false;
-    return during?.address === address && during.count === count && during.fault === fault && during.receiver === receiver;
+    return (
+      during?.address === address && during.count === count && during.fault === fault && during.receiver === receiver
+    );
   }
 
   #perform(input: EngineInput): void {
@@ -262,7 +264,9 @@ export class InputReplay {
         options,
       ).keepsReceived = false;
     } else if (verb === 'intercept')
-      this.engine.intercept(({ from, seq }, { receiver }) => this.#replayAt({ address: from, count: seq, fault: args[0], receiver }));
+      this.engine.intercept(({ from, seq }, { receiver }) =>
+        this.#replayAt({ address: from, count: seq, fault: args[0], receiver }),
+      );
     else if (verb === 'lift') this.engine.healFault(this.faults[args[0]] ?? args[0]);
     else (this.engine[commandMethods[verb]] as (...given: readonly unknown[]) => unknown)(...args);
   }

@@ -55,7 +55,7 @@ export interface EngineOptions {
   fallbackHandler?: ExternalActorHandler;
 }
 
-const defaultEpochMs = Date.UTC(2026, 0, 1);
+export const defaultEpochMs = Date.UTC(2026, 0, 1);
 
 /**
  * Fills in the defaults of all options that are not set. `fallbacks` come from the engine.

@@ -178,6 +178,29 @@ cases.set('controllers in one process that each have a service account', async (
   expect(writes).toContain('create configmaps/size-1');
 });
 
+cases.set('a controller without informers, which writes a node and an object with a random name', async () => {
+  const command = commandOfModule(
+    'poller',
+    `const retry = (write) => write().catch(() => retry(write));
+     const create = (name, data) => retry(() => ask('POST', maps, { metadata: { name }, data }));
+     while ((await ask('GET', \`\${boxes}/a\`)) === undefined) await new Promise((resolve) => setTimeout(resolve, 50));
+     await create(\`key-\${crypto.randomUUID().slice(0, 8)}\`);
+     await ask('PATCH', '/api/v1/nodes/node-1', { metadata: { labels: { box: 'a' } } }).catch(() => {});
+     setInterval(() => {}, 1_000);`,
+  );
+  const test = { ...timing, workload: { ...workload, steps: workload.steps.slice(0, 1) }, patienceMs: 1_000, command };
+  const reference = learnReference(await Promise.all([1, 2].map((seed) => playRun(test, { plans: [], seed }, signal))));
+  const plans = makePlans(reference, workload).plans.filter(({ pattern }) => pattern === 'error');
+  const runs = await Promise.all(
+    plans.map((plan) => playRun({ ...test, reference }, { plans: [plan], seed: 3 }, signal)),
+  );
+  expect(plans.map(planName)).toEqual(['error:create configmaps/key-*', 'error:patch nodes/node-1']);
+  expect(runs.map((run) => [run.isPlayed, ...judgeRun(reference, run).map(({ key }) => key)])).toEqual([
+    [true],
+    [true, 'nodes node-1'],
+  ]);
+});
+
 cases.set('a controller that trusts a stale cache after a restart', async () => {
   const found = await testController('stale', /^stale:.* #2$/);
   expect(found.map(summaryOf)).toContainEqual([

@@ -22,6 +22,10 @@ export const testControllerArgs = {
   },
   ...under('controller', {
     virtual: flag('Runs a Go package or .wasm file in virtual time, where each plan repeats exactly'),
+    manifests: option(
+      'PATH',
+      'With --virtual: its own manifests, which start it in pods, with its webhooks; may be repeated',
+    ),
     crds: option('PATH', 'Manifests to apply before the controller starts; may be repeated'),
     env: option(
       'NAME=VALUE',
@@ -62,6 +66,8 @@ export interface TestControllerOptions {
   readonly isVirtual: boolean;
   readonly workload: string;
   readonly crds: readonly string[];
+  /** The manifests that start the controller. */
+  readonly manifests: readonly string[];
   readonly expected: readonly string[];
   /** The fields that may differ. */
   readonly ignored: readonly string[];
@@ -102,6 +108,11 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
     throw badValue('pattern', 'a bug pattern', unknown, `the patterns are ${bugPatterns.join(', ')}`);
   const isVirtual = args.virtual === true;
   if (isVirtual) refuseLiveOptions(args);
+  else if (args.manifests !== undefined)
+    throw new UsageError(
+      '--manifests needs --virtual: a real process runs in no pod',
+      'add it, or pass the CRDs with --crds',
+    );
   return {
     isVirtual,
     command: parseAttached(args) ?? {
@@ -110,6 +121,7 @@ export function parseTestOptions(args: Args, rawArgs: readonly string[]): TestCo
     },
     workload,
     crds: repeatedValues(own, 'crds'),
+    manifests: repeatedValues(own, 'manifests'),
     expected: repeatedValues(own, 'expect'),
     ignored: repeatedValues(own, 'ignore'),
     patterns,

@@ -34,7 +34,9 @@ export function supplyAddons<Header extends TraceHeader>(
     const given = readAddonModule(path);
     if (addons.some(({ hash }) => hash === given.hash)) continue;
     const file = `--addon ${path}`;
-    const index = addons.findIndex(({ names }) => names.some((name) => given.names.includes(name.replace(/@controller$/, ''))));
+    const index = addons.findIndex(({ names }) =>
+      names.some((name) => given.names.includes(name.replace(/@controller$/, ''))),
+    );
     const recorded = addons[index];
     if (recorded === undefined)
       throw new InputError([{ file, what: `the trace was recorded without ${given.names.join(', ')}`, fix: listed }]);

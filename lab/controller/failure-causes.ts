@@ -3,7 +3,7 @@
 import type { KubernetesEvent, KubernetesObject, Pod } from '../../protocol/objects.ts';
 import type { StoredObjects } from '../invariants/cluster/stored-objects.ts';
 import { describeValue } from './differences.ts';
-import { isSystemObject } from './observed-objects.ts';
+import { isOfController, isSystemObject } from './observed-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
 
 /** How many pods and events are told. */
@@ -30,7 +30,7 @@ function userObjects(objects: StoredObjects, workload: Workload): string[] {
 
 function waitingPods(objects: StoredObjects): string[] {
   const lines = [...objects.of<Pod>('pods')].flatMap(([key, pod]) => {
-    const state = isSystemObject(`pods ${key}`) ? undefined : stateOf(pod);
+    const state = isSystemObject(`pods ${key}`) && !isOfController(pod) ? undefined : stateOf(pod);
     return state === undefined ? [] : [`pods/${key.replace(/^default\//, '')} ${state}`];
   });
   return lines.slice(0, shownPods);

@@ -61,7 +61,8 @@ function errorOf(mismatch: ObjectMismatch, expected: StableObjects, actual: Stab
 function replacedObjects(reference: Reference, run: RecordedRun): ControllerError[] {
   return Object.entries(run.creations).flatMap(([key, times]): ControllerError[] => {
     const expectedTimes = reference.creations[key] ?? 0;
-    if (expectedTimes === 0 || times <= expectedTimes || key.startsWith('pods ') || !isCompared(key, reference, run)) return [];
+    if (expectedTimes === 0 || times <= expectedTimes || key.startsWith('pods ') || !isCompared(key, reference, run))
+      return [];
     return [{ is: 'replaced', key, times, expectedTimes }];
   });
 }

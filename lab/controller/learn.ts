@@ -1,10 +1,17 @@
 /** Makes the reference for all plans of undisturbed runs: what differs between them differs by itself. */
 
 import { compareObjects, maskOf, type ObjectMismatch } from './differences.ts';
-import type { RecordedRun } from './recorded-run.ts';
 import { isSystemObject } from './observed-objects.ts';
+import type { RecordedRun } from './recorded-run.ts';
 import { type StableObjects, withoutNumber } from './stable-objects.ts';
-import { learnVaryingNames, pairObjects, renameKey, renameObjects, renameWrite, type VaryingName } from './varying-names.ts';
+import {
+  learnVaryingNames,
+  pairObjects,
+  renameKey,
+  renameObjects,
+  renameWrite,
+  type VaryingName,
+} from './varying-names.ts';
 import { type Workload, writtenObjects } from './workload.ts';
 import { formatNumbered, type NotedWrite, type NumberedWrite, numberWrites, renameNotes } from './write-difference.ts';
 
@@ -47,7 +54,9 @@ export function learnReference(recorded: readonly RecordedRun[], ignored: Iterab
   const [first, ...others] = runs;
   if (first === undefined) throw new Error('there is no undisturbed run');
   const known = new Set(ignored);
-  const differences = others.flatMap((run) => findMismatches({ run: first, masked: known, varyingNames, systemObjects }, run));
+  const differences = others.flatMap((run) =>
+    findMismatches({ run: first, masked: known, varyingNames, systemObjects }, run),
+  );
   const creations: Record<string, number> = {};
   for (const run of runs)
     for (const [key, times] of Object.entries(run.creations)) creations[key] = Math.max(creations[key] ?? 0, times);

@@ -2,9 +2,9 @@
 
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { ObjectWrite } from '../invariants/cluster/stored-objects.ts';
+import { isObserved, isSystemObject } from './observed-objects.ts';
 import type { ObjectVersion } from './recorded-run.ts';
 import { stableKey, wantedPart } from './stable-objects.ts';
-import { isObserved, isSystemObject } from './observed-objects.ts';
 import { type Workload, writtenObjects } from './workload.ts';
 
 /** A version with the revision that made it, and the `namespace/name` of its object. */

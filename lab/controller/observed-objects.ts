@@ -18,10 +18,19 @@ const systemNamespaces = /^kube-(system|public|node-lease)\//;
 const rootCertificate = /\/kube-root-ca\.crt$/;
 /** With this annotation client-go's older leader election keeps its lock in any object. */
 const lockAnnotation = 'control-plane.alpha.kubernetes.io/leader';
+/** Marks the Deployment of the controller under test, and so its ReplicaSets and pods. */
+export const controllerAnnotation = 'troupe/controller-under-test';
 
 /** Returns whether writes of an object can say something about a controller. `key` is `namespace/name`, or `name`. */
 export function isObserved(resource: string, key: string, object: KubernetesObject | undefined): boolean {
-  return doesWork(resource, object) && !(resource === 'configmaps' && rootCertificate.test(key));
+  return (
+    doesWork(resource, object) && !isOfController(object) && !(resource === 'configmaps' && rootCertificate.test(key))
+  );
+}
+
+/** Returns whether an object runs the controller under test. Plans kill and scale those. */
+export function isOfController(object: KubernetesObject | undefined): boolean {
+  return object?.metadata.annotations?.[controllerAnnotation] !== undefined;
 }
 
 /** Returns whether a write of a controller is left out although it does work: nobody would see what is wrong with it. */

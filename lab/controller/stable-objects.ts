@@ -71,7 +71,8 @@ export function stableName(name: string, object: KubernetesObject | undefined): 
 function withoutHash(name: string, object: KubernetesObject | undefined): string {
   const { labels = {} } = object?.metadata ?? {};
   const hash = hashLabels.map((label) => labels[label]).find(Boolean) ?? labels['controller-revision-hash'];
-  const end = hash === undefined ? undefined : [`-${hash}`, `-${hash}-*`, `-${hash}-`].find((one) => name.endsWith(one));
+  const end =
+    hash === undefined ? undefined : [`-${hash}`, `-${hash}-*`, `-${hash}-`].find((one) => name.endsWith(one));
   return end === undefined ? name : `${name.slice(0, -end.length)}-*`;
 }
 
@@ -98,7 +99,8 @@ function isEarlierRevision(resource: string, object: Revision, objects: StoredOb
   if (resource === 'replicasets.apps') return owner?.kind === 'Deployment' && object.spec?.replicas === 0;
   if (resource !== 'controllerrevisions.apps' || owner === undefined) return false;
   return [...objects.of<Revision>(resource).values()].some(
-    ({ metadata, revision = 0 }) => metadata.ownerReferences?.[0]?.uid === owner.uid && revision > (object.revision ?? 0),
+    ({ metadata, revision = 0 }) =>
+      metadata.ownerReferences?.[0]?.uid === owner.uid && revision > (object.revision ?? 0),
   );
 }
 

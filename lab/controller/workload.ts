@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import type { ClusterSpec } from '../../cluster/cluster-spec.ts';
 import { disk } from '../../cluster/files/disk.ts';
 import { filesOf } from '../../cluster/manifests/files.ts';
-import { readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
+import { readManifests, readTextFile, readYaml } from '../../cluster/manifests/manifests.ts';
 import { problemOfFile, readManifestFile } from '../../cluster/manifests/render/read-manifest-file.ts';
 import { parseSmallYaml } from '../../cluster/manifests/yaml-parser.ts';
 import { keyOf } from '../../protocol/kubernetes/meta.ts';
@@ -26,6 +26,7 @@ import { parseStory } from '../story/prepared-story.ts';
 import { checkSchema } from '../story/schema-check.ts';
 import { namesDeletedBy } from '../story/story-actions.ts';
 import { clusterSpecOf } from '../story/story-cluster.ts';
+import { kindsOf } from '../story/story-kinds.ts';
 import { mistakeOfProblem } from '../story/story-manifests.ts';
 import { findExcesses } from '../story/validation/limits.ts';
 import { type ObjectName, parseMs } from '../story/value-formats.ts';
@@ -39,6 +40,17 @@ export type UserWrite = ObjectName &
     | { readonly verb: 'patch'; readonly patch: object; readonly subresource?: string }
     | { readonly verb: 'delete' }
   );
+
+/** A write that applies an object. */
+export type AppliedObject = Extract<UserWrite, { readonly verb: 'apply' }>;
+
+/** The manifests that start a controller, without their namespaces and definitions, which are there before. */
+export interface OwnManifests {
+  readonly paths: readonly string[];
+  readonly objects: readonly AppliedObject[];
+  /** The objects of kinds that nothing defines. */
+  readonly leftOut: readonly KubernetesObject[];
+}
 
 /** A step: first it waits, then it writes. */
 export interface WorkloadStep {
@@ -56,6 +68,7 @@ export interface Workload {
   readonly cluster: ClusterSpec;
   /** The objects that are there before the controller starts. */
   readonly first: readonly UserWrite[];
+  readonly manifests?: OwnManifests;
   readonly steps: readonly WorkloadStep[];
   /** What holds at the end. */
   readonly expect: readonly Expectation[];
@@ -85,19 +98,30 @@ export function writtenObjects({ steps }: Workload): WrittenObject[] {
   );
 }
 
+/** Returns what a workload applies, before the controller starts and in its steps. */
+export function appliedObjects({ first, steps }: Workload): AppliedObject[] {
+  return [...first, ...steps.flatMap(({ writes }) => writes)].filter((write) => write.verb === 'apply');
+}
+
 /** The conditions that need nothing but objects. */
 const conditions: readonly string[] = [...Object.keys(objectConditions), 'cel'];
 const fields: readonly string[] = ['apply', 'patch', 'status', 'scale', 'delete', 'when', 'within', 'after', 'say'];
 
 /**
  * Loads a workload. `paths` has the manifests that are applied before the controller starts, `expected` more conditions
- * for the end, in YAML or as CEL expressions.
+ * for the end, in YAML or as CEL expressions, and `ownPaths` the manifests that start the controller.
  *
  * @throws InputError
  */
-export function loadWorkload(file: string, paths: readonly string[], expected: readonly string[] = []): Workload {
+export function loadWorkload(
+  file: string,
+  paths: readonly string[],
+  expected: readonly string[] = [],
+  ownPaths: readonly string[] = [],
+): Workload {
   const mistakes: Mistake[] = [];
-  const first = paths.flatMap((path) => readObjects(path, '', mistakes));
+  const given = paths.flatMap((path) => readObjects(path, '', mistakes));
+  const { first, manifests } = ownPaths.length === 0 ? { first: given } : readOwnManifests(ownPaths, given, mistakes);
   const source = new YamlSource(file, readWorkloadText(file));
   throwAll([...mistakes, ...source.mistakes]);
   source.document.set('name', (source.value as Story | null)?.name ?? 'workload');
@@ -107,7 +131,30 @@ export function loadWorkload(file: string, paths: readonly string[], expected: r
   }
   throwAll(checkSchema(source));
   throwAll(findExcesses(source, source.value as Story));
-  return new WorkloadReader(source, first).read();
+  return { ...new WorkloadReader(source, first).read(), ...(manifests !== undefined && { manifests }) };
+}
+
+/** Reads the manifests of a controller. `first` has their namespaces and definitions, and then the rest of `given`. */
+function readOwnManifests(
+  paths: readonly string[],
+  given: readonly KubernetesObject[],
+  mistakes: Mistake[],
+): { readonly first: readonly KubernetesObject[]; readonly manifests?: OwnManifests } {
+  const { manifests, problems } = readManifests(paths, { kinds: kindsOf(given) });
+  mistakes.push(...problems.filter(({ ofUnknownGroup }) => ofUnknownGroup === undefined).map(mistakeOfProblem));
+  const isNeededFirst = ({ kind }: KubernetesObject) => kind === 'Namespace' || kind === 'CustomResourceDefinition';
+  const needed = manifests.map(({ object }) => object).filter(isNeededFirst);
+  const objects = manifests.flatMap(({ object, kind }): AppliedObject[] => {
+    const { name, namespace = '' } = object.metadata;
+    return isNeededFirst(object)
+      ? []
+      : [{ verb: 'apply', object, kind, name, namespace: kind.namespaced ? namespace : '' }];
+  });
+  const others = given.filter(
+    (object) => !needed.some((one) => one.kind === object.kind && one.metadata.name === object.metadata?.name),
+  );
+  const leftOut = problems.flatMap(({ written }) => (written as KubernetesObject | undefined) ?? []);
+  return { first: [...needed, ...others], manifests: { paths, objects, leftOut } };
 }
 
 /** Parses a condition in YAML, such as `pods: { count: 3 }`. Everything else is a CEL expression. @throws InputError */

@@ -47,7 +47,11 @@ interface ExpectedWrites {
 
 /** Returns notes with `*` for the parts of names that vary. */
 export function renameNotes(notes: readonly NotedWrite[], names: readonly VaryingName[]): NotedWrite[] {
-  return notes.map((note) => ({ ...note, write: renameWrite(note.write, names), object: renameKey(note.object, names) }));
+  return notes.map((note) => ({
+    ...note,
+    write: renameWrite(note.write, names),
+    object: renameKey(note.object, names),
+  }));
 }
 
 /** A write that no undisturbed run has, or one that only they have. */

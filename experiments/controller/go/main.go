@@ -27,6 +27,7 @@ import (
 var (
 	bug         = flag.String("bug", "none", "the bug to plant: crash, stale, hidden, conflict, error or lease")
 	leaderElect = flag.Bool("leader-elect", false, "work only while this process holds a Lease")
+	certs       = flag.String("webhook-certs", "", "serve the webhook, with tls.crt and tls.key of this folder")
 )
 
 type object = unstructured.Unstructured
@@ -48,6 +49,9 @@ func main() {
 	client := dynamic.NewForConfigOrDie(config)
 	resource := func(group, name string) dynamic.ResourceInterface {
 		return client.Resource(schema.GroupVersionResource{Group: group, Version: "v1", Resource: name}).Namespace("default")
+	}
+	if *certs != "" {
+		go serveWebhook(*certs)
 	}
 	if *leaderElect {
 		becomeLeader(ctx, resource("coordination.k8s.io", "leases"))

@@ -102,15 +102,14 @@ test.each([
   },
 );
 
-test('writes that the test does not look at are told', async () => {
+test('a write that the test does not look at is told', async () => {
   const marker: ControllerFunction = {
     name: 'marker',
     watches: [jars],
     *reconcile({ name }, client) {
-      const metadata = { namespace: 'kube-system', name };
-      if ((yield* client.get('configmaps', metadata)) !== undefined) return;
-      yield* client.patch('nodes', { name: 'node-1' }, { metadata: { labels: { jar: name } } });
-      yield* client.create('configmaps', { apiVersion: 'v1', kind: 'ConfigMap', metadata });
+      if ((yield* client.get('configmaps', { namespace: 'default', name })) !== undefined) return;
+      const root = { namespace: 'default', name: 'kube-root-ca.crt' };
+      yield* client.patch('configmaps', root, { metadata: { labels: { jar: name } } });
       yield* client.create('configmaps', {
         apiVersion: 'v1',
         kind: 'ConfigMap',
@@ -121,7 +120,5 @@ test('writes that the test does not look at are told', async () => {
   const condition = 'configmaps.exists(c, c.metadata.name == "a" && c.metadata.namespace == "default")';
   const options = { workload: workload('marker', condition), crds: [definition('marker', '{}')] };
   const { warnings } = await testController(marker, { ...options, patterns: ['lease'] });
-  expect(warnings).toEqual([
-    'excluded from faults and comparison: patch nodes/node-1, create kube-system/configmaps/a',
-  ]);
+  expect(warnings).toEqual(['excluded from faults and comparison: patch configmaps/kube-root-ca.crt']);
 });

@@ -6,6 +6,7 @@ import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { errorText } from '../logged-error.ts';
 import type { RecordedRun } from '../recorded-run.ts';
+import type { UserWrite } from '../workload.ts';
 import type { AskServer } from './api-access.ts';
 import type { ControllerFunction } from './controller-function.ts';
 import { controllerActors, replicaAddress, startController } from './controller-process.ts';
@@ -22,18 +23,30 @@ export interface Launcher {
   readonly definitions: readonly ActorDefinition[];
   /** Creates what the controller needs in a cluster that is up. */
   prepare?(cluster: Cluster, ask: AskServer): void;
-  /** Returns the address of a replica's process. */
-  addressOf(cluster: Cluster, replica: number): string;
+  /** Set if the controller runs in pods. Then kubelets start its processes. */
+  readonly pods?: ControllerPods;
+  /** Returns the address of a replica's process, where no kubelet starts it. */
+  addressOf?(cluster: Cluster, replica: number): string;
   /** Starts a new replica. */
   start(cluster: Cluster, replica: number): void;
-  /** Starts a replica that has ended. */
-  startAgain(cluster: Cluster, address: string): void;
+  /** Starts a replica that has ended, where no kubelet does. */
+  startAgain?(cluster: Cluster, address: string): void;
   /** Notes in the log what happens to a replica. It is called before a replica ends. */
-  note(cluster: Cluster, address: string, event: 'killed' | 'exited' | 'paused' | 'resumed'): void;
+  note(cluster: Cluster, address: string, event: 'killed' | 'exited' | 'paused' | 'resumed', reason?: string): void;
   /** Returns whether the state of a replica can be saved now. */
   canBeSaved(cluster: Cluster, address: string): boolean;
   /** Returns the output until now. The times are those of the last write and of the fault, if there was one. */
   read(cluster: Cluster, lastWriteMs: number, faultMs: number | undefined): LoggedOutput;
+}
+
+/** The pods of a controller that its own manifests start. */
+export interface ControllerPods {
+  readonly manifests: readonly UserWrite[];
+  /** Calls `onStart` with the address of each of its containers that is created. */
+  follow(cluster: Cluster, onStart: (address: string) => void): void;
+  isRunning(address: string): boolean;
+  /** Returns whether one is Ready, and no other is about to be. */
+  areReady(cluster: Cluster): boolean;
 }
 
 /** Starts the processes of a reconcile function. */

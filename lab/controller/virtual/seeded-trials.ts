@@ -31,6 +31,7 @@ function firstTrial(test: VirtualTest): VirtualTrial {
   const trial = new VirtualTrial(test, 1);
   const run = trial.undisturbed;
   const needsNodes =
+    workload.manifests !== undefined ||
     run.usedKinds.some((resource) => ['nodes', 'pods'].includes(resource)) ||
     Object.keys(run.creations).some((key) => key.startsWith('pods '));
   if (needsNodes || !run.isSettled || workload.cluster.nodes.length === 0) return trial;

@@ -18,6 +18,8 @@ export interface GoController {
   readonly go: string;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** Its own manifests, which then start it in their pods, with its webhooks. */
+  readonly manifests?: readonly string[];
 }
 
 /** The options of a test. Paths are relative to the working directory. */
@@ -71,12 +73,13 @@ export async function testController(
   options: ControllerTestOptions,
 ): Promise<ControllerTestResult> {
   const { crds = [], expect = [], ignore = [], patterns = [], plan } = options;
-  const workload = loadWorkload(options.workload, crds, expect);
-  const tested =
-    'go' in controller
-      ? buildController({ program: controller.go, args: controller.args ?? [], env: controller.env ?? {} }, workload)
-      : controller;
-  const test = { controller: tested, workload, ignored: ignore };
+  const isGo = 'go' in controller;
+  const loaded = loadWorkload(options.workload, crds, expect, isGo ? controller.manifests : []);
+  const built = isGo
+    ? buildController({ program: controller.go, args: controller.args ?? [], env: controller.env ?? {} }, loaded)
+    : { controller, workload: loaded };
+  const { workload } = built;
+  const test = { ...built, ignored: ignore };
   const trials = new SeededTrials(test);
   const runs = Array.from({ length: firstRuns }, (_, i) => checked(test, trials.of(i + 1).undisturbed));
   const ignored = ignore.map((field) => maskOf('*', field));
@@ -95,7 +98,7 @@ export async function testController(
     learnMore: async () => learnUpTo(runsMax),
     jobs: 1,
     sharesRuns: false,
-    isRepeatable: 'go' in controller,
+    isRepeatable: isGo,
     signal: new AbortController().signal,
     playRun: async ([one], attempt) => {
       learnUpTo(attempt + 1);

@@ -8,12 +8,14 @@ import type { ExternalActor } from '../../../engine/external-actor.ts';
 import { mayBeStale, streamingListRefusal } from '../../../faults/client-faults.ts';
 import { type ClientWrite, hasChanged, revisionOfUpdate, writeOf } from '../../../faults/client-write.ts';
 import type { Message } from '../../../protocol/message.ts';
-import type { ObjectList, ObjectWatch } from '../../../protocol/messages/api.ts';
+import type { ObjectCreate, ObjectList, ObjectWatch } from '../../../protocol/messages/api.ts';
+import type { ProcessExited } from '../../../protocol/messages/container.ts';
 import type { Status } from '../../../protocol/objects.ts';
 import { clientAddress } from '../../../protocol/subjects.ts';
 import { endsMax } from '../controller-output.ts';
-import { type LeaderLock, leaderLocks, leaseResource } from '../leader-locks.ts';
+import { type LeaderLock, leaderLocks, leadersOf, leaseResource } from '../leader-locks.ts';
 import { LostStatuses } from '../lost-status.ts';
+import { isLeaderLock } from '../observed-objects.ts';
 import { ReplicaStart } from '../replica-start.ts';
 import { WriteDescriptions } from '../write-descriptions.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
@@ -36,6 +38,8 @@ export type ControllerFault = (message: Message, isSent: boolean, write: number 
 const restartMs = 1_000;
 /** A process that lists nothing within this time of its first request has no informers. */
 const listWithinMs = 30_000;
+/** How long an election may take. Not every Lease is a lock, so there may be none. */
+const electionMs = 60_000;
 /** Longer than any run. */
 const pauseMs = 86_400_000;
 
@@ -72,6 +76,12 @@ export class VirtualController {
   /** The Leases that it has written: `namespace/name`. */
   private readonly leases = new Set<string>();
   private exits = 0;
+  /** How many replicas the test has started. The first may stand for several pods. */
+  private starts = 0;
+  /** The replica that is about to get the response to a write, while a fault decides on that. */
+  private answered: string | undefined;
+  /** Until when a new leader is waited for, after the test has taken the lock away. */
+  private leaderDueMs = 0;
 
   constructor(cluster: Cluster, launcher: Launcher, watch: ClusterWatch) {
     const { engine, spec } = cluster;
@@ -81,6 +91,7 @@ export class VirtualController {
     this.#descriptions = new WriteDescriptions(watch.etcd.objects, watch.history, () => watch.read());
     this.#lostStatuses = new LostStatuses(watch.etcd.objects);
     this.proxy = engine.addExternalActor(clientAddress(spec.name, 'proxy'), undefined, { machine: externalMachine });
+    launcher.pods?.follow(cluster, (address) => this.#noteStart(address));
     engine.intercept((message, { receiver }) => this.#decide(message, receiver));
     engine.record({
       delivered: (message, receiver) => {
@@ -101,7 +112,20 @@ export class VirtualController {
     return [...this.replicas.values()].filter((start) => start.hasStarted(this.#cluster.engine.now(), graceMs)).length;
   }
 
-  /** How many of them have listed or watched something. */
+  /** Says why it cannot work yet, whatever it has read; undefined if it can. */
+  get whyNotUp(): string | undefined {
+    if (this.launcher.pods?.areReady(this.#cluster) === false) return "the controller's pods are not Ready";
+    return this.#cluster.engine.now() < this.leaderDueMs
+      ? 'no replica of the controller has become the leader'
+      : undefined;
+  }
+
+  /** Whether the test has started a replica. */
+  get isLaunched(): boolean {
+    return this.starts > 0;
+  }
+
+  /** How many replicas have listed or watched something. */
   get listingReplicas(): number {
     return [...this.replicas.values()].filter(({ hasListed }) => hasListed).length;
   }
@@ -133,23 +157,26 @@ export class VirtualController {
 
   /** Starts one more replica. */
   start(): void {
-    const replica = this.replicas.size;
-    this.replicas.set(this.launcher.addressOf(this.#cluster, replica), new ReplicaStart());
+    const replica = this.starts++;
+    const address = this.launcher.addressOf?.(this.#cluster, replica);
+    if (address !== undefined) this.#noteStart(address);
     this.launcher.start(this.#cluster, replica);
-    this.#watch.notes.heard.noteStart();
     this.#watch.noteActivity();
   }
 
-  /** Kills the first replica, and starts it again a moment later. */
+  /** Kills the replica whose write is being answered, or else all. They start again a moment later. */
   restart(): void {
-    const [address = ''] = this.replicas.keys();
-    this.#end(address, 'killed');
+    for (const address of this.answered === undefined ? [...this.replicas.keys()] : [this.answered])
+      this.#end(address, 'killed');
   }
 
-  /** Pauses the first replica and starts another, which gets the lock. Returns a function that lets the first go on. */
+  /**
+   * Pauses the replica whose write is being answered, and starts another, which gets the lock. Returns a function that
+   * lets the first go on.
+   */
   replace(): () => void {
     const { engine } = this.#cluster;
-    const [address = ''] = this.replicas.keys();
+    const address = this.answered ?? '';
     this.launcher.note(this.#cluster, address, 'paused');
     engine.pause(address, pauseMs);
     this.#freeLocks();
@@ -188,17 +215,24 @@ export class VirtualController {
     this.#cluster.engine.resetStreams({ a: [...this.replicas.keys()].map((process) => ({ process })), b: ['*'] });
   }
 
-  #end(address: string, how: 'killed' | 'exited'): void {
-    const { engine } = this.#cluster;
-    this.launcher.note(this.#cluster, address, how);
-    engine.crash(address);
+  #noteStart(address: string): void {
+    this.replicas.set(address, new ReplicaStart());
+    this.#watch.notes.heard.noteStart();
+  }
+
+  #end(address: string, how: 'killed' | 'exited', reason?: string): void {
+    const { launcher } = this;
+    // A container repeats that it has exited until its runtime reaps it.
+    if (launcher.pods?.isRunning(address) === false) return;
+    launcher.note(this.#cluster, address, how, reason);
+    if (how === 'killed' || launcher.pods === undefined) this.#cluster.engine.crash(address);
     this.replicas.set(address, new ReplicaStart());
     // As if the lock had expired: the next process need not wait.
-    if (this.replicas.size === 1) this.#freeLocks();
+    if (how === 'killed' || this.replicas.size === 1) this.#freeLocks();
     if (how === 'exited') this.exits++;
-    if (this.isBroken) return;
+    if (this.isBroken || launcher.startAgain === undefined) return;
     this.#watch.timers.after(restartMs, () => {
-      this.launcher.startAgain(this.#cluster, address);
+      launcher.startAgain?.(this.#cluster, address);
       this.#watch.notes.heard.noteStart();
     });
   }
@@ -206,7 +240,10 @@ export class VirtualController {
   #freeLocks(): void {
     const { engine, apiserver } = this.#cluster;
     this.#watch.timers.after(0, () => {
-      for (const { target } of this.locks()) engine.inject(apiserver, 'object.delete', target);
+      const locks = this.locks();
+      // A standby has read its objects long before, so only the lock tells that it has taken over.
+      if (this.launcher.pods !== undefined && leadersOf(locks).length > 0) this.leaderDueMs = engine.now() + electionMs;
+      for (const { target } of locks) engine.inject(apiserver, 'object.delete', target);
     });
   }
 
@@ -225,18 +262,22 @@ export class VirtualController {
   #decide(message: Message, receiver: string): MessageVerdict {
     const sender = this.#replicaOf(message.from);
     if (sender !== undefined) return this.#decideOnSent(message, sender);
-    if (this.#replicaOf(receiver) === undefined) return 'pass';
+    const replica = this.#replicaOf(receiver);
+    if (replica === undefined) return 'pass';
     const key = `${receiver} ${message.request}`;
     const sent = this.pending.get(key);
     if (sent === undefined || message.request === 0) return this.fault(message, false, undefined);
     this.pending.delete(key);
     this.#noteReply(sent, message);
-    return this.fault(message, false, sent.number);
+    this.answered = replica;
+    const verdict = this.fault(message, false, sent.number);
+    this.answered = undefined;
+    return verdict;
   }
 
   #decideOnSent(message: Message, replica: string): MessageVerdict {
     const { type, from, stream } = message;
-    if (type === 'process.exited') this.#end(replica, 'exited');
+    if (type === 'process.exited') this.#end(replica, 'exited', (message as ProcessExited).body.reason);
     if (!type.startsWith('object.')) return 'pass';
     const body = message.body as ObjectList['body'] & ObjectWatch['body'];
     const { resource } = body;
@@ -285,6 +326,11 @@ export class VirtualController {
     this.#lostStatuses.note(write, body, reply);
     if (!hasChanged(write, reply, revision)) return;
     notes.noteReply(write, reply);
+    if (
+      write.verb === 'create' &&
+      (write.resource === leaseResource || isLeaderLock((body as ObjectCreate['body']).object))
+    )
+      this.leaderDueMs = 0;
     const text = this.#descriptions.describe(write);
     const written = revisionOfUpdate(write, reply);
     if (text === undefined || (written !== undefined && !changes.counts(written))) return;

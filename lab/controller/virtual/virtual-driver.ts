@@ -34,6 +34,8 @@ const busyMsMax = 30_000;
 const startRestMs = 500;
 /** How long a cache is behind. */
 const lagMs = 30_000;
+/** How long the pods of a controller may take to become Ready, and how often a user tries a write meanwhile. */
+const [podTimeoutMs, retryMs] = [180_000, 1_000];
 /** How long an informer needs at most to open its watch again. */
 const reopenMs = 30_000;
 
@@ -100,10 +102,9 @@ export class VirtualDriver implements TrialDriver {
     return this.#controller.writes.length;
   }
 
-  readonly hasStarted = () => this.#controller.startedReplicas > 0;
-  readonly whyNotStarted = () => noRequest;
+  readonly hasStarted = () => this.#controller.startedReplicas > 0 && this.#controller.whyNotUp === undefined;
+  readonly whyNotStarted = () => this.#controller.whyNotUp ?? noRequest;
   readonly hasReplacementStarted = () => this.#controller.startedReplicas > 1;
-  readonly quietMs = () => this.#watch.quietMs();
   readonly noteActivity = () => this.#watch.noteActivity();
   readonly locks = () => this.#controller.locks();
   readonly restart = () => void this.#controller.restart();
@@ -120,6 +121,13 @@ export class VirtualDriver implements TrialDriver {
       return result;
     };
   };
+
+  /** Returns 0 while the controller cannot work. */
+  quietMs(): number {
+    this.#watch.read();
+    if (this.#controller.whyNotUp !== undefined) this.#watch.lastWriteMs = this.#cluster.engine.now();
+    return this.#watch.quietMs();
+  }
 
   noteFault(): void {
     this.faultStart = { atMs: this.#cluster.engine.now(), notes: this.#watch.notes.notes.length };
@@ -152,9 +160,9 @@ export class VirtualDriver implements TrialDriver {
 
   /** Sends a request as the user, and lets time pass until its answer. */
   ask(type: string, body: object): Message {
-    const number = this.#user.request<Message>(this.#cluster.apiserver, type, body, { deadlineMs: maxRequestMs });
+    const number = this.#user.request<Message>(this.#cluster.apiserver, type, body);
     let reply: Message | undefined;
-    this.#watch.timers.run(2 * maxRequestMs, () => {
+    this.#watch.timers.run(maxRequestMs, () => {
       reply ??= this.#user.takeReceived().find(({ request }) => request === number);
       return reply !== undefined;
     });
@@ -164,7 +172,14 @@ export class VirtualDriver implements TrialDriver {
 
   write(write: UserWrite, step: string): void {
     const { type, body } = userMessage(write);
-    const reply = this.ask(type, body);
+    let reply = this.ask(type, body);
+    // While a webhook's pod starts again, users try again too.
+    const endMs = this.#cluster.engine.now() + podTimeoutMs;
+    while (isWebhookDown(reply) && this.#cluster.engine.now() < endMs) {
+      this.pass(retryMs);
+      this.noteActivity();
+      reply = this.ask(type, body);
+    }
     const isDone = reply.type === 'request.succeeded';
     const rejection = isDone ? undefined : describeRejection(write, (reply as RequestRefused).body.status);
     if (rejection !== undefined) throw new TrialError(rejection, { step, seen: `rejected: ${rejection}` });
@@ -174,11 +189,17 @@ export class VirtualDriver implements TrialDriver {
   /** A replica that never follows the cluster is cut short. */
   addReplica(): boolean {
     const controller = this.#controller;
+    const { pods } = controller.launcher;
+    const [isFirst, before] = [!controller.isLaunched, controller.listingReplicas];
     controller.start();
-    const before = controller.listingReplicas;
+    if (isFirst && pods !== undefined) {
+      for (const write of pods.manifests) this.write(write, '--manifests');
+      if (!this.until(() => controller.whyNotUp === undefined, podTimeoutMs))
+        throw new TrialError(this.whyNotStarted());
+    }
     this.until(() => controller.listingReplicas > before, busyMsMax);
     this.#awaitSilence(startRestMs, this.#settleMs);
-    return true;
+    return isFirst || this.hasReplacementStarted();
   }
 
   atWrite({ pattern }: PlanAtWrite, onWrite: (write: ClientWrite) => void, onGone = () => {}): () => void {
@@ -286,6 +307,12 @@ export class VirtualDriver implements TrialDriver {
   #awaitSilence(ms: number, withinMs: number): void {
     this.until(() => this.#cluster.engine.now() - this.#controller.lastRequestMs >= ms, withinMs);
   }
+}
+
+/** Returns whether a write has failed because a webhook did not answer. */
+function isWebhookDown({ type, body }: Message): boolean {
+  const { code, message = '' } = type === 'request.refused' ? (body as RequestRefused['body']).status : {};
+  return code === 500 && /failed calling webhook|conversion webhook for/.test(message);
 }
 
 /** Tells a fault about a resource what the controller asks the API server itself. */

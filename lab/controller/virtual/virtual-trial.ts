@@ -8,6 +8,7 @@ import { setUpCluster } from '../../../cluster/set-up.ts';
 import type { Recorder } from '../../../engine/core/recorder.ts';
 import { Engine } from '../../../engine/engine.ts';
 import type { RunCheckpoint } from '../../../engine/input-replay.ts';
+import { defaultEpochMs } from '../../../engine/options.ts';
 import { isReady } from '../../../protocol/kubernetes/conditions.ts';
 import { groupResource } from '../../../protocol/kubernetes/resources.ts';
 import type { Node } from '../../../protocol/objects.ts';
@@ -27,10 +28,13 @@ import type { Workload } from '../workload.ts';
 import { findDifference, formatNumbered, numberWrites } from '../write-difference.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import type { ControllerFunction } from './controller-function.ts';
-import { FunctionLauncher } from './launcher.ts';
-import { type ControllerProgram, ProgramLauncher } from './program-launcher.ts';
+import { FunctionLauncher, type Launcher } from './launcher.ts';
+import { PodLauncher } from './pod-launcher.ts';
+import { ProgramLauncher } from './program-launcher.ts';
+import type { ControllerProgram } from './program-log.ts';
 import { VirtualController } from './virtual-controller.ts';
 import { VirtualDriver, type VirtualParts } from './virtual-driver.ts';
+import { validFromMs } from './webhook-secrets.ts';
 
 /** What all runs of a test have in common. */
 export interface VirtualTest {
@@ -56,6 +60,7 @@ export interface VirtualRun extends RecordedRun {
 
 /** ms of virtual time. */
 const readyTimeoutMs = 60_000;
+const dayMs = 86_400_000;
 
 /** Returns the recorder for a run that has not begun. */
 export type RecorderMaker = (engine: Engine, cluster: ClusterSpec) => Recorder;
@@ -95,12 +100,11 @@ export class VirtualTrial {
     this.test = test;
     this.#seed = seed;
     const etcd = new EtcdView();
-    const launcher =
-      'program' in controller ? new ProgramLauncher(controller, etcd.objects) : new FunctionLauncher(controller);
+    const launcher = launcherOf(controller, etcd, () => this.#parts.watch.read());
     const spec = clusterOf(test);
     const definitions = [...componentsOf(spec.addons).definitions, ...launcher.definitions];
     this.#constants = [...definitions, test];
-    const engine = new Engine({ seed, definitions });
+    const engine = new Engine({ seed, definitions, ...beginningOf(test) });
     if (makeRecorder !== undefined) engine.record(makeRecorder(engine, spec));
     const watch = new ClusterWatch(engine, etcd, workload, ignored);
     const cluster = setUpCluster(engine, { cluster: spec, isSupervised: false });
@@ -245,6 +249,20 @@ export class VirtualTrial {
     for (const write of workload.first) driver.write(write, '--crds');
     if (!driver.until(isServed, readyTimeoutMs)) throw new TrialError('the kinds are not served');
   }
+}
+
+function launcherOf(controller: VirtualTest['controller'], { objects }: EtcdView, read: () => void): Launcher {
+  if (!('program' in controller)) return new FunctionLauncher(controller);
+  const { installation } = controller;
+  return installation
+    ? new PodLauncher(controller, installation, objects, read)
+    : new ProgramLauncher(controller, objects);
+}
+
+/** A run begins on the day after a chart has made its certificates, if that is later than usual. */
+function beginningOf({ workload: { manifests } }: VirtualTest): { readonly epochMs?: number } {
+  const fromMs = validFromMs(manifests?.objects.map(({ object }) => object) ?? []);
+  return fromMs < defaultEpochMs ? {} : { epochMs: (Math.floor(fromMs / dayMs) + 1) * dayMs };
 }
 
 /** The controller starts with the first stage. */

@@ -3,7 +3,7 @@
 import type { ControllerCommand } from '../../controller/controller-command.ts';
 import type { Reference } from '../../controller/learn.ts';
 import type { TestPlan } from '../../controller/plan.ts';
-import type { ControllerProgram } from '../../controller/virtual/program-launcher.ts';
+import type { ControllerProgram } from '../../controller/virtual/program-log.ts';
 import type { Workload } from '../../controller/workload.ts';
 
 /** What all runs of a test have in common. */

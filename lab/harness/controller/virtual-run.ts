@@ -7,7 +7,7 @@ import { judgeRun } from '../../controller/judge.ts';
 import type { Reference } from '../../controller/learn.ts';
 import type { TestPlan } from '../../controller/plan.ts';
 import type { RecordedRun } from '../../controller/recorded-run.ts';
-import type { ControllerProgram } from '../../controller/virtual/program-launcher.ts';
+import type { ControllerProgram } from '../../controller/virtual/program-log.ts';
 import { SeededTrials } from '../../controller/virtual/seeded-trials.ts';
 import type { VirtualTrial } from '../../controller/virtual/virtual-trial.ts';
 import type { ControllerTest, RunRequest } from './controller-test.ts';

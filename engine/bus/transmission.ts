@@ -132,6 +132,8 @@ export class Transmission implements ScheduledTask {
       return true;
     }
     if ((hop.instance?.root.pausedUntilUs ?? 0) <= atUs) return false;
+    // The kernel answers a handshake also for a process that is paused.
+    if (place === 1 && this.envelope.options?.resends === 'opening' && hop.machine === this.slot.machine) return false;
     const rest = new Transmission(core, this.slot, this.link, this.envelope, place, this.isAgain);
     core.queue.push(atUs, this.slot, ++this.slot.queueOrder, rest, hop);
     return true;

@@ -78,21 +78,28 @@ test.each([
   expect(linesOf(world, 'writer').filter((line) => !line.startsWith('container'))).toEqual(['nothing', found]);
 });
 
-test('a program that resumes meets its timer and a request in either order', () => {
-  const world = cluster({ nodes: 1, images });
-  const service = { selector: { app: 'racer' }, ports: [{ port: 80 }] };
-  world.apply([
-    podOf('racer', 'racer', { ports: [{ containerPort: 80 }] }),
-    podOf('caller', 'caller'),
-    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'racer' }, spec: service },
-  ]);
-  world.runFor('10s');
-  for (let i = 0; i < 8; i++) {
-    world.do({ pause: { pod: 'racer' }, for: '6s' });
-    world.runFor('8s');
-  }
-  expect(linesOf(world, 'racer').sort()).toEqual(['request first', 'timer first']);
-});
+test.each(['kept', 'new'])(
+  'a program that resumes meets its timer and a request in either order: %s connections',
+  (kind) => {
+    const closesConnections = kind === 'new';
+    const world = cluster({
+      nodes: 1,
+      images: images.map(({ image, workload }) => ({ image, workload: { ...workload, closesConnections } })),
+    });
+    const service = { selector: { app: 'racer' }, ports: [{ port: 80 }] };
+    world.apply([
+      podOf('racer', 'racer', { ports: [{ containerPort: 80 }] }),
+      podOf('caller', 'caller'),
+      { apiVersion: 'v1', kind: 'Service', metadata: { name: 'racer' }, spec: service },
+    ]);
+    world.runFor('10s');
+    for (let i = 0; i < 8; i++) {
+      world.do({ pause: { pod: 'racer' }, for: '6s' });
+      world.runFor('8s');
+    }
+    expect(linesOf(world, 'racer').sort()).toEqual(['request first', 'timer first']);
+  },
+);
 
 test('the clock of one pod is wrong, and not that of its neighbour', () => {
   const world = cluster({ nodes: 1, images });

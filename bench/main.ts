@@ -2,12 +2,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { heapOptions, stopPretenuring } from '../engine/process/heap-limit.ts';
+import { heapOptions, tuneV8 } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
 import { printScaleOut } from './nats/scale-out.ts';
-import { printComparison } from './other-version/main.ts';
+import { printComparison } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
 import { judgePullRequests } from './pull-requests/main.ts';
 import { measureQuietDay } from './quiet-day.ts';
@@ -95,7 +95,7 @@ function measureGrowth(nodes: number): Figures {
 }
 
 // As in `troupe run`, `up`, `host` and the workers of a lab.
-stopPretenuring();
+tuneV8();
 
 const [, , requestedRow, requestedSize = ''] = process.argv;
 if (requestedRow === 'growth') {

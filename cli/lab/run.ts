@@ -160,10 +160,15 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   printTitle(output, story, formatSeedRange(range));
   if (trials.length > 0) print(colours.dim(`${trials.length} of them are already in ${out}`));
   try {
-    await playRemaining(story, options, trials, (trial) => {
-      trials.push(trial);
-      results?.add(trial);
-    });
+    await playRemaining(
+      { ...story, skipsFingerprint: !showsFingerprints(options, study) },
+      options,
+      trials,
+      (trial) => {
+        trials.push(trial);
+        results?.add(trial);
+      },
+    );
   } finally {
     results?.close();
   }
@@ -192,6 +197,14 @@ async function runExperiment(story: PreparedStory, options: LabRunOptions, study
   print(describeResult(colours, { failed, played: trials.length, missing, unseen, suffix }));
   if (summary.failed > 0 || unseen.length > 0) return 1;
   return missing > 0 ? interruptedExitCode : 0;
+}
+
+/** Returns whether anybody reads the fingerprints of the trials. The terminal does not show them. */
+function showsFingerprints(
+  { out, junit, reports, workers, log }: LabRunOptions,
+  { csv, plots }: StudyOptions,
+): boolean {
+  return (out ?? junit ?? reports[0] ?? workers ?? csv ?? plots) !== undefined || log.isOn('warn');
 }
 
 /** Plays the seeds without a trial, until enough have failed or the process is asked to end. */

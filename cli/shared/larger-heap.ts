@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { fitsIntoHeap, heapOptions, isHeapSizeGiven, stopPretenuring } from '../../engine/process/heap-limit.ts';
+import { fitsIntoHeap, heapOptions, isHeapSizeGiven, tuneV8 } from '../../engine/process/heap-limit.ts';
 
 /** The command is to be started again with these options of Node. It has not begun anything yet. */
 export class LargerHeapNeeded extends Error {
@@ -18,7 +18,7 @@ export class LargerHeapNeeded extends Error {
 /** Prepares the heap of this process for a cluster. @throws LargerHeapNeeded where it may not use enough memory */
 export function prepareHeapFor(nodes: number): void {
   if (needsLargerHeap(nodes)) throw new LargerHeapNeeded(heapOptions());
-  stopPretenuring();
+  tuneV8();
 }
 
 function needsLargerHeap(nodes: number): boolean {

@@ -111,23 +111,21 @@ const hooks = [
   'faultReported',
 ] as const satisfies readonly (keyof Recorder)[];
 
+type Hook = (...args: unknown[]) => void;
+
 /** Combines several recorders into one, which has only the hooks that at least one of them has. */
 export function combineRecorders(recorders: readonly Recorder[]): Recorder | undefined {
   if (recorders.length <= 1) return recorders[0];
-  const joined: Record<string, (...args: unknown[]) => void> = {};
+  const joined: Record<string, Hook> = {};
   for (const hook of hooks) {
-    const those = recorders.filter((recorder) => recorder[hook] !== undefined);
-    const [first] = those;
-    if (first === undefined) continue;
-    if (those.length === 1) {
-      joined[hook] = (first[hook] as (...args: unknown[]) => void).bind(first);
-      continue;
-    }
+    const calls = recorders.flatMap((recorder) => (recorder[hook] as Hook | undefined)?.bind(recorder) ?? []);
+    if (calls.length === 0) continue;
     // Five arguments, as no hook has more: a rest parameter would create an array for each call, which costs more than
     // the call.
-    joined[hook] = (a, b, c, d, e) => {
-      for (const recorder of those) (recorder[hook] as (...args: unknown[]) => void)(a, b, c, d, e);
+    const callAll: Hook = (a, b, c, d, e) => {
+      for (let i = 0; i < calls.length; i++) (calls[i] as Hook)(a, b, c, d, e);
     };
+    joined[hook] = calls.length === 1 ? (calls[0] as Hook) : callAll;
   }
   return joined as Recorder;
 }

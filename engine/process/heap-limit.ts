@@ -37,12 +37,13 @@ function givenOptions(): string {
   return [...process.execArgv, process.env.NODE_OPTIONS ?? ''].join(' ');
 }
 
-/**
- * Keeps V8 from making objects in the old generation where most earlier ones have lived long. While many nodes register,
- * all requests wait, and from then on V8 would make every request there. That takes time, and memory until it is freed.
- */
-export function stopPretenuring(): void {
+/** Sets the options of V8 that suit a cluster, and that can change while a process runs. */
+export function tuneV8(): void {
+  // While many nodes register, all requests live long, and from then on V8 would make every request in the old
+  // generation. That takes time, and memory until it is freed.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // The compiler takes a quarter of the first minute. With less inlining it is done sooner, and long runs are no slower.
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=300');
 }
 
 /** Returns whether a cluster that is full of pods fits into the heap of this process. */

@@ -3,7 +3,7 @@
  * trial.
  */
 
-import { stopPretenuring } from '../../engine/process/heap-limit.ts';
+import { tuneV8 } from '../../engine/process/heap-limit.ts';
 import type { Trial } from './run-trial.ts';
 import type { TrialJob } from './trial-job.ts';
 import { TrialPlayer } from './trial-player.ts';
@@ -16,7 +16,7 @@ export type WorkerMessage = TrialJob | { readonly seed: Trial['seed'] };
 const player = new TrialPlayer();
 let job: TrialJob | undefined;
 
-stopPretenuring();
+tuneV8();
 process.on('message', (message: WorkerMessage) => {
   if ('script' in message) job = message;
   // Sending fails if the parent was killed during the trial. The disconnect then ends this process.

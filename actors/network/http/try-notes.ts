@@ -4,8 +4,9 @@ import type { RequestNotes, TryNote } from '../../../protocol/trace/request-note
 import type { PooledRequest } from './pool-state.ts';
 
 /** Returns where a try is now. */
-export function tryNoteOf({ number, connection, lastLookup, isQueued }: PooledRequest, host: string): TryNote {
-  return { number, host, flow: connection?.flow, lookup: lastLookup, isQueued };
+export function tryNoteOf(request: PooledRequest, host: string, serves?: string): TryNote {
+  const { number, connection, lastLookup, isQueued } = request;
+  return { number, host, flow: connection?.flow, lookup: lastLookup, isQueued, serves };
 }
 
 /** Returns the part of a failure's note that the request knows. It must still have its connection. */
@@ -15,5 +16,5 @@ export function failedTryOf(
 ): TryNote & Pick<RequestNotes['request failed'], 'first' | 'line'> {
   const { method, path } = request.payload;
   request.first ??= request.number;
-  return { ...tryNoteOf(request, host), first: request.first, line: method === 'CONNECT' ? '' : `${method} ${path}` };
+  return { first: request.first, line: method === 'CONNECT' ? '' : `${method} ${path}`, ...tryNoteOf(request, host) };
 }

@@ -1,6 +1,7 @@
 /** Follows the data of a cluster's etcd write by write. It reads the members' state directly, without any message. */
 
 import type { EtcdMemberState } from '../../../actors/control-plane/etcd/state.ts';
+import type { Mvcc } from '../../../actors/control-plane/etcd/store/mvcc.ts';
 import type { EndedActor, SpawnedActor } from '../../../engine/core/recorder.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import { CommittedLog } from './committed-log.ts';
@@ -33,8 +34,9 @@ export class EtcdView {
     const before = this.steps;
     this.steps = engine.isFastForwarding ? engine.statistics.steps : -1;
     if (before >= 0 && before === this.steps) return false;
-    const storeOf = (address: string) => (engine.selfOf(address).state as EtcdMemberState).store.mvcc;
-    const stores = new Map([...this.members].map((address) => [address, storeOf(address)]));
+    const stores = new Map<string, Mvcc>();
+    for (const address of this.members)
+      stores.set(address, (engine.selfOf(address).state as EtcdMemberState).store.mvcc);
     this.log.read(stores, (change) => {
       const write = this.objects.applyChange(change);
       if (write !== undefined) take(write);

@@ -10,6 +10,7 @@ import type { ActorDefinition } from '../../../protocol/actor.ts';
 import { crdResource } from '../../../protocol/kubernetes/custom-resources/definition.ts';
 import type { Pod } from '../../../protocol/objects.ts';
 import { fromRfc3339 } from '../../../protocol/time.ts';
+import { isRequestNote } from '../../../protocol/trace/request-notes.ts';
 import { EtcdView } from '../../invariants/cluster/etcd-view.ts';
 import { type CheckCode, makeCheckCode } from '../../invariants/custom/check-code.ts';
 import type { CelEnvironment } from '../../invariants/custom/environment.ts';
@@ -118,6 +119,8 @@ export function setUpRun(
   const programErrors = new ProgramErrors();
   engine.record({
     logged: (address, level, message, fields, atMs) => {
+      // Most lines are these, and only traces need them.
+      if (isRequestNote(message)) return;
       warnings.crashLogs.handleLog(address, message);
       warnings.clients.handleLog(address, level, message, fields, atMs);
       // A single member of etcd always leads.

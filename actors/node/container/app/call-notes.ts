@@ -11,7 +11,7 @@ export const socketLookup = 'socket';
 /** Notes where a call is that is made for a request. */
 export function noteCall(self: AppContainerSelf, call: OutgoingCall): void {
   const serves = servedBy(call);
-  if (serves !== undefined) noteRequest(self, 'call sent', { ...tryNoteOf(call, call.target.host), serves });
+  if (serves !== undefined) noteRequest(self, 'call sent', tryNoteOf(call, call.target.host, serves));
 }
 
 /** Notes a try that has failed. A look-up is no request, unless a socket needs it. */

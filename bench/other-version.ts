@@ -2,17 +2,17 @@
 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFolder } from '../../lab/story/shipped-experiments.ts';
-import { measureTroupe } from '../peer/main.ts';
-import { secondsOfQuietCluster } from '../quiet-day.ts';
-import type { Figures } from '../shared/measure.ts';
-import { runProgram, secondsOfProgram, withStory } from '../shared/program-time.ts';
-import { lateVariants } from '../trials.ts';
+import { packageFolder } from '../lab/story/shipped-experiments.ts';
+import { measureTroupe } from './peer/main.ts';
+import { secondsOfQuietCluster } from './quiet-day.ts';
+import type { Figures } from './shared/measure.ts';
+import { runProgram, secondsOfProgram, withStory } from './shared/program-time.ts';
+import { lateVariants } from './trials.ts';
 
-const own = fileURLToPath(new URL('../..', import.meta.url));
+const own = fileURLToPath(new URL('..', import.meta.url));
 const cliOf = (dist: string) => join(dist, 'cli/main.js');
 const benchOf = (dist: string) => join(dist, 'bench/main.js');
-const goStory = join(packageFolder, 'bench/other-version/go-peers/story.yaml');
+const goStory = join(packageFolder, 'bench/go-peers/story.yaml');
 
 /** What one row costs in the version that is built in a folder. */
 type Cost = (dist: string) => Figures | Promise<Figures>;

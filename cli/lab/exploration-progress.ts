@@ -13,6 +13,7 @@ import type { RunWarning } from '../../lab/story/outcome.ts';
 import { printAssumptions } from '../../lab/story/report/assumption-lines.ts';
 import { printCrashLogs, printWarnings } from '../../lab/story/report/warning-lines.ts';
 import { formatMs } from '../../lab/story/value-formats.ts';
+import { suspectLogs } from '../../lab/trial/last-lines.ts';
 import type { Trial } from '../../lab/trial/run-trial.ts';
 import { humanDuration } from '../../protocol/kubernetes/tables/age.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
@@ -109,8 +110,14 @@ export function printFinding(output: TextOutput, finding: StoredFinding, aim: Ba
   if (loss !== undefined) print(colours.dim(`  removed: ${loss}`));
   if (isCutShort) print(colours.yellow('  not fully shrunk: the same command resumes, or use troupe lab shrink'));
   print(`  repeat: troupe run ${shellQuote(file)}`);
-  if (trial.crashLogs !== undefined) print('');
+  const running = suspectLogs(trial.runningLogs ?? [], trial.crashLogs !== undefined);
+  if (trial.crashLogs !== undefined || running.length > 0) print('');
   printCrashLogs(output, trial.crashLogs);
+  for (const { pod, lines } of running) {
+    print(`The last lines of pod/${pod}:`);
+    for (const line of lines) print(`  ${colours.dim('|')} ${line}`);
+    print('');
+  }
 }
 
 /** Prints what the runs have assumed, and how many runs, messages and transitions there were. */

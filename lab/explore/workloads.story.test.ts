@@ -28,6 +28,7 @@ writeFileSync(
 // Only a crash between its two writes makes the files differ.
 export const store = defineProgram({
   initialState: () => ({ isBusy: false }),
+  onStart: (p) => p.log('open'),
   onRequest(p, request) {
     if (p.state.isBusy) return p.respond(request, { status: 503 });
     if (p.readFile('/data/a') !== p.readFile('/data/b')) return p.respond(request, { status: 409 });
@@ -168,6 +169,11 @@ test('it finds the crash between two writes, and the shrunk story repeats it', a
   for (const i of schedule.keys())
     expect((await replay({ ...shrunk.candidate, schedule: schedule.toSpliced(i, 1) })).passed).toBe(true);
   expect(shrunk.trial.crashLogs).toMatchObject([{ pod: 'client', lines: ['the files differ'] }]);
+  expect(shrunk.trial.runningLogs).toContainEqual({
+    pod: 'store-0',
+    isReady: true,
+    lines: expect.arrayContaining(['open']),
+  });
   const written = new ExplorationFolder(join(folder, 'explored'), world).report(world, shrunk);
   expect(runTrial(loadStory([written]))).toMatchObject({ passed: false, fingerprint: shrunk.trial.fingerprint });
   const stopped = await shrinkSchedule(found, () => Promise.reject(new PoolEnded()));

@@ -19,6 +19,7 @@ import { type CauseCounts, sumCauses } from '../story/play/causes/cause-counts.t
 import { silentReporter } from '../story/play/run-reporter.ts';
 import type { PreparedStory } from '../story/prepared-story.ts';
 import type { EndpointGap } from '../story/timeline/service-addresses.ts';
+import { LastLinesObserver, type RunningLog } from './last-lines.ts';
 import { type FailureReason, reasonsOf } from './reasons.ts';
 import { InvariantViolated, type ObserverOptions, runOnce } from './run-once.ts';
 
@@ -50,6 +51,8 @@ export interface Trial {
   readonly skippedSteps?: readonly number[];
   /** As in `RunOutcome`, only where they were requested. */
   readonly crashLogs?: RunOutcome['crashLogs'];
+  /** The last lines of users' programs that have not exited; requested with `crashLogs`. */
+  readonly runningLogs?: readonly RunningLog[];
   /** Results of the `sometimes` claims; absent where there are none, or an actor failed. */
   readonly sometimes?: readonly SometimesOutcome[];
   /** As in `RunOutcome`. */
@@ -104,7 +107,7 @@ export interface FlowResult extends Readonly<CauseCounts> {
 export interface TrialOptions extends ObserverOptions {
   /** Whether the trial includes its footprint. */
   readonly hasFootprint?: boolean;
-  /** Whether the trial includes the activity of the user's code, and the last lines of crashed containers. */
+  /** Whether the trial includes the activity of the user's code, and the last lines of containers. */
   readonly hasActivity?: boolean;
   readonly hasCrashLogs?: boolean;
   /** How many of the first steps are left out if they cannot be run, for example without their pod. */
@@ -121,12 +124,17 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
   const footprintObserver = options.hasFootprint === true ? new FootprintObserver() : undefined;
   const components = (story.story.cluster?.addons ?? []).flatMap((module) => module.components);
   const activityObserver = options.hasActivity === true ? new ActivityObserver(components) : undefined;
+  const linesObserver = options.hasCrashLogs === true ? new LastLinesObserver() : undefined;
   const skippedSteps: number[] = [];
   const { optionalSteps = 0 } = options;
   const skipsStep = (name: string) => Number(name) <= optionalSteps && skippedSteps.push(Number(name) - 1) > 0;
-  const observers = [...(options.observers ?? []), coverageObserver, footprintObserver, activityObserver].filter(
-    (one) => one !== undefined,
-  );
+  const observers = [
+    ...(options.observers ?? []),
+    coverageObserver,
+    footprintObserver,
+    activityObserver,
+    linesObserver,
+  ].filter((one) => one !== undefined);
   const result = runOnce(story, silentReporter, {
     ...options,
     observers,
@@ -155,7 +163,7 @@ export function runTrial(story: PreparedStory, options: TrialOptions = {}): Tria
     ...(footprintObserver !== undefined && { footprint: footprintObserver.footprint }),
     ...(activityObserver !== undefined && { activity: activityObserver.activity }),
     ...(skippedSteps.length > 0 && { skippedSteps }),
-    ...(options.hasCrashLogs && { crashLogs: outcome?.crashLogs }),
+    ...(linesObserver !== undefined && { crashLogs: outcome?.crashLogs, runningLogs: linesObserver.logs }),
     ...(sometimes.length > 0 && { sometimes }),
     ...(outcome?.impact !== undefined && { impact: outcome.impact }),
     ...(outcome?.endpointGaps !== undefined && { endpointGaps: outcome.endpointGaps }),

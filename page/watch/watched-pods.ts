@@ -55,7 +55,9 @@ export class WatchedPods {
     const before = watched.shown;
     const { namespace = '', name = '' } = pod.metadata;
     const runs = watched.containers.size > 0;
-    const group = this.#members.groupOf(pod);
+    const { labels, ownerReferences } = watched.object?.metadata ?? {};
+    const isAlike = labels === pod.metadata.labels && ownerReferences === pod.metadata.ownerReferences;
+    const group = (isAlike && before?.group) || this.#members.groupOf(pod);
     watched.object = pod;
     if (pod.status?.podIP !== undefined && pod.spec.hostNetwork !== true) this.#setIp(pod.status.podIP, pod);
     watched.shown = { id: before?.id ?? ++this.#count, namespace, name, node, health, status, runs, group };
@@ -74,8 +76,16 @@ export class WatchedPods {
   /** Handles a Service that was written, or deleted. */
   setService(key: string, service: Service | undefined): void {
     if (!this.#members.setService(key, service)) return;
-    for (const { shown, object } of this.#pods.values())
-      if (shown !== undefined && object !== undefined && key.startsWith(`${shown.namespace}/`)) this.set(object);
+    const namespace = key.slice(0, key.indexOf('/'));
+    const [label, value] = Object.entries(service?.spec.selector ?? {})[0] ?? [];
+    for (const watched of this.#pods.values()) {
+      const { shown, object } = watched;
+      if (shown?.namespace !== namespace || object === undefined) continue;
+      const mayBeSelected = label !== undefined && object.metadata.labels?.[label] === value;
+      if (!mayBeSelected && !shown.group?.includes(key)) continue;
+      watched.shown = { ...shown, group: this.#members.groupOf(object) };
+      if (watched.shown.group !== shown.group) this.#collector.placePod(watched.shown);
+    }
   }
 
   /** Returns the Service that leads to an address of a pod; undefined if none does. */

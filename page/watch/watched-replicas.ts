@@ -2,6 +2,7 @@
 
 import type { AddonComponent } from '../../cluster/extensions/typescript/addon-module.ts';
 import { regionsOf } from '../../lab/tracks/state-regions.ts';
+import { getOrCreate } from '../../protocol/memoize.ts';
 import type { ChangeCollector } from './change-collector.ts';
 
 /** Matches the address of a replica itself. */
@@ -106,8 +107,16 @@ export class WatchedReplicas {
   }
 }
 
-/** Returns the role of a component: for etcd the state of its `raft` region, else the outermost state of its chart. */
+/** A busy replica goes back and forth between a few state values. */
+const knownRoles = new WeakMap<object, string>();
+
 function roleOf(state: unknown): string {
+  if (typeof state !== 'object' || state === null) return readRole(state);
+  return getOrCreate(knownRoles, state, () => readRole(state));
+}
+
+/** Returns the role of a component: for etcd the state of its `raft` region, else the outermost state of its chart. */
+function readRole(state: unknown): string {
   const [outermost, ...regions] = regionsOf(state);
   const raft = regions.find(({ name }) => name.split('.').at(-1) === 'raft');
   return (raft ?? outermost)?.states[0] ?? '';

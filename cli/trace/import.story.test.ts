@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { nodesOf, singleControlPlane } from '../../cluster/cluster-spec.ts';
 import type { FaultSpec } from '../../faults/commands/fault-command.ts';
-import { faultCatalog, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
+import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { KubernetesObject, Pod } from '../../protocol/objects.ts';
 import { LiveRun } from '../../replay/incident/testing/live-run.ts';
 import { playImported } from '../../replay/incident/trace-import.ts';
@@ -227,7 +227,7 @@ test('every kind of fault becomes a step, on a cluster with the same names, zone
   };
   const values = { span: '1s', byteRate: '1Mi/s', error: 503 } as Record<string, unknown>;
   // The faults of add-ons need a module.
-  const kinds = storyFaultKinds.filter((kind) => kind !== 'inject');
+  const kinds = faultKinds.filter((kind) => kind !== 'inject');
   for (const kind of kinds) {
     const { aim, parameters, needsParameters, endedBy } = faultCatalog[kind];
     const needed = Object.entries(parameters).filter(([, { isNeeded }], i) => isNeeded || (needsParameters && i === 0));

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Recorder } from '../../engine/core/recorder.ts';
-import { type StoryFaultKind, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
+import { type FaultKind, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import { readRecordedRun } from '../../replay/rerun/recorded-run.ts';
 import { runWithChange } from '../../replay/whatif/what-if.ts';
 import { withoutFault } from '../../replay/whatif/without-fault.ts';
@@ -25,7 +25,7 @@ const [apiserver, scheduler, etcd] = ['kube-apiserver', 'kube-scheduler', 'etcd'
 const kubelet = { component: 'kubelet', ...node };
 
 /** What each kind of fault is tried on. */
-const variants: Readonly<Record<StoryFaultKind, readonly unknown[]>> = {
+const variants: Readonly<Record<FaultKind, readonly unknown[]>> = {
   crash: [node, pod, { ...etcd, silent: true, loseUnsynced: true }, apiserver],
   shutdown: [node],
   restart: [node, kubelet],
@@ -69,7 +69,7 @@ const variants: Readonly<Record<StoryFaultKind, readonly unknown[]>> = {
   outage: [{ zone: 'a' }],
   inject: [{ ...node, fault: 'jam', with: { level: 2 } }],
 };
-const instantKinds: readonly StoryFaultKind[] = ['restart', 'reset', 'decay', 'expire', 'renew'];
+const instantKinds: readonly FaultKind[] = ['restart', 'reset', 'decay', 'expire', 'renew'];
 
 const labels = { app: 'web' };
 const container = {
@@ -90,7 +90,7 @@ const manifests = [
 ];
 
 /** Returns a story in which pods are added and requests are sent during a fault. */
-function storyWith(kind: StoryFaultKind, value: unknown): object {
+function storyWith(kind: FaultKind, value: unknown): object {
   const isLasting = !instantKinds.includes(kind) && !(kind === 'crash' && value === pod);
   return {
     name: kind,
@@ -131,7 +131,7 @@ function harmWithoutFault(trace: string): string[] {
   return harm;
 }
 
-test.each(storyFaultKinds.flatMap((kind) => variants[kind].map((value) => [kind, value] as const)))(
+test.each(faultKinds.flatMap((kind) => variants[kind].map((value) => [kind, value] as const)))(
   'the replay of a run with %s: %j is the same, and it can be left out',
   async (kind, value) => {
     const [story, trace] = [join(folder, 'story.yaml'), join(folder, 'run.troupe')];

@@ -1,7 +1,7 @@
 /** The pods of a fault are found on all hosts. */
 
 import { expect, test } from 'vitest';
-import { type FaultClient, withComponentAddresses, withFoundPods } from './fault-client.ts';
+import { type FaultClient, prepareCommand, withComponentAddresses, withFoundPods } from './fault-client.ts';
 import type { FaultSpec } from './fault-command.ts';
 
 const fault: FaultSpec = { kind: 'cut', a: 'pods/app=shop', b: ['pod/db', 'pod/gone'] };
@@ -46,4 +46,18 @@ test('several hosts get the address pattern of a component, unless a place has i
     kind: 'lose',
     between: ['etcd', ['master.dns.*', 'node-1']],
   });
+});
+
+test('a fault of a client in a pod is refused if one host cannot read it', async () => {
+  const refusal = { did: 'refused', field: 'fault.whom', what: 'is not a field', fix: '' } as const;
+  const hosts: FaultClient = {
+    cluster: 'c',
+    hostNames: async () => ['new', 'old'],
+    request: async (host, request) =>
+      request.do === 'find'
+        ? { host, did: 'find', found: {} }
+        : { host, ...(host === 'old' ? refusal : { did: 'prepare' }) },
+  };
+  const fault = { kind: 'freeze', whom: 'pod/web', resource: 'pods' } as const;
+  await expect(prepareCommand(hosts, { fault })).rejects.toThrow('host old runs an earlier release');
 });

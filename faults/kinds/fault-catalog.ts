@@ -59,9 +59,5 @@ export function formOf<Kind extends FaultKind>(kind: Kind): FormOfKind<Kind> {
   return faultAims[faultCatalog[kind].aim].form as FormOfKind<Kind>;
 }
 
-/** The kinds of faults that stories can have. */
-export const storyFaultKinds = faultKinds;
-export type StoryFaultKind = FaultKind;
-
 /** The parameters of a kind of fault, with the types of their values. */
 export type ParametersOf<Kind extends FaultKind> = ParameterValues<(typeof definitions)[Kind]['parameters']>;

@@ -1,6 +1,6 @@
 /** Generates random actions: all faults of the story format, and what users do with kubectl. */
 
-import { faultCatalog, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
+import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { ActionName, Step, StoryAction } from '../story/format/step.ts';
 import type { Story } from '../story/format/story.ts';
 import type { Target } from '../story/format/target.ts';
@@ -15,7 +15,7 @@ import { type SchemaPart, ValueGenerator } from './value-generator.ts';
 import type { NamePool } from './world-names.ts';
 
 /** The faults that are generated: those that every cluster can have, and from which it recovers. */
-const faults: readonly string[] = storyFaultKinds.filter((kind) => {
+const faults: readonly string[] = faultKinds.filter((kind) => {
   const { isRepair, needsRepair, aim } = faultCatalog[kind];
   // With the kubelet's defaults, a shutdown is the same as a crash.
   return kind !== 'shutdown' && !isRepair && !needsRepair && !['GPUs', 'add-ons', 'clients'].includes(aim);

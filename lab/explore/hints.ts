@@ -1,6 +1,6 @@
 /** The story's own faults as hints: the search injects them too, at other times and for other pods of the same kind. */
 
-import { faultCatalog, storyFaultKinds } from '../../faults/kinds/fault-catalog.ts';
+import { faultCatalog, faultKinds } from '../../faults/kinds/fault-catalog.ts';
 import type { UserProcess } from '../coverage/activity.ts';
 import { matchesSelector } from '../story/conditions/counts.ts';
 import type { StoryAction } from '../story/format/step.ts';
@@ -14,7 +14,7 @@ import { drawLength, type FaultTargets, mayPowerOff } from './workload-faults.ts
 export function hintsOf(story: Story): StoryAction[] {
   return allActions(story).flatMap(([, act]): StoryAction[] => {
     const [name = ''] = actionNamesIn(act);
-    const fault = storyFaultKinds.find((kind) => kind === name);
+    const fault = faultKinds.find((kind) => kind === name);
     const isFault = fault !== undefined && !faultCatalog[fault].isRepair && !faultCatalog[fault].needsRepair;
     const isOfUser = name === 'scale' || name === 'drain' || (typeof act.delete === 'object' && 'pod' in act.delete);
     const value = act[name as keyof StoryAction];
@@ -67,7 +67,7 @@ function withNames(targets: FaultTargets, hint: StoryAction): StoryAction | unde
     return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, resolve(one, key)]));
   };
   const act = resolve(hint, '') as StoryAction;
-  const fault = storyFaultKinds.find((kind) => kind === name);
+  const fault = faultKinds.find((kind) => kind === name);
   const isLasting = fault !== undefined && faultCatalog[fault].endedBy !== 'nothing' && act.crash?.pod === undefined;
   if (!isPossible) return undefined;
   return isLasting && (act.for === undefined || random.chance(0.3)) ? { ...act, for: drawLength(random) } : act;

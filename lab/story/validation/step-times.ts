@@ -1,6 +1,6 @@
 /** Checks when and how often steps run, and how long their faults last. */
 
-import { faultCatalog, storyFaultKinds } from '../../../faults/kinds/fault-catalog.ts';
+import { faultCatalog, faultKinds } from '../../../faults/kinds/fault-catalog.ts';
 import { checkCondition } from '../conditions/conditions.ts';
 import type { YamlPath } from '../field-path.ts';
 import type { Step, StoryAction } from '../format/step.ts';
@@ -11,7 +11,7 @@ import { checkTriggerPoint } from './trigger-points.ts';
 
 /** Faults that last until something ends them. */
 const lasting: readonly string[] = [
-  ...storyFaultKinds.filter((kind) => faultCatalog[kind].endedBy !== 'nothing'),
+  ...faultKinds.filter((kind) => faultCatalog[kind].endedBy !== 'nothing'),
   'failPod',
 ];
 
@@ -21,7 +21,7 @@ function isLastingFault(action: string | undefined): boolean {
 
 /** Returns whether an action injects a fault, itself or in a nested step. */
 export function isFault(act: StoryAction): boolean {
-  const faults: readonly string[] = [...storyFaultKinds.filter((kind) => !faultCatalog[kind].isRepair), 'failPod'];
+  const faults: readonly string[] = [...faultKinds.filter((kind) => !faultCatalog[kind].isRepair), 'failPod'];
   return nestedActions([act], []).some(
     ([, one]) => actionNamesIn(one).some((actionName) => faults.includes(actionName)) && one.registry !== 'available',
   );

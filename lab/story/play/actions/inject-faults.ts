@@ -9,7 +9,7 @@ import { type AimForm, messageFields } from '../../../../faults/fault-definition
 import { FaultError } from '../../../../faults/fault-error.ts';
 import { type FaultTarget, isPod } from '../../../../faults/fault-target.ts';
 import type { ImpactCounter } from '../../../../faults/impact-counter.ts';
-import { faultCatalog, formOf, type StoryFaultKind } from '../../../../faults/kinds/fault-catalog.ts';
+import { type FaultKind, faultCatalog, formOf } from '../../../../faults/kinds/fault-catalog.ts';
 import { localHost, localInventory } from '../../../../faults/make-inventory.ts';
 import { findByAnyName, groupResource } from '../../../../protocol/kubernetes/resources.ts';
 import type { CloudPart, ZonePart } from '../../../../protocol/messages/cloud.ts';
@@ -22,12 +22,12 @@ import { endByRestart, type FaultEffect, markEnded } from './fault-effect.ts';
 import { resolveLinks } from './links.ts';
 import { resolveTargets } from './resolve-targets.ts';
 
-type FaultAction = NonNullable<StoryActions[StoryFaultKind]>;
+type FaultAction = NonNullable<StoryActions[FaultKind]>;
 
 /** Injects a fault into all its targets. Returns what was done, and the effect on each target. */
 export function injectFault(
   context: ActionContext,
-  kind: StoryFaultKind,
+  kind: FaultKind,
   action: FaultAction,
 ): { verb: string; effects: FaultEffect[] } {
   const faults = faultsOf(context, kind, action);
@@ -106,11 +106,7 @@ function resolveCloudPart(context: ActionContext, part: CloudPart): ResolvedAim 
 }
 
 /** Returns the faults of a step: one for each target or link. They are chosen now. @throws StoryError where there is none */
-export function faultsOf(
-  context: ActionContext,
-  kind: StoryFaultKind,
-  action: FaultAction,
-): (AimedFault & ResolvedAim)[] {
+export function faultsOf(context: ActionContext, kind: FaultKind, action: FaultAction): (AimedFault & ResolvedAim)[] {
   const given = selectFields(Object(action), Object.keys(faultCatalog[kind].parameters));
   const parameters = { ...given, ...customResourceOf(context, given) };
   const aims = resolvers[formOf(kind)](context, action as never, kind);

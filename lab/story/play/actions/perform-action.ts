@@ -1,6 +1,6 @@
 /** Performs the action of a step and adds it to the timeline. */
 
-import { faultCatalog, storyFaultKinds } from '../../../../faults/kinds/fault-catalog.ts';
+import { faultCatalog, faultKinds } from '../../../../faults/kinds/fault-catalog.ts';
 import { definedActions } from '../../actions/actions.ts';
 import { type ActionFiles, reportAction } from '../../actions/definition.ts';
 import type { StoryAction } from '../../format/step.ts';
@@ -52,7 +52,7 @@ export function performAction(
 }
 
 function injectFaults(context: ActionContext, step: StoryAction): void {
-  for (const kind of storyFaultKinds) {
+  for (const kind of faultKinds) {
     const action = step[kind];
     if (action === undefined || kind === 'restart' || action === 'available') continue;
     if (action === 'message') reportFault(context, 'lose message', loseMessage(context));

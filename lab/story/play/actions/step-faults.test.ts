@@ -1,7 +1,7 @@
 /** The faults of steps: their targets, and how long they last. */
 
 import { expect, test } from 'vitest';
-import type { StoryFaultKind } from '../../../../faults/kinds/fault-catalog.ts';
+import type { FaultKind } from '../../../../faults/kinds/fault-catalog.ts';
 import type { StoryActions } from '../../format/step.ts';
 import { parseStory } from '../../prepared-story.ts';
 import { playStory } from '../play-story.ts';
@@ -30,7 +30,7 @@ test('a step becomes one fault for each target or link, in the words of the stor
     registry: 'silent',
   };
   const faults = Object.entries(actions).flatMap(([kind, action]) =>
-    faultsOf(stage, kind as StoryFaultKind, action).map(({ aimedAt, parameters }) => [kind, aimedAt, parameters]),
+    faultsOf(stage, kind as FaultKind, action).map(({ aimedAt, parameters }) => [kind, aimedAt, parameters]),
   );
   const apiServer = (replica: number) => ({
     target: { component: 'kube-apiserver', replica },

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { type FaultClient, prepareCommand, withComponentAddresses, withFoundPods } from './fault-client.ts';
 import type { FaultSpec } from './fault-command.ts';
+import { parseFault } from './parse-command.ts';
 
 const fault: FaultSpec = { kind: 'cut', a: 'pods/app=shop', b: ['pod/db', 'pod/gone'] };
 const containers: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -60,4 +61,10 @@ test('a fault of a client in a pod is refused if one host cannot read it', async
   };
   const fault = { kind: 'freeze', whom: 'pod/web', resource: 'pods' } as const;
   await expect(prepareCommand(hosts, { fault })).rejects.toThrow('host old runs an earlier release');
+});
+
+test('only a client in a pod has a container', () => {
+  const fields = { kind: 'freeze', resource: 'pods', container: 'main' };
+  expect(parseFault({ ...fields, client: 'pod/web' })).toEqual({ ...fields, whom: 'pod/web' });
+  expect(() => parseFault({ ...fields, client: 'kubectl' })).toThrow('kubectl is outside the cluster');
 });

@@ -84,6 +84,12 @@ export function parseFault(value: unknown): FaultSpec {
   const kind = parseFaultKind(Object(value).kind);
   const { client, ...others } = value as Record<string, unknown>;
   const isOfPods = formOf(kind) === 'client' && typeof client === 'string' && parsePods(client) !== undefined;
+  if (client !== undefined && !isOfPods && 'container' in others)
+    throw new FaultError(
+      'fault.container',
+      `${client} is outside the cluster, and has no container`,
+      'name a pod: pod/NAME',
+    );
   const fault = isOfPods ? { ...others, whom: client } : withLinkFields(formOf(kind), value as typeof others);
   checkFields('fault', fault, fieldsOf(kind, fault));
   checkCombination(fault as FaultSpec);

@@ -153,10 +153,10 @@ export function scriptOf(world: BaseStory, candidate: ScheduleCandidate): Prepar
   };
 }
 
-/** Returns the objects of a base story as text of one file. */
+/** Returns the objects of a base story as text of one file. Kubernetes would read an unquoted `yes` as a boolean. */
 export function manifestsText({ preparedStory }: BaseStory): string {
   const { first, leftOut } = preparedStory.manifests;
   return [...first, ...leftOut.filter(({ action }) => action === undefined)]
-    .map(({ object }) => stringify(object))
+    .map(({ object }) => stringify(object, { compat: 'yaml-1.1' }))
     .join('---\n');
 }

@@ -69,12 +69,17 @@ export class ExplorationFolder {
   #checkWorld(world: BaseStory): void {
     const file = join(this.path, 'manifests.yaml');
     const text = manifestsText(world);
-    if (existsSync(file) && readFileSync(file, 'utf8') !== text) {
+    if (existsSync(file) && withoutQuotes(readFileSync(file, 'utf8')) !== withoutQuotes(text)) {
       const fix = 'choose another folder with --output, or remove this one to start over';
       throw new InputError([{ file, what: 'belongs to a story with different manifests', fix }]);
     }
     writeFileSync(file, text);
   }
+}
+
+/** Earlier releases quoted fewer texts. */
+function withoutQuotes(text: string): string {
+  return text.replaceAll('"', '');
 }
 
 function readStories(folder: string): StoredDraft[] {

@@ -74,7 +74,7 @@ manifests:
         spec:
           volumes: [{ name: data, emptyDir: {} }]
           containers: [{ name: main, image: store, ports: [{ containerPort: 80 }], volumeMounts: [{ name: data, mountPath: /data }] }]
-  - { apiVersion: v1, kind: Pod, metadata: { name: client, labels: { app: client } }, spec: { restartPolicy: Never, containers: [{ name: main, image: client }] } }
+  - { apiVersion: v1, kind: Pod, metadata: { name: client, labels: { app: client } }, spec: { restartPolicy: Never, containers: [{ name: main, image: client, env: [{ name: CHECKS, value: "yes" }] }] } }
 story:
   - { at: 9s, hang: { pod: { matching: app=store, pick: all } }, for: 2s }
   - { at: 12s, crash: { node: node-1 }, for: 2s }

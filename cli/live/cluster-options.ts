@@ -18,6 +18,7 @@ import { suggestWord } from '../../lab/story/validation/story-validator.ts';
 import type { RegistryImage } from '../../protocol/container-program.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { describeMistake, InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 import { badValue, parseWholeNumber, UsageError } from '../shared/arguments.ts';
 
 /** The options that describe the cluster; undefined if not given. */
@@ -128,7 +129,8 @@ function asWritten(mistake: Mistake, { set, nodeGroups = [], etcd }: ClusterOpti
 
 function readBaseStory(path: string | undefined, stored: StoryCluster | undefined): { file: string; text: string } {
   const name = 'troupe up';
-  if (path === undefined) return { file: 'the data', text: stringify({ name, cluster: withAddonPaths(stored ?? {}) }) };
+  if (path === undefined)
+    return { file: 'the data', text: stringify({ name, cluster: withAddonPaths(stored ?? {}) }, yamlOptions) };
   let text: string;
   try {
     text = readTextFile(path);

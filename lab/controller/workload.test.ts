@@ -69,3 +69,9 @@ test('a patch means what it means in a story, and an empty list still clears', (
     { subresource: 'status', patch: { status: { replicas: 1 } } },
   ]);
 });
+
+test('a quoted "yes" in its cluster stays a text', () => {
+  const cluster = 'cluster: { nodes: [{ count: 1, labels: { spot: "yes" } }] }';
+  writeFileSync(file, `${cluster}\nstory:\n  - delete: pods/a\n`);
+  expect(JSON.stringify(loadWorkload(file, []).cluster)).toContain('"spot":"yes"');
+});

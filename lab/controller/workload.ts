@@ -13,6 +13,7 @@ import { findResource, groupResource, type ResourceKind } from '../../protocol/k
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 import { type CelEnvironment, celEnvironmentOf } from '../invariants/custom/environment.ts';
 import { compile } from '../invariants/custom/expression.ts';
 import { subresourceIfAny } from '../story/actions/patch.ts';
@@ -232,7 +233,10 @@ class WorkloadReader {
   read(): Workload {
     const { file } = this.#source;
     const { name, cluster, story = [], expect = [], always = [] } = this.#story;
-    const parsed = parseStory(stringify({ name, cluster: cluster ?? {} }), { file, folder: dirname(file) });
+    const parsed = parseStory(stringify({ name, cluster: cluster ?? {} }, yamlOptions), {
+      file,
+      folder: dirname(file),
+    });
     const first = this.#first.flatMap((object) => this.#applied(object, []));
     const steps = story.map((step, i) => this.#readStep(step, ['story', i]));
     if (this.#mistakes.length === 0 && steps.every(({ writes }) => writes.length === 0))

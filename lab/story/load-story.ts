@@ -8,6 +8,7 @@ import { projectFolderAt } from '../../cluster/manifests/project.ts';
 import { parseDocuments } from '../../cluster/manifests/yaml-parser.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 import type { ShownTable } from './actions/show.ts';
 import { exportsOf, isModule } from './code/modules.ts';
 import { fieldOf } from './field-path.ts';
@@ -37,7 +38,7 @@ function openStory(named: readonly string[], options: StoryOptions): PreparedSto
   if (paths.length === 1 && isModule(file)) return openExperiment(file, options);
   const text = paths.length === 1 ? readStory(file) : undefined;
   if (text !== undefined) return parseStory(text, { file, folder: dirname(file) }, options);
-  const story = parseStory(stringify(storyOf(paths)), { file: paths.join(' '), folder: '' }, options);
+  const story = parseStory(stringify(storyOf(paths), yamlOptions), { file: paths.join(' '), folder: '' }, options);
   return { ...story, command: runCommand(paths) };
 }
 

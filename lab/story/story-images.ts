@@ -9,6 +9,7 @@ import type { RegistryImage } from '../../protocol/container-program.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import { InputError, type Mistake } from '../../protocol/text/input-error.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 import type { ManifestSources } from './format/basic-values.ts';
 import type { Story, StoryCluster } from './format/story.ts';
 import { checkSchema } from './schema-check.ts';
@@ -54,7 +55,7 @@ function imagesAt(path: string, place: ImagePlace, mistakes: Mistake[]): Registr
       return Array.isArray(list) ? list : [list];
     });
     // The lines of this text are not those of the file, so errors have only the field.
-    const source = new YamlSource(file, stringify({ name: 'images', cluster: { images } }));
+    const source = new YamlSource(file, stringify({ name: 'images', cluster: { images } }, yamlOptions));
     const found = checkSchema(source).map(({ line, column, ...mistake }: Mistake): Mistake => mistake);
     mistakes.push(...found);
     return found.length > 0

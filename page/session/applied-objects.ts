@@ -10,6 +10,7 @@ import { writtenRateOf } from '../../lab/story/traffic-rate.ts';
 import type { TrafficInput } from '../../protocol/messages/traffic.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import { clientAddress } from '../../protocol/subjects.ts';
+import { yamlOptions } from '../../protocol/yaml.ts';
 
 /** Kinds of which each cluster makes its own objects. */
 const ownKinds = /^(FlowSchema|PriorityLevelConfiguration|APIService|ServiceCIDR|IPAddress|Event|Lease|StorageClass)$/;
@@ -30,7 +31,7 @@ export function writeApplied(objects: readonly KubernetesObject[], traffic: read
     ],
     ...(traffic.length > 0 && { traffic: traffic.map(planOf) }),
   };
-  return stringify(fields, { lineWidth: 110, aliasDuplicateObjects: false });
+  return stringify(fields, { ...yamlOptions, lineWidth: 110, aliasDuplicateObjects: false });
 }
 
 /** Returns a custom object without what its cluster had set. */

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { parseDuration } from '../../../protocol/flags.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
+import { yamlOptions } from '../../../protocol/yaml.ts';
 import type { StoryCluster } from '../../story/format/story.ts';
 import { parseStory } from '../../story/prepared-story.ts';
 import type { LiveFault } from '../world/test-faults.ts';
@@ -30,7 +31,7 @@ const module = new URL(import.meta.url.replace(/test-cluster(?=\.\w+$)/, 'test-c
 /** Starts a live cluster, by default with three nodes. Resolves when they are Ready. @throws InputError */
 export async function up(options: UpTestOptions = {}): Promise<TestCluster> {
   const { seed = 1, speed = 1, record, ...cluster } = options;
-  const { story } = parseStory(stringify({ name: 'a test', cluster }), { file: 'up', folder: '.' });
+  const { story } = parseStory(stringify({ name: 'a test', cluster }, yamlOptions), { file: 'up', folder: '.' });
   const folder = mkdtempSync(join(tmpdir(), 'troupe-up-'));
   const kubeconfig = join(folder, 'kubeconfig');
   const child = new ClusterProcess();

@@ -20,7 +20,7 @@ const keptMax = 1000;
 export interface TappedRun extends Pick<Engine, 'epochMs' | 'now' | 'record' | 'actors'> {
   /** Absent where the actors run on other hosts. */
   selfOf?: Engine['selfOf'];
-  inspectActor(address: string): { readonly stateValue?: unknown } | undefined;
+  inspectActor(address: string): { readonly stateValue?: unknown; readonly isAlive?: boolean } | undefined;
 }
 
 /** Follows an actor from its creation to `stop`. */
@@ -118,7 +118,7 @@ export class ActorTap {
           address,
           unknownContainer(address, 'It runs on another host; kubectl logs shows its log.'),
         );
-      const self = engine.inspectActor(address) && engine.selfOf?.(address);
+      const self = engine.inspectActor(address)?.isAlive ? engine.selfOf?.(address) : undefined;
       if (self === undefined) continue;
       const state = self.state as AppContainerState;
       this.#containers.set(address, runningContainer(state, self.monotonic() - state.startedMs));

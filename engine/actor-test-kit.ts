@@ -256,7 +256,8 @@ export class ActorTestKit<Memory = any, Context = any> {
 
   /** Returns everything that can be seen of the actor. */
   inspect(): ActorInspection {
-    return this.#living();
+    // The copy has the inbox of this moment.
+    return { ...this.#living() };
   }
 
   /** The `self` of the actor, to test functions that take one. */

@@ -33,7 +33,7 @@ export interface ActorInspection {
   readonly serverStreams: readonly { from: string; stream: number; place: number }[];
   readonly subscriptions: readonly string[];
   readonly children: readonly string[];
-  /** The messages on their way to it. */
+  /** The messages on their way to it. They are found when this is read, among all events of the run. */
   readonly inbox: readonly { message: Message; dueMs: number }[];
   readonly disk: Readonly<Record<string, readonly unknown[]>>;
 }
@@ -89,7 +89,9 @@ export function inspectActor(core: EngineCore, address: string): ActorInspection
     ),
     subscriptions: [...(instance?.subscriptions?.keys() ?? [])],
     children: [...(instance?.children ?? [])].map((child) => child.address),
-    inbox: inboxOf(core, slot),
+    get inbox() {
+      return inboxOf(core, slot);
+    },
     disk: slot.disk?.contents() ?? {},
   };
 }
@@ -120,8 +122,9 @@ function inboxOf(core: EngineCore, slot: ActorSlot): ActorInspection['inbox'] {
 /** Returns the addresses of the living actors that match a subject pattern, sorted. */
 export function livingActors(core: EngineCore, pattern: string): string[] {
   const found: string[] = [];
-  for (const slot of core.slots.values()) {
-    if (slot.instance !== undefined && isUnder(pattern, slot.address)) found.push(slot.address);
+  const [start = ''] = pattern.split(/[*>]/, 1);
+  for (const { address, instance } of core.slots.values()) {
+    if (instance !== undefined && address.startsWith(start) && isUnder(pattern, address)) found.push(address);
   }
   return found.sort();
 }

@@ -27,13 +27,14 @@ export function writeBytes(text: string, bytes: Uint8Array, start: number): numb
     return start + encoder.encodeInto(text, bytes.subarray(start)).written;
   let end = start;
   for (let at = 0; at < text.length; at++) {
-    const code = text.codePointAt(at) ?? 0;
+    const code = text.charCodeAt(at);
     if (code < 0x80) bytes[end++] = code;
     else if (code >= firstByteCharacter + 0x80 && code < firstByteCharacter + 0x100) {
       bytes[end++] = code - firstByteCharacter;
     } else {
-      end += encoder.encodeInto(String.fromCodePoint(code), bytes.subarray(end)).written;
-      if (code > 0xffff) at++;
+      const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
+      end += encoder.encodeInto(character, bytes.subarray(end)).written;
+      at += character.length - 1;
     }
   }
   return end;
@@ -65,8 +66,13 @@ export function decodeBytes(bytes: Uint8Array): string {
       units = [];
     }
     const first = bytes[at] ?? 0;
+    if (first < 0xc2) {
+      units.push(first < 0x80 ? first : firstByteCharacter + first);
+      at++;
+      continue;
+    }
     const length = sequenceLength(bytes, at);
-    let code = length === 0 ? firstByteCharacter + first : length === 1 ? first : first & (0x7f >> length);
+    let code = length === 0 ? firstByteCharacter + first : first & (0x7f >> length);
     for (let i = 1; i < length; i++) code = (code << 6) | ((bytes[at + i] ?? 0) & 0x3f);
     if (code > 0xffff) {
       units.push(0xd800 + ((code - 0x10000) >> 10));
@@ -78,10 +84,9 @@ export function decodeBytes(bytes: Uint8Array): string {
   return text + String.fromCharCode(...units);
 }
 
-/** Returns how many bytes at a place are one character, or 0 if they are none. */
+/** Returns how many bytes at a place are one character beyond ASCII, or 0 if they are none. */
 function sequenceLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at] ?? 0;
-  if (first < 0x80) return 1;
   const second = bytes[at + 1] ?? 0;
   const length =
     first >= 0xc2 && first < 0xe0 ? 2 : first >= 0xe0 && first < 0xf0 ? 3 : first >= 0xf0 && first < 0xf5 ? 4 : 0;

@@ -46,7 +46,7 @@ export class FileCalls {
   readonly #print: (fd: number, bytes: Uint8Array) => void;
   #fileSystem: FileSystem | undefined;
   /** The bytes of the text that was read last. */
-  #encoded: readonly [string, Uint8Array] = ['', new Uint8Array()];
+  #encoded: readonly [string, Uint8Array] | undefined;
 
   constructor(process: GoProcess, print: (fd: number, bytes: Uint8Array) => void) {
     this.#process = process;
@@ -272,7 +272,7 @@ export class FileCalls {
 
   #bytesOf({ path, text = this.#files.read(path) ?? '' }: Pick<OpenFile, 'path' | 'text'>): Uint8Array {
     if (isSizeOnly(text)) this.#process.notSimulated(`the content of the large file ${path}`);
-    if (text !== this.#encoded[0]) this.#encoded = [text, encodeBytes(isSizeOnly(text) ? '' : text)];
+    if (text !== this.#encoded?.[0]) this.#encoded = [text, encodeBytes(isSizeOnly(text) ? '' : text)];
     return this.#encoded[1];
   }
 

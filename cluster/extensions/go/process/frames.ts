@@ -37,13 +37,18 @@ export function kindOf(number: number): Frame['kind'] {
 
 const numbersBytes = 12;
 
+/** Writes the low 32 bits of a whole number, without the checks of `Buffer`'s methods. */
+export function writeWord(bytes: Uint8Array, at: number, value: number): void {
+  for (let i = 0; i < 4; i++) bytes[at + i] = value >>> (8 * i);
+}
+
 /** A small frame is a part of Node's shared buffer, so do not keep it. */
 export function encodeFrame({ kind, id, head = '', body = '' }: Frame): Uint8Array {
   const bytes = Buffer.allocUnsafe(numbersBytes + 3 * head.length + (typeof body === 'string' ? 3 : 1) * body.length);
   const headBytes = head === '' ? 0 : bytes.write(head, numbersBytes);
-  bytes.writeUInt32LE(kinds.indexOf(kind) + 1, 0);
-  bytes.writeUInt32LE(id >>> 0, 4);
-  bytes.writeUInt32LE(headBytes, 8);
+  writeWord(bytes, 0, kinds.indexOf(kind) + 1);
+  writeWord(bytes, 4, id);
+  writeWord(bytes, 8, headBytes);
   const start = numbersBytes + headBytes;
   if (typeof body === 'string') return bytes.subarray(0, writeBytes(body, bytes, start));
   bytes.set(body, start);

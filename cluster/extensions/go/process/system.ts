@@ -2,10 +2,10 @@
 
 import { usualMachine } from '../../../../actors/node/container/app/proc-files.ts';
 import { decodeBytes } from '../../../../protocol/byte-text.ts';
-import { Exit, type System } from '../wasm/instance.ts';
+import { Exit, type StepCalls, type System } from '../wasm/instance.ts';
 import type { StackTop } from '../wasm/runaway.ts';
 import { errno, FileCalls } from './file-calls.ts';
-import { encodeFrame, type Frame, kindOf } from './frames.ts';
+import { encodeFrame, type Frame, kindOf, writeWord } from './frames.ts';
 import type { GoProcess } from './state.ts';
 
 /** Each reading of the clock takes this long. So a busy wait ends, and no two readings are equal. */
@@ -60,6 +60,11 @@ export class GoSystem implements System {
     return errno.noSystemCall;
   }
 
+  stepCalls(memory: Buffer): StepCalls {
+    this.#calls.memory = memory;
+    return this.#calls;
+  }
+
   #print(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
     const { output } = this.effects;
     if (this.#outputBytes > outputBytesMax) {
@@ -100,8 +105,8 @@ class ProcessCalls {
     const wallUs = clock === 0 ? Math.round(wallMs * 1000) : 0;
     const highUs = Math.floor(wallUs / wordValues);
     const rest = (wallUs - highUs * wordValues) * 1000 + (clock === 0 ? ns - monotonicNs : ns);
-    this.memory.writeUInt32LE(rest >>> 0, at);
-    this.memory.writeInt32LE(highUs * 1000 + Math.floor(rest / wordValues), at + 4);
+    writeWord(this.memory, at, rest);
+    writeWord(this.memory, at + 4, highUs * 1000 + Math.floor(rest / wordValues));
     return 0;
   }
   random_get(at: number, size: number) {

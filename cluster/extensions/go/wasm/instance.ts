@@ -3,10 +3,18 @@
 import { RunawayWatch, type StackTop, stackBytesMax } from './runaway.ts';
 import { type WasmImports, type WasmMemory, type WasmModule, wasm } from './web-assembly.ts';
 
+/** The calls that a program makes in every step. To find them by name would take longer than to carry them out. */
+export interface StepCalls {
+  clock_time_get(clock: number, precision: bigint, at: number): number;
+  idle(untilNs: bigint): void;
+  pending(): number;
+}
+
 /** The world during one run. */
 export interface System {
   /** Makes a system call of WASI, or calls the host for the package troupe. */
   call(name: string, memory: Buffer, args: readonly (number | bigint)[]): number | bigint | undefined;
+  stepCalls(memory: Buffer): StepCalls;
   /** The most bytes that the heap may have. */
   readonly heapBytesMax: number;
 }
@@ -65,11 +73,17 @@ export class GoInstance {
     for (const imported of wasm.Module.imports(module)) {
       const { name } = imported;
       (imports[imported.module] ?? {})[name] = (...args: (number | bigint)[]) => {
-        this.#watch.countCall(name, args);
+        this.#watch.countCall(name === 'random_get' ? Number(args[1]) : 0);
         return this.#system.call(name, this.#bytes, args);
       };
     }
+    Object.assign(imports.wasi_snapshot_preview1 ?? {}, {
+      clock_time_get: (clock: number, precision: bigint, at: number) =>
+        this.#stepCalls().clock_time_get(clock, precision, at),
+    });
     Object.assign(imports.troupe ?? {}, {
+      idle: (untilNs: bigint) => this.#stepCalls().idle(untilNs),
+      pending: () => this.#stepCalls().pending(),
       tick: (block: number, number: number) => this.#tick(block, number),
       mayGrow: (end: bigint) => this.#grow(Number(end)),
       writable: (from: number) => {
@@ -123,6 +137,16 @@ export class GoInstance {
     this.#bytes.set(bytes, from);
     if (this.#heapEnd > end) this.#bytes.fill(0, end, this.#heapEnd);
     [this.#writableFrom, this.#heapEnd] = [from, end];
+  }
+
+  /** Returns to the state before the first run. `unused` is an instance of the same binary that never runs. */
+  reset(unused: GoInstance): void {
+    this.loadImage({ from: this.#writableFrom, bytes: unused.#bytes.subarray(this.#writableFrom) });
+  }
+
+  #stepCalls(): StepCalls {
+    this.#watch.countCall(0);
+    return this.#system.stepCalls(this.#bytes);
   }
 
   #reserve(end: number): void {

@@ -11,6 +11,8 @@ export class InstancePool {
   /** Who has an instance, the least recently used first. A run that was given up or rewound leaves some behind. */
   readonly #users = new Set<ProcessMemory>();
   readonly #free: GoInstance[] = [];
+  /** Has the memory with which a program starts. */
+  #unused: GoInstance | undefined;
   #capacity = 2;
 
   constructor(compile: () => WasmModule) {
@@ -23,16 +25,19 @@ export class InstancePool {
     return new GoInstance(this.#module);
   }
 
-  /** Returns an instance for a process, which is new unless it has an image. `wasEvicted` shows that more are needed. */
+  /** Returns an instance for a process, which starts unless it has an image. `wasEvicted` shows that more are needed. */
   take(user: ProcessMemory, image: Image | undefined, wasEvicted: boolean): GoInstance {
     if (wasEvicted) this.#capacity++;
     const [oldest] = this.#users;
     if (this.#users.size >= this.#capacity) oldest?.evict();
     this.#users.add(user);
     const used = this.#free.pop();
-    if (image === undefined) return this.create();
     const instance = used ?? this.create();
-    instance.loadImage(image);
+    if (image !== undefined) instance.loadImage(image);
+    else if (used !== undefined) {
+      this.#unused ??= this.create();
+      used.reset(this.#unused);
+    }
     return instance;
   }
 

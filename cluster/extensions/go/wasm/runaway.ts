@@ -32,9 +32,10 @@ export class RunawayWatch {
     return this.#samples.length >= sampleCount;
   }
 
-  countCall(name: string, args: readonly (number | bigint)[]): void {
+  /** Counts a system call, which may ask for random bytes. */
+  countCall(randomBytes: number): void {
     this.#rounds += roundsPerCall;
-    if (name === 'random_get' && Number(args[1]) >= primeBytes && this.#rounds < roundsMax) this.#limit = keyRoundsMax;
+    if (randomBytes >= primeBytes && this.#rounds < roundsMax) this.#limit = keyRoundsMax;
   }
 
   /** Returns whether the program has had more than it gets. */

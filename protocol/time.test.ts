@@ -30,6 +30,15 @@ describe('a time in RFC 3339', () => {
     );
   });
 
+  it.each([2023, 2024, 2100])('is only on a day that the year %i has', (year) => {
+    for (let month = 1; month <= 12; month++) {
+      for (let day = 28; day <= 32; day++) {
+        const text = `${year}-${String(month).padStart(2, '0')}-${day}T12:00:00Z`;
+        expect(isRfc3339(text), text).toBe(new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day);
+      }
+    }
+  });
+
   it('can have microseconds', () => {
     expect(toRfc3339Micro(1_714_564_800_250)).toBe('2024-05-01T12:00:00.250000Z');
     expect(toRfc3339Micro(1_714_564_800_000.5)).toBe('2024-05-01T12:00:00.000500Z');

@@ -50,7 +50,7 @@ export function weekdayOf(days: number): number {
   return (((days + 4) % 7) + 7) % 7;
 }
 
-const grammar = /^(\d{4})-(\d{2})-(\d{2})[Tt](\d{2}):(\d{2}):(\d{2})(\.\d+)?(?:[Zz]|([+-])(\d{2}):(\d{2}))$/;
+const grammar = /^\d{4}-\d{2}-\d{2}[Tt]\d{2}:\d{2}:\d{2}(\.\d+)?(?:[Zz]|([+-]\d{2}:\d{2}))$/;
 
 /**
  * Parses a time with any offset from UTC, and returns ms since the Unix epoch. @throws RangeError for an invalid text
@@ -58,37 +58,44 @@ const grammar = /^(\d{4})-(\d{2})-(\d{2})[Tt](\d{2}):(\d{2}):(\d{2})(\.\d+)?(?:[
 export function fromRfc3339(text: string): number {
   const parts = grammar.exec(text);
   if (parts === null) throw new RangeError(`"${text}" is not a time; write it as 2006-01-02T15:04:05Z`);
-  const [year, month, day, hour, minute, second] = parts.slice(1, 7).map(Number) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
+  const year = twoDigitsAt(text, 0) * 100 + twoDigitsAt(text, 2);
+  const month = twoDigitsAt(text, 5);
+  const day = twoDigitsAt(text, 8);
+  const hour = twoDigitsAt(text, 11);
+  const minute = twoDigitsAt(text, 14);
+  const second = twoDigitsAt(text, 17);
   if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59) {
     throw new RangeError(`"${text}" is not a time: a part of it is out of range`);
   }
-  const offsetMinutes = (parts[8] === '-' ? -1 : 1) * (Number(parts[9] ?? 0) * 60 + Number(parts[10] ?? 0));
+  const offset = parts[2] ?? '+00:00';
+  const offsetMinutes = (offset[0] === '-' ? -1 : 1) * (twoDigitsAt(offset, 1) * 60 + twoDigitsAt(offset, 4));
   const seconds = hour * 3600 + (minute - offsetMinutes) * 60 + second;
   // Kubernetes writes microseconds at most, so the rest is cut off.
-  const micros = Number((parts[7] ?? '.0').slice(1, 7).padEnd(6, '0'));
+  const micros = parts[1] === undefined ? 0 : Number(parts[1].slice(1, 7).padEnd(6, '0'));
   return daysFromCivil(year, month, day) * msPerDay + seconds * 1000 + micros / 1000;
 }
 
-/**
- * Matches a time in UTC on a day that every month has, and captures its fraction. Most are such times, and need no
- * calendar.
- */
-const plainTime = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d+)?Z$/;
+function twoDigitsAt(text: string, at: number): number {
+  return (text.charCodeAt(at) - 48) * 10 + text.charCodeAt(at + 1) - 48;
+}
+
+/** Matches a time in UTC on a day that every year has. Nearly all are such times, and need no calendar. */
+const plainTime =
+  /^\d{4}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31)T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?Z$/;
+const secondsLength = '2006-01-02T15:04:05Z'.length;
+const microLength = '2006-01-02T15:04:05.000000Z'.length;
+
+/** Returns true only for a time that is written as Kubernetes stores it. One on 29 February needs a closer look. */
+export function isPlainTime(text: string, unit: 'seconds' | 'microseconds'): boolean {
+  return text.length === (unit === 'seconds' ? secondsLength : microLength) && plainTime.test(text);
+}
 
 /**
  * Returns a time as Kubernetes stores it, whatever its offset and fraction: in UTC, with whole seconds or with
  * microseconds. @throws RangeError for an invalid text
  */
 export function canonicalRfc3339(text: string, unit: 'seconds' | 'microseconds'): string {
-  const plain = plainTime.exec(text);
-  if (plain !== null && (plain[1]?.length ?? 0) === (unit === 'seconds' ? 0 : 7)) return text;
+  if (isPlainTime(text, unit)) return text;
   const seconds = toRfc3339(fromRfc3339(text));
   if (unit === 'seconds') return seconds;
   // The digits are copied, because a number of ms is not exact to the microsecond.
@@ -102,8 +109,6 @@ export function isEarlier(time: string, other: string): boolean {
     time.length === other.length && time.length <= microLength && plainTime.test(time) && plainTime.test(other);
   return isAlike ? time < other : fromRfc3339(time) < fromRfc3339(other);
 }
-
-const microLength = '2006-01-02T15:04:05.000000Z'.length;
 
 /** Returns whether a text is a time in RFC 3339. */
 export function isRfc3339(text: string): boolean {
@@ -132,7 +137,8 @@ function digits(value: number, count: number): string {
   return String(value).padStart(count, '0');
 }
 
-function daysIn(year: number, month: number): number {
+/** Returns the number of days in a month. January is 1. */
+export function daysIn(year: number, month: number): number {
   if (month === 2) return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
   return [4, 6, 9, 11].includes(month) ? 30 : 31;
 }

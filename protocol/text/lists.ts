@@ -29,9 +29,13 @@ function isSequence(names: readonly string[]): boolean {
   return parts.every((part, i) => part?.[1] === first[1] && Number(part?.[2]) === Number(first[2]) + i);
 }
 
+let collator: Intl.Collator | undefined;
+
 /** Compares names by their numbers: `node-2` comes before `node-10`. */
 export function byName(a: string, b: string): number {
-  return a.localeCompare(b, 'en', { numeric: true });
+  // With options, `localeCompare` makes a new collator for each comparison.
+  collator ??= new Intl.Collator('en', { numeric: true });
+  return collator.compare(a, b);
 }
 
 /** Formats names for a sentence, each in full: `a, b and c`. */

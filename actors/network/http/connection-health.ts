@@ -49,7 +49,7 @@ export function sendOnConnection(
     connection.server,
     'packet.forward',
     packet,
-    connection.isTracked ? { ...options, connection: flow } : options,
+    connection.isTracked ? { via: connection.way, resends: 'data', connection: flow } : options,
   );
 }
 

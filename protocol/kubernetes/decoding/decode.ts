@@ -5,7 +5,7 @@
 
 import { setField } from '../../copy-object.ts';
 import { keysOf } from '../../large-maps.ts';
-import { canonicalRfc3339, isRfc3339 } from '../../time.ts';
+import { canonicalRfc3339, isPlainTime, isRfc3339 } from '../../time.ts';
 import { canonicalBase64, findBase64Error } from '../base64.ts';
 import { canonicalQuantity, inThousandths, QuantityError } from '../quantity.ts';
 import { type SchemaNode, schemaOf } from '../schema/schema.ts';
@@ -331,16 +331,12 @@ function decodeTime(value: unknown, node: SchemaNode, position: FieldPosition, p
     );
   }
   const isMicro = node.format === 'micro';
-  if (value === lastTimes[isMicro ? 1 : 0]) return value;
+  const unit = isMicro ? 'microseconds' : 'seconds';
+  if (isPlainTime(value, unit)) return value;
   const problem = isRfc3339(value) && !isMicro ? undefined : timeProblem(value, isMicro);
   if (problem !== undefined) return recordTypeError(value, problem, position, problems);
-  const canonical = canonicalRfc3339(value, isMicro ? 'microseconds' : 'seconds');
-  lastTimes[isMicro ? 1 : 0] = canonical;
-  return canonical;
+  return canonicalRfc3339(value, unit);
 }
-
-/** The last time of each format, in seconds and in microseconds: most times of an object are equal. */
-const lastTimes = ['', ''];
 
 /** Records why the object cannot be decoded, unless an earlier reason is known. */
 function recordTypeError(value: unknown, problem: string, position: FieldPosition, problems: DecodeProblems): unknown {

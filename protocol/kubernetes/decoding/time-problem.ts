@@ -1,5 +1,6 @@
 /** Why a text is no time, in the words of Go's `time.Parse`. */
 
+import { daysIn } from '../../time.ts';
 import { quoted } from '../field-errors.ts';
 
 /** A part of the layout, what it matches, and the largest and smallest number that it may have. */
@@ -23,12 +24,8 @@ const zone: LayoutPart = ['Z07:00', /^(?:Z|[+-]\d{2}:\d{2})/];
 const ofTime: readonly LayoutPart[] = [...dateAndTime, ['', /^(?:[.,]\d+)?/], zone];
 const ofMicroTime: readonly LayoutPart[] = [...dateAndTime, ['.000000', /^[.,]\d{6}/], zone];
 
-/** Nearly all times in objects: in UTC, on one of the days that every month has. */
-const plainTime = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{6})?Z$/;
-
 /** Returns why a text is no time; undefined if it is one. */
 export function timeProblem(text: string, isMicro: boolean): string | undefined {
-  if (plainTime.test(text) && (!isMicro || text.includes('.'))) return undefined;
   const parts = isMicro ? ofMicroTime : ofTime;
   let rest = text;
   for (const [part, pattern, name, least = 0, most = 0] of parts) {
@@ -47,7 +44,5 @@ export function timeProblem(text: string, isMicro: boolean): string | undefined 
 
 function isDay(text: string): boolean {
   const [year = 0, month = 0, day = 0] = text.slice(0, 10).split('-').map(Number);
-  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  const days = month === 2 ? (isLeap ? 29 : 28) : [4, 6, 9, 11].includes(month) ? 30 : 31;
-  return day <= days;
+  return day <= daysIn(year, month);
 }

@@ -31,9 +31,9 @@ export class ChangeCollector {
   readonly #reasons = new Map<string, ShownReason | undefined>();
   readonly #replicas = new Map<string, ShownReplica>();
   readonly #services = new Map<string, ShownService | undefined>();
-  #faults: ShownFault[] = [];
-  #lines: TrackLine[] = [];
-  #requests: RequestCount[] = [];
+  readonly #faults: ShownFault[] = [];
+  readonly #lines: TrackLine[] = [];
+  readonly #requests: RequestCount[] = [];
   #messages: MessageCount[] | undefined;
   #isEmpty = true;
   readonly #sink: ChangeSink;
@@ -119,49 +119,45 @@ export class ChangeCollector {
   flush(): void {
     if (this.#isEmpty) return;
     this.#isEmpty = true;
-    const change = this.#change();
-    for (const part of [this.#nodes, this.#nodeUses, this.#pods, this.#podStates]) part.clear();
-    for (const part of [this.#removedPods, this.#reasons, this.#replicas, this.#services]) part.clear();
-    this.#faults = [];
-    this.#lines = [];
-    this.#requests = [];
+    // Most moments change one pod, so the empty parts must cost nothing.
+    const change: OpenChange = { atMs: this.#atMs };
+    takeNamed(this.#nodes, change, 'nodes', 'removedNodes');
+    if (this.#nodeUses.size > 0) change.nodeUses = take(this.#nodeUses);
+    if (this.#pods.size > 0) change.pods = take(this.#pods).map(([, pod]) => packPod(pod));
+    if (this.#podStates.size > 0)
+      change.podStates = take(this.#podStates).map(([id, pod]) => [id, packPodState(pod.health, pod.runs), pod.status]);
+    if (this.#removedPods.size > 0) change.removedPods = take(this.#removedPods);
+    takeNamed(this.#reasons, change, 'reasons', 'removedReasons');
+    if (this.#replicas.size > 0) change.replicas = take(this.#replicas).map(([, replica]) => replica);
+    takeNamed(this.#services, change, 'services', 'removedServices');
+    if (this.#faults.length > 0) change.faults = this.#faults.splice(0);
+    if (this.#lines.length > 0) change.lines = this.#lines.splice(0);
+    if (this.#requests.length > 0) change.requests = this.#requests.splice(0);
+    if (this.#messages !== undefined) change.messages = this.#messages;
     this.#messages = undefined;
     this.#sink(change);
   }
-
-  #change(): ClusterChange {
-    const stateOf = ({ health, runs }: ShownPod) => packPodState(health, runs);
-    const podStates = [...this.#podStates.values()].map((pod) => [pod.id, stateOf(pod), pod.status] as const);
-    return {
-      atMs: this.#atMs,
-      ...list('nodes', present(this.#nodes)),
-      ...list('removedNodes', absent(this.#nodes)),
-      ...list('nodeUses', [...this.#nodeUses]),
-      ...list('pods', [...this.#pods.values()].map(packPod)),
-      ...list('podStates', podStates),
-      ...list('removedPods', [...this.#removedPods]),
-      ...list('reasons', present(this.#reasons)),
-      ...list('removedReasons', absent(this.#reasons)),
-      ...list('replicas', [...this.#replicas.values()]),
-      ...list('services', present(this.#services)),
-      ...list('removedServices', absent(this.#services)),
-      ...list('faults', this.#faults),
-      ...list('lines', this.#lines),
-      ...list('requests', this.#requests),
-      ...(this.#messages !== undefined && { messages: this.#messages }),
-    };
-  }
 }
 
-/** Returns a field with a list, and no field for an empty one. */
-function list<Name extends string, Value>(name: Name, values: readonly Value[]): { [name in Name]?: readonly Value[] } {
-  return values.length === 0 ? {} : ({ [name]: values } as { [name in Name]: readonly Value[] });
+type OpenChange = { -readonly [Field in keyof ClusterChange]: ClusterChange[Field] };
+
+/** Empties a map or a set, and returns what it had. */
+function take<Item>(items: Iterable<Item> & { clear(): void }): Item[] {
+  const all = [...items];
+  items.clear();
+  return all;
 }
 
-function present<Value>(values: ReadonlyMap<string, Value | undefined>): Value[] {
-  return [...values.values()].filter((value): value is Value => value !== undefined);
-}
-
-function absent(values: ReadonlyMap<string, unknown>): string[] {
-  return [...values].filter(([, value]) => value === undefined).map(([name]) => name);
+/** Empties a map into two fields of a change: its values, and the names that have none. */
+function takeNamed<Field extends 'nodes' | 'reasons' | 'services'>(
+  byName: Map<string, NonNullable<ClusterChange[Field]>[number] | undefined>,
+  change: OpenChange,
+  field: Field,
+  removedField: `removed${Capitalize<Field>}`,
+): void {
+  if (byName.size === 0) return;
+  const entries = take(byName);
+  const present = entries.flatMap(([, value]) => value ?? []);
+  const removed = entries.flatMap(([name, value]) => (value === undefined ? name : []));
+  Object.assign(change, present.length > 0 && { [field]: present }, removed.length > 0 && { [removedField]: removed });
 }

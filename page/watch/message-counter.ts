@@ -7,12 +7,19 @@ import type { MessageCount } from '../snapshot/cluster-change.ts';
 /** Matches the address of a replica at the beginning of an address. */
 const replicaPrefix = /^[^.]+\.master\.[^.]+\.\d+/;
 
-const nodePrefix = 'node/';
+/** A node or a replica, and how many messages it has sent to others in this second. */
+interface Place {
+  readonly name: string;
+  readonly isNode: boolean;
+  readonly sent: Map<Place, number>;
+}
 
 /** Counts messages between places. */
 export class PlacedMessageCounter {
-  readonly #places = new Map<string, string>();
-  #counts = new Map<string, Map<string, number>>();
+  /** Null for an actor that is neither on a node nor in a replica. */
+  readonly #byAddress = new Map<string, Place | null>();
+  readonly #byName = new Map<string, Place>();
+  readonly #senders: Place[] = [];
   readonly #placeOfNode: (node: string) => string;
 
   /** `placeOfNode` returns the place of a node: itself, or its zone. */
@@ -21,43 +28,49 @@ export class PlacedMessageCounter {
   }
 
   count(from: string, to: string): void {
-    const [source, target] = [this.#placeOf(from), this.#placeOf(to)];
-    if (source === target || source === '' || target === '') return;
-    const counts = getOrCreate(this.#counts, source, () => new Map());
-    counts.set(target, (counts.get(target) ?? 0) + 1);
+    const source = this.#placeOf(from);
+    const target = source && this.#placeOf(to);
+    if (source === target || source === null || target === null) return;
+    if (source.sent.size === 0) this.#senders.push(source);
+    source.sent.set(target, (source.sent.get(target) ?? 0) + 1);
   }
 
   /** Forgets the place of an actor that has ended. */
   forget(address: string): void {
-    this.#places.delete(address);
+    this.#byAddress.delete(address);
   }
 
   /** Returns the counts since the last call. Nodes that share a place are counted together. */
   endSecond(): MessageCount[] {
-    const sums = new Map<string, MessageCount>();
-    for (const [source, targets] of this.#counts) {
-      for (const [target, count] of targets) {
-        const [from, to] = [this.#shownPlace(source), this.#shownPlace(target)];
-        const key = `${from} ${to}`;
-        sums.set(key, [from, to, count + (sums.get(key)?.[2] ?? 0)]);
+    const sums = new Map<string, Map<string, number>>();
+    for (const source of this.#senders.splice(0)) {
+      const counts = getOrCreate(sums, this.#shownName(source), () => new Map());
+      for (const [target, count] of source.sent) {
+        const to = this.#shownName(target);
+        counts.set(to, count + (counts.get(to) ?? 0));
       }
+      source.sent.clear();
     }
-    this.#counts = new Map();
-    return [...sums.values()];
+    return [...sums].flatMap(([from, counts]) => [...counts].map(([to, count]): MessageCount => [from, to, count]));
   }
 
   /** The zone of a node may be known only after its first messages, so it is looked up at the end. */
-  #shownPlace(place: string): string {
-    return place.startsWith(nodePrefix) ? this.#placeOfNode(place.slice(nodePrefix.length)) : place;
+  #shownName({ name, isNode }: Place): string {
+    return isNode ? this.#placeOfNode(name) : name;
   }
 
-  #placeOf(address: string): string {
-    let place = this.#places.get(address);
-    if (place === undefined) {
-      const node = nodeOf(address);
-      place = node === undefined ? (replicaPrefix.exec(address)?.[0] ?? '') : `${nodePrefix}${node}`;
-      this.#places.set(address, place);
-    }
+  #placeOf(address: string): Place | null {
+    const known = this.#byAddress.get(address);
+    if (known !== undefined) return known;
+    const place = this.#findPlace(address);
+    this.#byAddress.set(address, place);
     return place;
+  }
+
+  #findPlace(address: string): Place | null {
+    const node = nodeOf(address);
+    const name = node ?? replicaPrefix.exec(address)?.[0];
+    if (name === undefined) return null;
+    return getOrCreate(this.#byName, name, () => ({ name, isNode: node !== undefined, sent: new Map() }));
   }
 }

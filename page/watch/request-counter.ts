@@ -2,7 +2,6 @@
 
 import type { TrafficState } from '../../actors/outside/traffic/state.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { ownField } from '../../protocol/copy-object.ts';
 import { latencyBucket, quantileMs } from '../../protocol/latency-buckets.ts';
 import { getOrCreate } from '../../protocol/memoize.ts';
 import type { Message } from '../../protocol/message.ts';
@@ -45,7 +44,7 @@ export interface KnownPods {
   serviceAt(address: SocketAddress): string | undefined;
 }
 
-type Tally = Record<string, [answered: number, failed: number]>;
+type Tally = Map<string, [answered: number, failed: number]>;
 
 interface PendingRequest {
   readonly service: string;
@@ -194,11 +193,20 @@ export class RequestCounter {
     this.#abandoned = [];
     this.#unreachable.clear();
     this.#addUnseenFailures();
-    const counts = [...this.#second].map(([service, { latency, unresolved, ...second }]): RequestCount => {
-      const { answered } = second;
+    const counts = [...this.#second].map(([service, second]): RequestCount => {
+      const { answered, failed, unresolved, latency } = second;
+      const tallies = { nodes: Object.fromEntries(second.nodes), callers: Object.fromEntries(second.callers) };
       const quantile = (share: number) => (answered === 0 ? 0 : Math.round(quantileMs(latency, share) * 10) / 10);
       const latencies = { p50Ms: quantile(0.5), p99Ms: quantile(0.99) };
-      return { service, atMs: fromMs, ...second, ...latencies, ...(unresolved > 0 && { unresolved }) };
+      return {
+        service,
+        atMs: fromMs,
+        answered,
+        failed,
+        ...tallies,
+        ...latencies,
+        ...(unresolved > 0 && { unresolved }),
+      };
     });
     this.#second = new Map();
     return counts;
@@ -264,8 +272,8 @@ export class RequestCounter {
       failed: 0,
       unresolved: 0,
       latency: {},
-      nodes: {},
-      callers: {},
+      nodes: new Map(),
+      callers: new Map(),
     }));
   }
 
@@ -289,9 +297,7 @@ export class RequestCounter {
 }
 
 function addTo(tally: Tally, key: string, isAnswered: boolean, count = 1): void {
-  const counts = ownField(tally, key) ?? [0, 0];
-  counts[isAnswered ? 0 : 1] += count;
-  tally[key] = counts;
+  getOrCreate(tally, key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += count;
 }
 
 /** Returns what a request and its answer have in common. */

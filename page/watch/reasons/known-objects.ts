@@ -53,7 +53,7 @@ export class KnownObjects implements ClusterFacts {
     const key = `${namespace}/${name}`;
     if (object === undefined) objects.delete(key);
     else objects.set(key, object);
-    if (resource === 'pods' || resource === 'nodes') this.#rooms.clear();
+    if (this.#rooms.size > 0 && (resource === 'pods' || resource === 'nodes')) this.#rooms.clear();
   }
 
   find(resource: string, namespace: string, name: string): KubernetesObject | undefined {

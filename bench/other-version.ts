@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { heapOptions } from '../engine/process/heap-limit.ts';
 import { packageFolder } from '../lab/story/shipped-experiments.ts';
 import { measureTroupe } from './peer/main.ts';
 import { secondsOfQuietCluster } from './quiet-day.ts';
@@ -17,14 +18,17 @@ const goStory = join(packageFolder, 'bench/go-peers/story.yaml');
 /** What one row costs in the version that is built in a folder. */
 type Cost = (dist: string) => Figures | Promise<Figures>;
 
-const ofRow = (row: string) => (dist: string) => ({ cpu: secondsOfProgram(benchOf(dist), row) });
+/** Returns a figure that a row has measured itself. The time of its process would include its set-up. */
+const figureOf = (dist: string, row: string, name: string): number =>
+  JSON.parse(runProgram(...heapOptions(), benchOf(dist), row).output)[name];
 const secondsOfLab = (dist: string, ...words: string[]) => secondsOfProgram(cliOf(dist), 'lab', 'run', ...words);
 
 const costs: Readonly<Record<string, Cost>> = {
   lab: (dist) => ({ cpu: secondsOfLab(dist, 'guestbook', '--seeds', '1..10') }),
-  trials: ofRow('trials'),
-  small: ofRow('small'),
-  serving: ofRow('serving'),
+  trials: (dist) => ({ cpu: secondsOfProgram(...heapOptions(), benchOf(dist), 'trials') }),
+  small: (dist) => ({ cpu: figureOf(dist, 'small', 'processorSeconds') }),
+  // For 1,000 requests.
+  serving: (dist) => ({ cpu: figureOf(dist, 'serving', 'processorMsPerRequest') }),
   go(dist) {
     const secondsFor = (seeds: number) => secondsOfLab(dist, goStory, '--seeds', `1..${seeds}`, '--jobs', '1');
     // The first run builds the program. The difference leaves out the start, and the compilation of its WebAssembly.

@@ -12,12 +12,12 @@ const variants = ['none', 'closed', 'open'] as const;
 type Variant = (typeof variants)[number];
 
 const size: Size = { nodes: 100, pods: 3000 };
-const [ratePerSecond, trafficMs, rounds] = [100, 10_000, 2];
+const [ratePerSecond, trafficMs, rounds] = [100, 30_000, 2];
 const noFaults = { did: 'faults', faults: [] };
 
 /**
  * Measures a cluster that starts its pods, and then serves requests: as a multiple of the time without a page. The
- * variants take turns, so that a busy machine slows all of them.
+ * first run only warms the process up. The others are mirrored, so that a drift in the machine's speed cancels out.
  *
  * @throws Error where a page changes the run
  */
@@ -25,16 +25,12 @@ export async function measurePage(): Promise<Figures> {
   const small: Record<Variant, number> = { none: 0, closed: 0, open: 0 };
   const serving: Record<Variant, number> = { none: 0, closed: 0, open: 0 };
   const fingerprints = new Set<string>();
-  for (let round = 0; round < rounds; round++) {
-    for (const variant of variants) {
-      const cluster = startEmpty(size);
-      const close = await openPage(cluster, variant);
-      small[variant] += measure(() => startPods(cluster, size)).wallSeconds;
-      startTraffic(cluster, size, ratePerSecond);
-      serving[variant] += measure(() => cluster.engine.runFor(trafficMs)).wallSeconds;
-      fingerprints.add(cluster.engine.fingerprint());
-      await close();
-    }
+  await play('open');
+  for (const variant of [...variants, ...variants.toReversed()]) {
+    const played = await play(variant);
+    small[variant] += played.smallSeconds;
+    serving[variant] += played.servingSeconds;
+    fingerprints.add(played.fingerprint);
   }
   if (fingerprints.size > 1) throw new Error('the page has changed the run');
   return {
@@ -44,6 +40,16 @@ export async function measurePage(): Promise<Figures> {
     servingOpen: serving.open / serving.none,
     ...(await measureStarts()),
   };
+}
+
+async function play(variant: Variant) {
+  const cluster = startEmpty(size);
+  const close = await openPage(cluster, variant);
+  const smallSeconds = measure(() => startPods(cluster, size)).wallSeconds;
+  startTraffic(cluster, size, ratePerSecond);
+  const servingSeconds = measure(() => cluster.engine.runFor(trafficMs)).wallSeconds;
+  await close();
+  return { smallSeconds, servingSeconds, fingerprint: cluster.engine.fingerprint() };
 }
 
 /** Measures `troupe up --nodes 1000` with a closed page, as a multiple of the time without one. */

@@ -24,6 +24,7 @@ export const tableLines: readonly TableLine<RowName>[] = [
     'traces',
     '{messagesCpu} × the CPU time, {bytesPerMessage} bytes a message',
   ],
+  ['starting 3,000 pods, and serving, with the page open', 'page', '{smallOpen} × and {servingOpen} × the time'],
   ['one HTTPS client', 'requests', '{createsPerSecond} creates or {getsPerSecond} gets a second'],
   ['two actors in two processes, over NATS', 'wire', '{perSecond} messages a second, {answerMs} ms for a round trip'],
 ];
@@ -33,9 +34,11 @@ export const furtherLines: readonly TableLine<RowName>[] = [
   ['speedup of a lab on two single-core workers over one', 'workers', '{speedup} ×'],
   ['CPU time of the guestbook when recorded at level `inputs`, `full`', 'traces', '{inputsCpu} ×, {fullCpu} ×'],
   ['… in a rerun, and in a replay of each actor in isolation', 'traces', '{rerunCpu} ×, {replayCpu} ×'],
-  ['time with a page closed, or open: starting 3,000 pods', 'page', '{smallClosed} ×, {smallOpen} ×'],
-  ['… serving 3,000 requests a second', 'page', '{servingClosed} ×, {servingOpen} ×'],
-  ['… `troupe up --nodes 1000`', 'page', '{startClosed} × closed'],
+  [
+    'time with the page closed: `small`, `serving` and `start`',
+    'page',
+    '{smallClosed} ×, {servingClosed} ×, {startClosed} ×',
+  ],
   [
     'messages a second between two processes, and their round trip, against bare NATS',
     'wire',

@@ -34,7 +34,7 @@ const upgrade = `${withRelease} &&
   TROUPE_UPGRADE_FROM="$release/dist/cli/main.js" npx vitest run --project=live test/rolling-upgrade`;
 
 /** The minutes of the rows that take more than one. */
-const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, variants: 3 };
+const longRows: Readonly<Record<string, number>> = { large: 5, check: 4, traces: 2, page: 3, variants: 3 };
 
 const jsonLine = (output: string) => JSON.parse(/^\{.*\}$/m.exec(output)?.[0] ?? 'null') ?? undefined;
 

@@ -67,6 +67,11 @@ export abstract class RunInspector {
     return this.core.slots.get(address)?.instance?.root.address ?? '';
   }
 
+  /** Returns whether a fault has suspended the process of an actor. */
+  isPaused(address: string): boolean {
+    return (this.core.slots.get(address)?.instance?.root.pausedUntilUs ?? 0) > this.core.nowUs;
+  }
+
   /** Returns the `self` of a living actor, to try its behaviour with. @throws Error when none lives there */
   selfOf(address: string): Self<unknown, unknown> {
     const instance = this.core.slots.get(address)?.instance;

@@ -24,7 +24,7 @@ export class LiveAssumptions {
   constructor(engine: Engine, spec: ClusterSpec) {
     this.#engine = engine;
     this.#spec = spec;
-    this.#reported = new ReportedOmissions(spec);
+    this.#reported = new ReportedOmissions(spec, engine);
     engine.record(this.#reported);
   }
 

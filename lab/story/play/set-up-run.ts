@@ -97,7 +97,7 @@ export function setUpRun(
   const etcd = new EtcdView();
   engine.record({ spawned: (actor) => etcd.handleSpawned(actor), ended: (actor) => etcd.handleEnded(actor) });
   const cluster = site?.cluster ?? setUpCluster(engine, { cluster: clusterSpecOf(story), isSupervised: false });
-  const assumptions = new StoryAssumptions(cluster.spec);
+  const assumptions = new StoryAssumptions(cluster.spec, engine);
   engine.record(assumptions.recorder);
   const allServers = { ...serversOf(preparedStory), ...servers };
   if (Object.keys(allServers).length > 0) playServers(cluster, allServers);

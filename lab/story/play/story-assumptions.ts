@@ -2,6 +2,7 @@
 
 import { parseTarget } from '../../../actors/outside/traffic/target.ts';
 import type { ClusterSpec } from '../../../cluster/cluster-spec.ts';
+import type { Engine } from '../../../engine/engine.ts';
 import type { Omission } from '../../../protocol/assumptions.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import type { KubernetesObject, Pod } from '../../../protocol/objects.ts';
@@ -26,9 +27,9 @@ export class StoryAssumptions {
   /** The images of all pods. These include what a webhook has injected, and the cluster's own DNS servers. */
   private readonly images = new Set<string>();
 
-  constructor(spec: ClusterSpec) {
+  constructor(spec: ClusterSpec, engine: Engine) {
     this.#spec = spec;
-    this.recorder = new ReportedOmissions(spec);
+    this.recorder = new ReportedOmissions(spec, engine);
   }
 
   /** Handles the next write that etcd has committed. */

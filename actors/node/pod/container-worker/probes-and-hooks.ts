@@ -1,5 +1,6 @@
 /** The probes and lifecycle hooks that a worker runs for its container. */
 
+import { tcpProbeTimeoutMessage } from '../../../../protocol/assumptions.ts';
 import { isRestartedAfter } from '../../../../protocol/kubernetes/kinds/core/pod/restart-policy.ts';
 import type { WithNote } from '../../../../protocol/message.ts';
 import type { ContainerExec, ContainerExeced, CriRefused } from '../../../../protocol/messages/cri.ts';
@@ -196,6 +197,8 @@ export function handleProbeTimeout(self: ContainerWorkerSelf, _event: unknown, {
   if (probe === undefined || state === undefined) return;
   if (state.request !== undefined) self.forget(state.request);
   state.outcome = state.call ? timedOut(state.call) : execTimedOut(probe.exec?.command ?? []);
+  if (probe.tcpSocket === undefined) return;
+  self.log('debug', tcpProbeTimeoutMessage, { address: self.address.replace(/\.worker\.(?=[^.]+$)/, '.container.') });
 }
 
 /** Evaluates a probe by all its results so far. */

@@ -117,6 +117,10 @@ const trials: Readonly<Record<string, () => Promise<void>>> = {
       async () => isReady(await client.get<Node>('/api/v1/nodes/pool-1')) || undefined,
     );
   },
+  // Tokens need a NATS server that Troupe has started itself. `test/join` tries them.
+  async 'cluster token'() {
+    expect(await run('cluster token', 1)).toContain('no troupe up --serve-nats is running here');
+  },
   async 'cluster hosts'() {
     expect(await run('cluster hosts')).toMatch(/^a +joined.*\nb +joined.*\nw +joined/m);
   },

@@ -184,7 +184,7 @@ const hiddenFields = {
   MacroResultCache: 'known',
   MessageCounter: 'counters',
   ObjectFields: 'texts table required',
-  ReportedOmissions: 'apiServers',
+  ReportedOmissions: 'apiServers engine',
   SavableWeakMap: 'layer',
   StoryAssumptions: 'spec',
   TimelineGrouping: 'groups untilMs held onLine',

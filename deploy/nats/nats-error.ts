@@ -1,6 +1,7 @@
 /** Explanations of NATS's errors for people: JetStream is disabled, full, without a quorum, or not permitted. */
 
 import { JetStreamApiError } from '@nats-io/jetstream';
+import { errors } from 'nats';
 import type { ServerConnection } from './bucket-store.ts';
 import { HostsError } from './hosts-error.ts';
 import { explainRefusal, noJetStreamExplanation } from './jetstream-refusals.ts';
@@ -23,15 +24,14 @@ export function explainNatsError(
 }
 
 /**
- * Returns whether nobody has taken a request: its bucket is not there, or its servers elect a leader. NATS does not tell
- * which.
+ * Returns whether nobody has taken a request. For JetStream, its bucket is not there, or its servers elect a leader. NATS
+ * does not tell which.
  */
 export function hasNoResponder(error: unknown): boolean {
-  const names = ['NoRespondersError', 'JetStreamNotEnabled'];
+  const chain = error instanceof Error ? causeChain(error) : [];
   return (
-    error instanceof Error &&
-    causeChain(error).some(({ name }) => names.includes(name)) &&
-    !causeChain(error).some((one) => one instanceof JetStreamApiError)
+    chain.some((one) => one instanceof errors.NoRespondersError || one.name === 'JetStreamNotEnabled') &&
+    !chain.some((one) => one instanceof JetStreamApiError)
   );
 }
 

@@ -18,6 +18,8 @@ const { draw, filesLeftOut, sampleSeed, shardsOfNewestNode, soakMinutes } = awai
 process.env.PATH += ':/usr/sbin';
 
 const counts = { passed: 0, failed: 0, skipped: 0 };
+/** What has failed, with the first lines of its error. It is printed again at the end, where a reader of a log begins. */
+const failures = [];
 
 /** Runs one of the project's tools, and shows its output as it comes. */
 function run(tool, ...args) {
@@ -41,6 +43,7 @@ function checkTypes(project) {
 function count(name, passed) {
   console.log(`${passed ? '✓' : '✗'} ${name}`);
   counts[passed ? 'passed' : 'failed'] += 1;
+  if (!passed) failures.push(name);
 }
 
 const needContainers = ['test/hosts/*.live.test.ts', 'test/docs/machines.live.test.ts'];
@@ -111,6 +114,17 @@ function printSlowest(files) {
     console.log(`${secondsOf(file).toFixed(1).padStart(7)} s  ${relative(process.cwd(), file.name)}`);
 }
 
+/** Returns the failed tests of a file, or the file itself if it has failed outside its tests. */
+function failuresOf({ name, message, assertionResults }) {
+  const file = relative(process.cwd(), name);
+  const ownLines = (error) => error.split('\n').filter((line) => !line.includes('/node_modules/@vitest/'));
+  const describe = (title, error) => [title, ...ownLines(error).slice(0, 12)].join('\n    ');
+  const tests = assertionResults
+    .filter(({ status }) => status === 'failed')
+    .map(({ fullName, failureMessages }) => describe(`${file}: ${fullName}`, failureMessages.join('\n')));
+  return message ? [describe(file, message), ...tests] : tests;
+}
+
 /** Runs vitest, and adds its counts. A run that crashes before it reports counts as one failure. */
 async function runTests(options, node = process.execPath) {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-test-'));
@@ -123,6 +137,7 @@ async function runTests(options, node = process.execPath) {
     counts.passed += results.numPassedTests;
     counts.failed += results.numFailedTests;
     counts.skipped += results.numPendingTests + results.numTodoTests;
+    failures.push(...results.testResults.flatMap(failuresOf));
     printSlowest(results.testResults);
     if (!ended && results.numFailedTests === 0) count('test files load and nothing fails outside a test', false);
   } catch {
@@ -196,6 +211,8 @@ if (sampleSeed !== undefined && words.some((word) => ['stories', 'live', 'soak',
   const command = `node test/run.mjs ${words.join(' ')}`;
   console.log(`\nThis was a sample.\nrepeat:   TROUPE_SAMPLE=${sampleSeed} ${command}\nplay all: ${command}`);
 }
+
+if (failures.length > 0) console.log(`\nFailures:\n${failures.map((failure) => `✗ ${failure}`).join('\n')}`);
 
 const skipped = counts.skipped > 0 ? `, ${counts.skipped} skipped` : '';
 console.log(`\n${counts.passed} passed, ${counts.failed} failed${skipped}`);

@@ -42,8 +42,8 @@ export function tuneV8(): void {
   // While many nodes register, all requests live long, and from then on V8 would make every request in the old
   // generation. That takes time, and memory until it is freed.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // The compiler takes a quarter of the first minute. With less inlining it is done sooner, and long runs are no slower.
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=300');
+  // The compiler takes a sixth of the first seconds. Most loops here are short, and gain nothing from a second copy.
+  setFlagsFromString('--no-turbo-loop-peeling');
 }
 
 /** Returns whether a cluster that is full of pods fits into the heap of this process. */

@@ -17,6 +17,9 @@ const recentObjects: (object | undefined)[] = new Array(64).fill(undefined);
 const recentHashes = new Int32Array(recentObjects.length);
 let nextRecent = 0;
 
+/** The keys that have such objects. */
+const recurringKeys = ['spec', 'status', 'object', 'old', 'value'];
+
 /** The hashes of open connections. Each request on one has it, and it lives long. */
 const connectionHashes = new WeakMap<object, number>();
 
@@ -29,13 +32,17 @@ interface Place {
 /** The place before the first key of a message. */
 const start: Place = { next: undefined, otherNext: undefined };
 
-/** A key of objects with its last value: successive messages have mostly the same contents. */
+/** A key of objects with its last values: successive messages have mostly the same contents. */
 class KeyCache implements Place {
   readonly key: string;
   readonly keyHash: number;
-  last: unknown = undefined;
-  /** The contribution of `last` under this key to the hash of an object. */
-  lastHash = 0;
+  /** Hashes an object under this key. */
+  readonly hashPart: (part: object, place: Place) => number;
+  /** The last object and the last text, each with the hash of its field. Kept apart, they are compared faster. */
+  part: object | undefined = undefined;
+  partHash = 0;
+  text = '';
+  textHash: number;
   next: KeyCache | undefined = undefined;
   otherNext: KeyCache | undefined = undefined;
   /** The place before the first key of the objects under this key. */
@@ -44,6 +51,8 @@ class KeyCache implements Place {
   constructor(key: string) {
     this.key = key;
     this.keyHash = textHash(key);
+    this.hashPart = key === 'connection' ? hashConnection : recurringKeys.includes(key) ? hashCached : hashObject;
+    this.textHash = fieldHash(this, textHash(''));
   }
 }
 
@@ -169,14 +178,27 @@ function hashLargeMap(map: Readonly<Record<string, unknown>>, keys: readonly str
 }
 
 function hashField(cache: KeyCache, part: unknown): number {
+  if (typeof part === 'string') return hashTextField(cache, part);
   // Hashing a number is faster than the cache.
-  if (typeof part === 'number') return finalizeHash(mixHash(cache.keyHash, hashNumber(part)));
-  if (part === cache.last) return cache.lastHash;
-  const partHash = typeof part === 'object' && part !== null ? hashPart(part, cache) : contentHash(part);
+  if (typeof part === 'number') return fieldHash(cache, hashNumber(part));
+  if (typeof part !== 'object' || part === null) return fieldHash(cache, hashValue(part, start));
+  if (part === cache.part) return cache.partHash;
+  const hash = fieldHash(cache, cache.hashPart(part, cache.inner));
   // Set only now, because the part may contain the same key.
-  cache.lastHash = finalizeHash(mixHash(cache.keyHash, partHash));
-  cache.last = part;
-  return cache.lastHash;
+  cache.part = part;
+  cache.partHash = hash;
+  return hash;
+}
+
+function hashTextField(cache: KeyCache, text: string): number {
+  if (text === cache.text) return cache.textHash;
+  cache.text = text;
+  cache.textHash = fieldHash(cache, textHash(text));
+  return cache.textHash;
+}
+
+function fieldHash({ keyHash }: KeyCache, partHash: number): number {
+  return finalizeHash(mixHash(keyHash, partHash));
 }
 
 function cacheAfter(place: Place, key: string): KeyCache {
@@ -194,22 +216,6 @@ function cacheOf(key: string): KeyCache {
   const cache = new KeyCache(key);
   if (keyCaches.size < keyCachesMax) keyCaches.set(key, cache);
   return cache;
-}
-
-/** Hashes a value, through the cache if its key shows that it is one of those that recur. */
-function hashPart(part: object, { key, inner }: KeyCache): number {
-  switch (key) {
-    case 'spec':
-    case 'status':
-    case 'object':
-    case 'old':
-    case 'value':
-      return hashCached(part, inner);
-    case 'connection':
-      return hashConnection(part, inner);
-    default:
-      return hashObject(part, inner);
-  }
 }
 
 function hashConnection(connection: object, place: Place): number {

@@ -18,7 +18,7 @@ import type { RequestAbandon } from '../../protocol/messages/traffic.ts';
 import { isComponent, nodeOf } from '../../protocol/subjects.ts';
 import type { RequestCount, ShownPod } from '../snapshot/cluster-change.ts';
 import { isPodOf, visitors } from '../snapshot/service-calls.ts';
-import { RecentKeys } from './recent-keys.ts';
+import { OpenRequests, type RequestId } from './open-requests.ts';
 import { RequestTargets } from './request-targets.ts';
 
 /** Returns how many requests of a traffic generator have failed until now; undefined for any other address. */
@@ -53,6 +53,7 @@ interface PendingRequest {
   readonly caller: string | undefined;
   /** Empty while the name is looked up. */
   readonly flow: string;
+  readonly exchange: number | undefined;
   readonly fromMs: number;
   /** The node of the pod that it was sent to; empty before one was chosen. */
   node: string;
@@ -77,26 +78,19 @@ const lostAfterMs = 1_000;
 /** The end of the address of the client with which a story checks its expectations. It is no visitor. */
 const storyProbe = '.client.probe';
 
-/** The requests that are remembered after they have counted as failed. */
-const givenUpMax = 10_000;
-
 /** Counts the requests to Services. */
 export class RequestCounter {
   readonly targets = new RequestTargets();
   /** Where the run itself is at hand: it knows of failures that no message shows, such as those of a client's back-off. */
   readFailures: FailureReader | undefined;
   readonly #pods: KnownPods;
-  readonly #pending = new Map<string, PendingRequest>();
-  /** The key of the last pending request on each connection. */
-  readonly #byFlow = new Map<string, string>();
+  readonly #pending = new OpenRequests<PendingRequest>();
   /** The look-ups of the names of Services, by client and request number. */
   readonly #lookups = new Map<string, PendingRequest>();
   /** By client, the look-ups of this second that found no DNS server. They have failed unless they are repeated. */
   readonly #unreachable = new Map<string, PendingRequest[]>();
   /** The requests that their clients have given up in this second. */
   #abandoned: PendingRequest[] = [];
-  /** What has counted as failed already: TCP sends it again for minutes, though its client has given up. */
-  readonly #givenUp = new RecentKeys<string>(givenUpMax);
   /** How many of the failures that a generator knows of are accounted for. */
   readonly #failedByGenerator = new Map<string, number>();
   #second = new Map<string, SecondOfService>();
@@ -108,14 +102,14 @@ export class RequestCounter {
   /** Handles a message that a client sends beside its packets. */
   handleSent(message: Message, atMs: number): void {
     const { type, from } = message;
-    if (type === 'connection.release') this.#abandon(this.#byFlow.get((message as ConnectionRelease).body.flow));
-    else if (type === 'request.abandon') this.#abandon(keyOf((message as RequestAbandon).body));
+    if (type === 'connection.release') this.#abandon(this.#pending.lastOn((message as ConnectionRelease).body.flow));
+    else if (type === 'request.abandon') this.#abandon((message as RequestAbandon).body);
     else if (type === 'targets.find') this.targets.handleBalancer(message as TargetsFind);
     else if (type === 'name.resolve') {
       const lookup = message as NameResolve;
       const service = this.targets.ofLookup(lookup);
       if (service === undefined) return;
-      const first = this.#requestOf(service, from, '', atMs);
+      const first = this.#requestOf(service, from, { flow: '' }, atMs);
       const pending = (lookup.body.tries ?? 1) === 1 ? first : this.#unreachable.get(from)?.pop();
       if (pending !== undefined) this.#lookups.set(`${from} ${message.request}`, pending);
     }
@@ -141,12 +135,12 @@ export class RequestCounter {
   handleDelivered(packet: Packet, receiver: string, sentMs: number, atMs: number): void {
     const { payload, origin, originalDst } = packet;
     if (beginsRequest(packet)) {
-      const pending = this.#pending.get(keyOf(packet)) ?? this.#begin(packet, sentMs);
+      const pending = this.#pending.find(packet) ?? this.#begin(packet, sentMs);
       if (pending !== undefined && originalDst !== undefined) pending.node = nodeOf(receiver) ?? '';
       return;
     }
     if (receiver !== origin) return;
-    const pending = this.#take(keyOf(packet));
+    const pending = this.#pending.take(packet);
     if (pending === undefined || payload.kind === 'accepted') return;
     // To a program, a status of 4xx is an answer like any other. To a visitor it is not.
     const firstError = this.targets.generators.has(origin) ? 400 : 500;
@@ -159,7 +153,7 @@ export class RequestCounter {
    */
   handleLost(packet: Packet, way: readonly string[], sentMs: number): void {
     if (!beginsRequest(packet)) return;
-    const pending = this.#pending.get(keyOf(packet)) ?? this.#begin(packet, sentMs);
+    const pending = this.#pending.find(packet) ?? this.#begin(packet, sentMs);
     if (pending === undefined) return;
     pending.lostOn = way.flatMap((address) => nodeOf(address) ?? []);
     pending.node = pending.lostOn.at(-1) ?? pending.node;
@@ -167,7 +161,7 @@ export class RequestCounter {
 
   /** Handles a packet that was lost for good. */
   handleDropped(packet: Packet, receiver: string, atMs: number): void {
-    const pending = this.#take(keyOf(packet));
+    const pending = this.#pending.take(packet);
     if (pending === undefined) return;
     if (packet.payload.kind === 'request') pending.node = nodeOf(receiver) ?? pending.node;
     this.#count(pending, false, atMs);
@@ -175,11 +169,9 @@ export class RequestCounter {
 
   /** Returns the counts of the second that ends now, and begins the next one. */
   endSecond(fromMs: number, isDark: (node: string) => boolean = () => false): RequestCount[] {
-    for (const [key, pending] of this.#pending) {
-      const waitedMs = fromMs - pending.fromMs;
-      // They are in the order in which they began.
-      if (waitedMs < lostAfterMs) break;
-      if (waitedMs >= answerTimeoutMs || pending.lostOn.some(isDark)) this.#abandon(key);
+    for (const pending of this.#pending.all()) {
+      const patienceMs = pending.lostOn.some(isDark) ? lostAfterMs : answerTimeoutMs;
+      if (fromMs - pending.fromMs >= patienceMs) this.#abandon(pending);
     }
     for (const [key, pending] of this.#lookups) {
       if (fromMs - pending.fromMs < answerTimeoutMs) continue;
@@ -228,13 +220,11 @@ export class RequestCounter {
   }
 
   #begin(packet: Packet, atMs: number): PendingRequest | undefined {
-    const { flow, origin } = packet;
-    const key = keyOf(packet);
+    const { origin } = packet;
     const service = this.targets.ofPacket(packet) ?? this.#serviceBehind(packet);
-    if (service === undefined || this.#givenUp.has(key) || this.#pods.isSidecar(origin)) return undefined;
-    const pending = this.#requestOf(service, origin, flow, atMs);
-    this.#pending.set(key, pending);
-    this.#byFlow.set(flow, key);
+    if (service === undefined || this.#pending.isGivenUp(packet) || this.#pods.isSidecar(origin)) return undefined;
+    const pending = this.#requestOf(service, origin, packet, atMs);
+    this.#pending.add(pending);
     return pending;
   }
 
@@ -245,25 +235,16 @@ export class RequestCounter {
     return pod === undefined || service === undefined || isPodOf(service, pod) ? undefined : service;
   }
 
-  #requestOf(service: string, client: string, flow: string, fromMs: number): PendingRequest {
+  #requestOf(service: string, client: string, { flow, exchange }: RequestId, fromMs: number): PendingRequest {
     const isVisitor = !isComponent(client) && !client.endsWith(storyProbe);
     const caller = isVisitor ? visitors : this.#pods.podOf(client)?.group;
-    return { service, client, caller, flow, fromMs, node: '', lostOn: [] };
-  }
-
-  #take(key: string): PendingRequest | undefined {
-    const pending = this.#pending.get(key);
-    this.#pending.delete(key);
-    if (pending !== undefined && this.#byFlow.get(pending.flow) === key) this.#byFlow.delete(pending.flow);
-    return pending;
+    return { service, client, caller, flow, exchange, fromMs, node: '', lostOn: [] };
   }
 
   /** Gives a request up. An answer that comes later is for nobody. */
-  #abandon(key = ''): void {
-    const pending = this.#take(key);
-    if (pending === undefined) return;
-    this.#givenUp.add(key);
-    this.#abandoned.push(pending);
+  #abandon(id: RequestId | undefined): void {
+    const pending = id && this.#pending.giveUp(id);
+    if (pending !== undefined) this.#abandoned.push(pending);
   }
 
   #secondOf(service: string): SecondOfService {
@@ -298,11 +279,6 @@ export class RequestCounter {
 
 function addTo(tally: Tally, key: string, isAnswered: boolean, count = 1): void {
   getOrCreate(tally, key, (): [number, number] => [0, 0])[isAnswered ? 0 : 1] += count;
-}
-
-/** Returns what a request and its answer have in common. */
-function keyOf({ flow, exchange }: Pick<Packet, 'flow' | 'exchange'>): string {
-  return exchange === undefined ? flow : `${flow}/${exchange}`;
 }
 
 /** Returns whether a packet is a request, or opens the connection for one. Look-ups and keepalive pings do not count. */

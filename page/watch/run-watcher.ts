@@ -79,8 +79,8 @@ export class RunWatcher implements Recorder {
   readonly #requests = new RequestCounter({
     podOf: (client) => this.#podOf(client),
     isSidecar: (client) => {
-      const [, uid = '', container = ''] = podOrContainer.exec(client) ?? [];
-      return this.#pods.isSidecar(unescapeToken(uid), container);
+      const [, uid, container = ''] = podOrContainer.exec(client) ?? [];
+      return uid !== undefined && this.#pods.isSidecar(unescapeToken(uid), container);
     },
     serviceAt: (address) => this.#pods.serviceAt(address),
   });

@@ -1,0 +1,40 @@
+/** Tests of open requests, above all of several on one connection. */
+
+import { expect, test } from 'vitest';
+import { OpenRequests, type RequestId } from './open-requests.ts';
+
+const [first, second, third] = [1, 2, 3].map((exchange) => ({ flow: 'a', exchange })) as [
+  RequestId,
+  RequestId,
+  RequestId,
+];
+
+function openAll(): OpenRequests<RequestId> {
+  const open = new OpenRequests<RequestId>();
+  for (const request of [first, second, third]) open.add(request);
+  return open;
+}
+
+test.each([[[first, second, third]], [[third, first, second]], [[second, third, first]]])(
+  'the requests of one connection are answered once each, in any order: %j',
+  (answered) => {
+    const open = openAll();
+    for (const [i, request] of answered.entries()) {
+      expect(open.take({ ...request })).toBe(request);
+      expect(open.take(request)).toBeUndefined();
+      expect(new Set(open.all())).toEqual(new Set(answered.slice(i + 1)));
+    }
+  },
+);
+
+test('the opening of a connection is not one of its requests', () => {
+  expect(openAll().find({ flow: 'a' })).toBeUndefined();
+});
+
+test('only a request that was open counts as given up', () => {
+  const open = openAll();
+  open.take(first);
+  expect([open.giveUp(first), open.giveUp(second)]).toEqual([undefined, second]);
+  expect([first, second, third].map((request) => open.isGivenUp(request))).toEqual([false, true, false]);
+  expect(open.lastOn('a')).toBe(third);
+});

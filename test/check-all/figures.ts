@@ -33,6 +33,13 @@ export function keepResult(name: string, result: PartResult): void {
 
 const asOf = ({ commit, date }: PartResult) => (date === undefined ? commit : `${date}, \`${commit}\``);
 
+/** Describes how a part ended last, and when. */
+export function describeLastRun(name: string): string {
+  const result = readResults()[name];
+  if (result === undefined) return 'not run';
+  return `${result.isPassed ? 'passed' : 'failed'}  ${[result.commit, result.date].filter(Boolean).join('  ')}`;
+}
+
 function table(rows: readonly (readonly string[])[]): string {
   const [head = [], ...body] = rows;
   const widths = head.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));

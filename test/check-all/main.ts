@@ -3,16 +3,16 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { describeMachine } from '../../bench/shared/measure.ts';
-import { keepResult, root } from './figures.ts';
+import { describeLastRun, keepResult, root } from './figures.ts';
 import { type Part, parts, partsNamed } from './parts.ts';
 
 const usage = `npm run check:all -- [PART…]
 
 Plays these parts, or all of them. "bench" names all rows of the benchmark, which need an idle machine. Each part that
-ends writes its figures to test/check-all/figures.json, and into the docs.
+ends writes its figures to test/check-all/figures.json, and into the docs. The list has the last run of each.
 
 ${Object.entries(parts)
-  .map(([name, { minutes }]) => `  ${name.padEnd(20)}${String(minutes).padStart(4)} min`)
+  .map(([name, { minutes }]) => `  ${name.padEnd(20)}${String(minutes).padStart(4)} min   ${describeLastRun(name)}`)
   .join('\n')}`;
 
 /** Returns the commit, with `+` if more has changed than what this command writes. */

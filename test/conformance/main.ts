@@ -63,9 +63,17 @@ function buildSuite(): string {
   return status === 0 ? program : fail('the suite does not build: see the messages above');
 }
 
+/** The specs of sig-cli use new commands of kubectl. With an older one they would fail, as if Troupe were wrong. */
+function checkKubectl(): void {
+  const { error, stdout } = spawnSync('kubectl', ['version', '--client'], { encoding: 'utf8' });
+  if (error) fail('there is no kubectl here: put it on the PATH');
+  const [version = 'of no known version', minor = 0] = /v1\.(\d+)/.exec(stdout) ?? [];
+  if (values.others && Number(minor) < 36) fail(`kubectl is ${version}: put 1.36 or newer first on the PATH`);
+}
+
 /** Some specs dial the addresses of nodes, pods and Services, which may be real machines in the user's network. */
 function runIsolated(): number {
-  if (spawnSync('kubectl', ['version', '--client']).error) fail('there is no kubectl here: put it on the PATH');
+  checkKubectl();
   const built = ['--e2e', resolve(values.e2e ?? buildSuite()), '--troupe', join(builtProgram(), 'cli', 'main.js')];
   const namespace = ['--net', ...(process.getuid?.() === 0 ? [] : ['--map-root-user'])];
   const command = [process.execPath, jiti, import.meta.filename, ...process.argv.slice(2), ...built];

@@ -4,6 +4,7 @@ import { errors } from 'nats';
 import { expect, test } from 'vitest';
 import { explainNatsError, hasNoResponder } from './nats-error.ts';
 
+const connection = { getServer: () => 'n:4222', reconnect: async () => {} };
 const failedRequest = (cause: Error) => new errors.RequestError(cause.message, { cause });
 
 test('a request that nobody takes differs from one that times out', () => {
@@ -19,6 +20,6 @@ test.each([
   [new errors.DrainingConnectionError(), 'is no longer connected'],
   [new errors.ConnectionError('reset'), 'is no longer connected'],
 ])('%s is explained', (cause, what) => {
-  const explained = explainNatsError(failedRequest(cause), { getServer: () => 'n:4222' }, 'reading', { isOpen: true });
+  const explained = explainNatsError(failedRequest(cause), connection, 'reading', { isOpen: true });
   expect(String(explained)).toContain(`NATS at n:4222 ${what}, while reading`);
 });

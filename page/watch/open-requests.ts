@@ -1,10 +1,13 @@
 /** The requests that wait for their answers, by their connections and their numbers there. */
 
-import type { Packet } from '../../protocol/messages/network.ts';
 import { RecentKeys } from './recent-keys.ts';
 
 /** What a request and its answer have in common. */
-export type RequestId = Pick<Packet, 'flow' | 'exchange'>;
+export interface RequestId {
+  readonly flow: string;
+  /** Its number on the connection. The opening of a connection has none. */
+  readonly exchange?: number | undefined;
+}
 
 /** The requests that are remembered after they were given up. */
 const givenUpMax = 10_000;

@@ -12,6 +12,7 @@ import {
 } from '../../protocol/kubernetes/kinds/certificates/certificate-signing-request.ts';
 import { withPhaseTime } from '../../protocol/kubernetes/kinds/core/persistent-volume.ts';
 import { strategyOf } from '../../protocol/kubernetes/kinds/registry.ts';
+import { type ResourceSlice, withTaintTimes } from '../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { Strategy } from '../../protocol/kubernetes/kinds/strategy.ts';
 import { withMeta } from '../../protocol/kubernetes/meta.ts';
 import {
@@ -22,7 +23,7 @@ import {
   storedForm,
 } from '../../protocol/kubernetes/resources.ts';
 import { fieldOf, type SchemaNode, schemaOf } from '../../protocol/kubernetes/schema/schema.ts';
-import type { KubernetesObject, PersistentVolume } from '../../protocol/objects.ts';
+import type { KubernetesObject, PersistentVolume, Service } from '../../protocol/objects.ts';
 import { asJson } from './comparison.ts';
 import { type Decision, decision } from './decision.ts';
 
@@ -48,7 +49,9 @@ export function decisionsAbout(apiVersion: string, ...kinds: readonly string[]):
       upstream,
       kept: 8,
       explained,
-      input: randomObjectsOf(kind).map((object): WrittenObject => withWholeSeconds({ object })),
+      input: randomObjectsOf(kind).map(
+        (object): WrittenObject => withWholeSeconds({ object: withHealthCheckPort(object) }),
+      ),
       decide: (written) => createdObject(kind, written),
     });
     const update = (words: string, change: (strategy: Strategy) => UpdateRules) =>
@@ -83,6 +86,13 @@ function withWholeSeconds(written: WrittenObject): WrittenObject {
   return JSON.parse(JSON.stringify(written), (key, value) =>
     /^(creation|deletion)Timestamp$/.test(key) && typeof value === 'string' ? value.replace(/\.\d+Z$/, 'Z') : value,
   );
+}
+
+/** Gives a Service the port that the API server would allocate before it validates. Here neither side allocates. */
+function withHealthCheckPort(object: KubernetesObject): KubernetesObject {
+  const { kind, spec } = object as Service;
+  if (kind !== 'Service' || spec?.type !== 'LoadBalancer' || spec.externalTrafficPolicy !== 'Local') return object;
+  return { ...object, spec: { ...spec, healthCheckNodePort: spec.healthCheckNodePort || 30_000 } } as Service;
 }
 
 const explained = {
@@ -148,7 +158,8 @@ function readObject(kind: ResourceKind, sent: KubernetesObject): KubernetesObjec
   const { object, typeError } = decodeObject({ ...sent, metadata: sent.metadata ?? {} });
   if (typeError !== undefined) return typeError;
   const stored = kind.storedAs === undefined ? object : conversionOf(kind).toStorage(object);
-  return strategyOf(groupResource(storedForm(kind))).applyDefaults(stored);
+  const filled = strategyOf(groupResource(storedForm(kind))).applyDefaults(stored);
+  return kind.kind === 'ResourceSlice' ? withTaintTimes(filled as ResourceSlice, creationTime) : filled;
 }
 
 /** Returns a kind if it is stored in another version. */

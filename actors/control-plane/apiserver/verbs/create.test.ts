@@ -29,6 +29,25 @@ describe('create', () => {
     expect(got.object.spec).toMatchObject({ restartPolicy: 'Always', schedulerName: 'default-scheduler' });
   });
 
+  it('gives the taint of a device the time from which tolerations count, also in an update', () => {
+    const resource = 'resourceslices.resource.k8s.io';
+    const taint = (key: string) => ({ key, effect: 'NoExecute' });
+    const devices = [{ name: 'gpu-0', taints: [taint('hot')] }];
+    const spec = { driver: 'gpu.example.com', nodeName: 'node-1', pool: { name: 'a', resourceSliceCount: 1 }, devices };
+    const slice = world.create(resource, {
+      apiVersion: 'resource.k8s.io/v1',
+      kind: 'ResourceSlice',
+      metadata: { name: 'a' },
+      spec,
+    });
+    const [hot] = slice.spec.devices[0].taints;
+    expect(hot.timeAdded).toBe(slice.metadata.creationTimestamp);
+    world.engine.runFor(60_000);
+    const object = { ...slice, spec: { ...spec, devices: [{ name: 'gpu-0', taints: [hot, taint('slow')] }] } };
+    const { taints } = world.expectSuccess('object.replace', { resource, name: 'a', object }).object.spec.devices[0];
+    expect(taints).toEqual([hot, { ...taint('slow'), timeAdded: expect.stringMatching(/^2026-01-01T00:01:/) }]);
+  });
+
   it('lets pods that are created with one spec share the admitted spec, as long as it is the same', () => {
     const spec = { containers: [{ name: 'main', image: 'nginx' }] };
     const [first, second] = ['a', 'b'].map((name) => world.create('pods', { ...pod(name), spec }));

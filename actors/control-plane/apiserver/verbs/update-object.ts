@@ -7,9 +7,15 @@ import {
   withConditionTimes,
 } from '../../../../protocol/kubernetes/kinds/certificates/certificate-signing-request.ts';
 import { withPhaseTime } from '../../../../protocol/kubernetes/kinds/core/persistent-volume.ts';
+import {
+  type ResourceSlice,
+  resourceSliceResource,
+  withTaintTimes,
+} from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { AdditionalWrites } from '../../../../protocol/kubernetes/storage/additional-writes.ts';
 import type { KeyValue } from '../../../../protocol/messages/etcd.ts';
 import type { KubernetesObject, ObjectMeta, PersistentVolume, Service, Status } from '../../../../protocol/objects.ts';
+import { toRfc3339 } from '../../../../protocol/time.ts';
 import { changeByAdmission, dynamicRefusal } from '../admission/dynamic/admit-objects.ts';
 import { chargeQuotas, hasQuotas, isQuotaKey, recordQuotas } from '../admission/quota.ts';
 import { allocationWrites, releaseAllocations } from '../allocation/allocation-keys.ts';
@@ -188,6 +194,7 @@ function withTimes(
 ): KubernetesObject {
   if (resource === certificateRequestResource)
     return withConditionTimes(object as SigningRequest, existing as SigningRequest, context.now());
+  if (resource === resourceSliceResource) return withTaintTimes(object as ResourceSlice, toRfc3339(context.now()));
   if (resource !== 'persistentvolumes' || subresource !== 'status') return object;
   return withPhaseTime(object as PersistentVolume, existing as PersistentVolume, context.now());
 }

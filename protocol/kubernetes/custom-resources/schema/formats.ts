@@ -1,6 +1,7 @@
 /** The string formats that custom resources are validated by (go-openapi's `strfmt`). Unknown formats are ignored. */
 
 import { isRfc3339 } from '../../../time.ts';
+import { dns1123Label, dns1123Subdomain } from '../../names.ts';
 
 type Check = (text: string) => boolean;
 
@@ -42,6 +43,8 @@ const checks: Readonly<Record<string, Check>> = {
   date: (text) => /^\d{4}-\d{2}-\d{2}$/.test(text) && isRfc3339(`${text}T00:00:00Z`),
   duration: (text) => goDuration.test(text) || duration.test(text),
   datetime: (text) => isRfc3339(text) || isRfc3339(`${text}Z`),
+  k8sshortname: (text) => dns1123Label(text).length === 0,
+  k8slongname: (text) => dns1123Subdomain(text).length === 0,
 };
 
 /** Returns the check of a format, or undefined for an unknown format. */

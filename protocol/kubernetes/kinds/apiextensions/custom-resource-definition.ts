@@ -8,6 +8,7 @@ import { defaultTable } from '../../tables/column.ts';
 import { defaultWebhookClient } from '../../validation/webhook-client.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, mapField } from '../fill-fields.ts';
+import { formatWarnings } from './format-warnings.ts';
 import { validateDefinition, validateDefinitionUpdate, validateStatus } from './validation.ts';
 
 /** Defaults, prepares and validates CustomResourceDefinitions. */
@@ -22,7 +23,7 @@ export const customResourceDefinitionKind = defineKind<CustomResourceDefinition>
   validateUpdate: validateDefinitionUpdate,
   validateStatus,
   allowsUnconditionalUpdate: false,
-  warnings: ({ spec }, old) => (old === undefined ? kwokWarnings(spec.group) : []),
+  warnings: (crd, old) => [...(old === undefined ? kwokWarnings(crd.spec.group) : []), ...formatWarnings(crd, old)],
   table: defaultTable,
   readiness: 'exists',
 });

@@ -137,6 +137,7 @@ function ownErrors(schema: StructuralSchema, { path, isMeta, noDefaults }: Schem
 function innerErrors(schema: StructuralSchema, position: SchemaPosition): FieldError[] {
   const { path } = position;
   const { additionalProperties, properties = {}, not, allOf = [], oneOf = [], anyOf = [], items } = schema;
+  const { definitions = {} } = schema as { readonly definitions?: StructuralSchema['properties'] };
   const below = (subschema: StructuralSchema, at: string, more: Partial<SchemaPosition> = {}) =>
     nodeErrors(subschema, { ...position, isRoot: false, path: `${path}.${at}`, ...more });
   const inMeta = 'inside additionalProperties applying to object metadata';
@@ -157,6 +158,7 @@ function innerErrors(schema: StructuralSchema, position: SchemaPosition): FieldE
     ...allOf.flatMap((subschema, i) => below(subschema, `allOf[${i}]`)),
     ...oneOf.flatMap((subschema, i) => below(subschema, `oneOf[${i}]`)),
     ...anyOf.flatMap((subschema, i) => below(subschema, `anyOf[${i}]`)),
+    ...Object.entries(definitions).flatMap(([name, subschema]) => below(subschema, `definitions[${name}]`)),
     ...(items === undefined || Array.isArray(items) ? [] : below(items, 'items')),
   ];
 }

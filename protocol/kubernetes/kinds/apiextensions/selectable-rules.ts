@@ -5,12 +5,16 @@ import { additionalOf, propertyOf, type StructuralSchema } from '../../custom-re
 import { duplicate, type FieldError, invalid, required, tooMany } from '../../field-errors.ts';
 import { isShared } from './paths.ts';
 
+type SelectableFields = NonNullable<DefinitionVersion['selectableFields']>;
+
+/** With one of these, Kubernetes cannot read the schema to look for the fields. */
+const unsupportedFields = ['id', '$ref', 'patternProperties', 'dependencies', 'additionalItems', 'definitions'];
 const maxFields = 8;
 const types = ['string', 'boolean', 'integer'];
 
 /** Validates selectable fields. Each is in the schema and has a simple value. */
 export function selectableErrors(
-  fields: NonNullable<DefinitionVersion['selectableFields']>,
+  fields: SelectableFields,
   versions: readonly DefinitionVersion[],
   path: string,
 ): FieldError[] {
@@ -19,6 +23,13 @@ export function selectableErrors(
   const areShared = path === 'spec.selectableFields';
   const schema = isShared(versions, 'schema') === areShared ? schemaAt(versions, path) : undefined;
   if (schema === undefined) return [invalid(path, '', areShared ? withoutSharedSchema : withoutSchema)];
+  const unsupported = unsupportedFields.find((name) => Object.hasOwn(schema, name));
+  if (unsupported === undefined) return fieldErrors(fields, schema, path);
+  const here = path.replace(/selectableFields$/, 'schema.openAPIV3Schema');
+  return [invalid(here, '', `OpenAPIV3Schema '${unsupported}' is not supported`), ...fieldErrors(fields, {}, path)];
+}
+
+function fieldErrors(fields: SelectableFields, schema: StructuralSchema, path: string): FieldError[] {
   const paths = fields.map(({ jsonPath }) => jsonPath);
   const errors = fields.flatMap(({ jsonPath }, i) => {
     const here = `${path}[${i}].jsonPath`;
@@ -44,7 +55,8 @@ const notSimple =
 
 function schemaAt(versions: readonly DefinitionVersion[], path: string): StructuralSchema | undefined {
   const index = Number(/^spec\.versions\[(\d+)\]/.exec(path)?.[1] ?? 0);
-  return versions[index]?.schema?.openAPIV3Schema;
+  const schema = versions[index]?.schema;
+  return schema?.openAPIV3Schema ?? (schema && path === 'spec.selectableFields' ? {} : undefined);
 }
 
 /** Returns the schema of the field at a path such as `.spec.color`, or why there is none. */

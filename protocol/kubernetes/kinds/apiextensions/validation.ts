@@ -42,13 +42,18 @@ function nameErrors({ metadata, spec }: CustomResourceDefinition): FieldError[] 
 
 function commonErrors(crd: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] {
   const { spec } = crd;
+  // Kubernetes finds the subresources of a version by its name, which may be there twice.
+  const firstOfName = (version: DefinitionVersion) =>
+    spec.versions.find(({ name = '' }) => name === (version.name ?? '')) ?? version;
   return [
     ...groupErrors(spec.group ?? ''),
     ...scopeErrors(spec.scope ?? ''),
     ...versionErrors(crd),
     ...requiredNameErrors(spec.names),
     ...namesErrors(spec.names, 'spec.names'),
-    ...sharedValue(spec.versions, 'schema').flatMap(({ path, value, versions }) => schemaErrors(value, versions, path)),
+    ...sharedValue(spec.versions, 'schema').flatMap(({ path, value, versions }) =>
+      schemaErrors(value, versions.map(firstOfName), path),
+    ),
     ...sharedValue(spec.versions, 'subresources').flatMap(({ path, value }) => subresourceErrors(value, path)),
     ...sharedValue(spec.versions, 'additionalPrinterColumns').flatMap(({ path, value }) =>
       value.flatMap((column, i) => columnErrors(column, `${path}[${i}]`)),

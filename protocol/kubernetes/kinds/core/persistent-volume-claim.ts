@@ -5,7 +5,7 @@ import { withFields } from '../../../copy-object.ts';
 import { deepEqual } from '../../../deep-equal.ts';
 import type { KubernetesObject, PersistentVolumeClaim } from '../../../objects.ts';
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../field-errors.ts';
-import { dns1123Subdomain, qualifiedName } from '../../names.ts';
+import { dns1123Label, dns1123Subdomain, qualifiedName } from '../../names.ts';
 import { canonicalQuantity, compareQuantities, parseQuantity, wholeValue } from '../../quantity.ts';
 import { ageColumn, kindTable, nameColumn, textColumn, wideColumn } from '../../tables/column.ts';
 import { textOf } from '../../tables/fields.ts';
@@ -96,7 +96,12 @@ export function validateClaimSpec(spec: core.PersistentVolumeClaimSpec, path: st
   for (const field of ['dataSource', 'dataSourceRef'] as const)
     errors.push(...validateDataSource(spec[field], `${path}.${field}`));
   const { dataSource, dataSourceRef } = spec;
-  if (dataSource !== undefined && dataSourceRef !== undefined && !isSameSource(dataSource, dataSourceRef))
+  // A claim loses such a reference before it is validated, but the template of one keeps it.
+  if (dataSourceRef?.namespace) {
+    errors.push(...nameErrors(dns1123Label, dataSourceRef.namespace, `${path}.dataSourceRef.namespace`));
+    if (dataSource !== undefined)
+      errors.push(invalid(path, {}, 'may not be specified when dataSourceRef.namespace is specified'));
+  } else if (dataSource !== undefined && dataSourceRef !== undefined && !isSameSource(dataSource, dataSourceRef))
     errors.push(invalid(path, {}, 'must match dataSourceRef'));
   if (!volumeAttributesClassName) return errors;
   return [...errors, ...nameErrors(dns1123Subdomain, volumeAttributesClassName, `${path}.volumeAttributesClassName`)];

@@ -38,6 +38,7 @@ export const endpointSliceKind = defineKind<EndpointSlice>('endpointslices.disco
   prepareCreate: dropTopology,
   prepareUpdate: (slice, old) => {
     if (deepEqual(slice.endpoints, old.endpoints)) return slice;
+    if (deepEqual(slice.endpoints?.map(withConditions), old.endpoints?.map(withConditions))) return slice;
     // The topology counts as a change, although it is not stored.
     return dropTopology(withMeta(slice, { generation: (old.metadata.generation ?? 0) + 1 }));
   },
@@ -70,6 +71,11 @@ export const endpointSliceKind = defineKind<EndpointSlice>('endpointslices.disco
   ]),
   readiness: 'exists',
 });
+
+/** To Go, empty conditions and none are the same. */
+function withConditions(endpoint: Endpoint): Endpoint {
+  return fillMissing(endpoint, { conditions: {} });
+}
 
 /** Returns the number of a port, or else its name. One without either stands for all ports. */
 function slicePort(port: JsonObject): string {

@@ -58,8 +58,13 @@ export function validateClaimStatus(
   const uidOf = ({ uid = '' }: Partial<resourcev1.ResourceClaimConsumerReference>) => uid;
   const errors = [
     ...validateSet(reservedFor, maxConsumers, 'status.reservedFor', uidOf, validateConsumer),
-    ...validateSet(devices, Number.POSITIVE_INFINITY, 'status.devices', deviceKey, (device, path) =>
-      validateDeviceStatus(device, allocated, path),
+    ...validateSet(
+      devices,
+      Number.POSITIVE_INFINITY,
+      'status.devices',
+      deviceKey,
+      (device, path) => validateDeviceStatus(device, allocated, path),
+      ({ driver, pool, device, shareID }) => ({ driver, pool, device, shareID }),
     ),
   ];
   if (reservedFor.length > 0 && allocation === undefined) {

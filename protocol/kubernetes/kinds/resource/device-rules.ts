@@ -24,13 +24,14 @@ export function validateSet<T>(
   path: string,
   keyOf: (item: T) => string,
   validate: Validate<T>,
+  shownOf: (item: T) => unknown = keyOf,
 ): FieldError[] {
   const errors = validateList(list, most, path, validate);
   if (list.length > most) return errors;
   const keys = new Set<string>();
   list.forEach((item, i) => {
     const key = keyOf(item);
-    if (keys.has(key)) errors.push(duplicate(`${path}[${i}]`, key));
+    if (keys.has(key)) errors.push(duplicate(`${path}[${i}]`, shownOf(item)));
     keys.add(key);
   });
   return errors;

@@ -10,12 +10,12 @@ import { fieldsOf, textOf } from '../../tables/fields.ts';
 import { nameErrors, validateImmutableField } from '../../validation/fields.ts';
 import { validateNodeSelector } from '../core/pod/affinity-validation.ts';
 import { defineKind } from '../define-kind.ts';
-import { mapEach, mapField, omitField } from '../fill-fields.ts';
+import { fillMissing, mapEach, mapField, omitField } from '../fill-fields.ts';
 import { validateDriver, validatePool } from './device-names.ts';
 import { validateSet } from './device-rules.ts';
 import { validateCounters, validateDevice } from './slice-device.ts';
 
-type ResourceSlice = StoredObject<resourcev1.ResourceSlice>;
+export type ResourceSlice = StoredObject<resourcev1.ResourceSlice>;
 
 type Spec = Partial<resourcev1.ResourceSliceSpec>;
 
@@ -26,10 +26,12 @@ const maxSpecialDevices = 64;
 
 const maxCounterSets = 8;
 
+export const resourceSliceResource = 'resourceslices.resource.k8s.io';
+
 /** ResourceSlices. */
-export const resourceSliceKind = defineKind<ResourceSlice>('resourceslices.resource.k8s.io', {
+export const resourceSliceKind = defineKind<ResourceSlice>(resourceSliceResource, {
   nameRule: dns1123Subdomain,
-  generationFields: ({ spec }) => spec,
+  generationFields: ({ spec }) => spec && mapField(spec, 'pool', (pool) => fillMissing(pool, { generation: 0 })),
   prepareCreate: withoutDisabled,
   prepareUpdate: (slice, old) => {
     const kept = withoutDisabled(slice);
@@ -55,17 +57,24 @@ export const resourceSliceKind = defineKind<ResourceSlice>('resourceslices.resou
   readiness: 'exists',
 });
 
+/** Gives the taints of devices that lack it the time from which `tolerationSeconds` count. */
+export function withTaintTimes(slice: ResourceSlice, timeAdded: string): ResourceSlice {
+  return mapDevices(slice, (device) =>
+    mapField(device, 'taints', (taints) => mapEach(taints, (taint) => fillMissing(taint, { timeAdded }))),
+  );
+}
+
+function mapDevices(slice: ResourceSlice, change: (device: resourcev1.Device) => resourcev1.Device): ResourceSlice {
+  return mapField(slice, 'spec', (spec) => mapField(spec, 'devices', (devices) => mapEach(devices, change)));
+}
+
 /** The fields of an attribute that belong to the feature gate `DRAListTypeAttributes`. */
 const listsOfAttribute = ['bools', 'ints', 'strings', 'versions'] as const;
 
 /** Leaves out the fields of devices whose feature gates are off by default in Kubernetes v1.36. */
 function withoutDisabled(slice: ResourceSlice): ResourceSlice {
-  return mapField(slice, 'spec', (spec) =>
-    mapField(spec, 'devices', (devices) =>
-      mapEach(devices, (device) =>
-        mapField(omitField(device, 'nodeAllocatableResourceMappings'), 'attributes', withoutLists),
-      ),
-    ),
+  return mapDevices(slice, (device) =>
+    mapField(omitField(device, 'nodeAllocatableResourceMappings'), 'attributes', withoutLists),
   );
 }
 

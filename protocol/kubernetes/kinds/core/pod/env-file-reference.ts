@@ -39,5 +39,5 @@ function fileVolumeErrors(
 ): FieldError[] {
   const volume = volumes.find(({ name }) => (name ?? '') === (volumeName ?? ''));
   if (volume === undefined) return [notFound(path, volumeName ?? '')];
-  return volume.emptyDir ? [] : [invalid(path, volumeName, 'referenced volume must be of type emptyDir')];
+  return volume.emptyDir ? [] : [invalid(path, volumeName ?? '', 'referenced volume must be of type emptyDir')];
 }

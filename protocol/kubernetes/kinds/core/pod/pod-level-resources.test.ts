@@ -35,6 +35,18 @@ describe('the resources of a pod', () => {
 });
 
 describe('newer fields of a pod', () => {
+  it('are checked: a projected token needs a service account, and each source has one type', () => {
+    const token = { serviceAccountToken: { path: 'token' } };
+    const withSources = (...sources: object[]) => ({ volumes: [{ name: 'all', projected: { sources } }] });
+    const at = 'spec.volumes[0].projected.sources[0]';
+    expect(errorsOf({ ...withSources(token), serviceAccountName: 'web' })).toEqual([]);
+    expect(errorsOf(withSources({ ...token, configMap: {} }))).toEqual([
+      `${at}.configMap.name: Required value`,
+      `${at}: Forbidden: may not specify more than 1 volume type per source`,
+      `${at}.serviceAccountToken: Forbidden: must not be specified when serviceAccountName is not set`,
+    ]);
+  });
+
   it('are checked: hostnameOverride and image volumes', () => {
     const volumes = [{ name: 'data', image: { reference: 'data:latest' } }];
     const pod = created({ hostnameOverride: 'web.example.com', volumes });

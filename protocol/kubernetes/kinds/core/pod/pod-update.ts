@@ -86,13 +86,11 @@ function onlyAddedTolerations(tolerations: readonly Toleration[], old: readonly 
 }
 
 function onlyRemovedGates(spec: PodSpec, old: PodSpec): FieldError[] {
-  const before = new Set((old.schedulingGates ?? []).map(({ name }) => name));
-  return (spec.schedulingGates ?? []).flatMap(({ name }, i) => {
-    if (before.has(name)) return [];
-    return [
-      forbidden(`spec.schedulingGates[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`),
-    ];
-  });
+  const added = new Map((spec.schedulingGates ?? []).map(({ name = '' }, i) => [name, i]));
+  for (const { name = '' } of old.schedulingGates ?? []) added.delete(name);
+  return [...added].map(([name, i]) =>
+    forbidden(`spec.schedulingGates[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`),
+  );
 }
 
 /** Validates that nothing else has changed, by comparing the specs without the mutable fields. */

@@ -28,6 +28,7 @@ import { type PodSummary, restartsCell, summarizePod } from './pod-status.ts';
 import { validatePodStatusChange, withBothAddresses, withObservedGenerations } from './pod-status-change.ts';
 import { validatePodChange } from './pod-update.ts';
 import { warnOfPod } from './pod-warnings.ts';
+import { sourceFieldOf } from './volume-validation.ts';
 
 interface PodParts extends ObjectParts {
   readonly summary: PodSummary;
@@ -175,8 +176,14 @@ const validateSpecOfPod = memoizeByObject((spec: PodSpec): readonly FieldError[]
       errors.push(...validateImagePadding(image, `spec.${field}[${i}].image`));
     });
   }
-  (spec.volumes ?? []).forEach(({ image }, i) => {
-    if (image !== undefined && !image.reference) errors.push(required(`spec.volumes[${i}].image.reference`));
+  (spec.volumes ?? []).forEach((volume, i) => {
+    if (volume.image !== undefined && !volume.image.reference && sourceFieldOf(volume) === 'image')
+      errors.push(required(`spec.volumes[${i}].image.reference`));
+    if (spec.serviceAccountName) return;
+    volume.projected?.sources?.forEach(({ serviceAccountToken }, j) => {
+      const here = `spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`;
+      if (serviceAccountToken) errors.push(forbidden(here, 'must not be specified when serviceAccountName is not set'));
+    });
   });
   return errors;
 });

@@ -69,6 +69,11 @@ const sources = [
 /** Kubernetes writes these paths otherwise than the API. */
 const writtenNames: Readonly<Record<string, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 
+/** Returns the source of a volume. Of several, only the first is validated. */
+export function sourceFieldOf(volume: core.Volume): (typeof sources)[number] | undefined {
+  return sources.find((field) => volume[field] !== undefined);
+}
+
 function validateSource(volume: core.Volume, path: string): FieldError[] {
   const [first, ...others] = sources.filter((field) => volume[field] !== undefined);
   if (first === undefined) return [required(path, 'must specify a volume type')];
@@ -153,21 +158,19 @@ function validateFilePath(file: string, path: string): FieldError[] {
   return [...errors, invalid(path, file, "must not start with '..'")];
 }
 
-function validateDownward({ items = [] }: { items?: core.DownwardAPIVolumeFile[] }, path: string): FieldError[] {
-  return items.flatMap((file, i) => {
-    const here = `${path}[${i}]`;
+/** As in Kubernetes, the paths of its errors lack the index of the file. */
+function validateDownward({ items = [] }: { items?: core.DownwardAPIVolumeFile[] }, here: string): FieldError[] {
+  return items.flatMap((file) => {
     const errors = file.path ? validateFilePath(file.path, `${here}.path`) : [required(`${here}.path`)];
     if (file.fieldRef !== undefined) {
       errors.push(...validateFieldRef(file.fieldRef, volumeFields, `${here}.fieldRef`));
       if (file.resourceFieldRef !== undefined) {
-        errors.push(
-          invalid(`${here}`, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously'),
-        );
+        errors.push(invalid(here, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously'));
       }
     } else if (file.resourceFieldRef !== undefined) {
       errors.push(...validateResourceFieldRef(file.resourceFieldRef, true, `${here}.resourceFieldRef`));
     } else {
-      errors.push(required(`${here}.fieldRef`, 'one of fieldRef and resourceFieldRef is required'));
+      errors.push(required(here, 'one of fieldRef and resourceFieldRef is required'));
     }
     return [...errors, ...validateMode(file.mode, `${here}.mode`)];
   });
@@ -177,36 +180,46 @@ function validateProjected(source: core.ProjectedVolumeSource, path: string): Fi
   const errors = validateMode(source.defaultMode, `${path}.defaultMode`);
   const usedPaths = new Set<string>();
   (source.sources ?? []).forEach((projection, i) => {
-    const here = `${path}.sources[${i}]`;
-    errors.push(...validateProjection(projection, here));
-    for (const file of filesOf(projection)) {
-      if (usedPaths.has(file)) errors.push(invalid(here, file, 'conflicting duplicate paths'));
+    errors.push(...validateProjection(projection, `${path}.sources[${i}]`, path));
+    for (const [file, shown] of filesOf(projection)) {
+      if (file && usedPaths.has(file)) errors.push(invalid(path, shown, 'conflicting duplicate paths'));
       usedPaths.add(file);
     }
   });
   return errors;
 }
 
-function filesOf({ secret, configMap, downwardAPI, serviceAccountToken }: core.VolumeProjection): string[] {
-  const items = [...(secret?.items ?? []), ...(configMap?.items ?? []), ...(downwardAPI?.items ?? [])];
-  return [...items.map((item) => item.path), ...(serviceAccountToken?.path ? [serviceAccountToken.path] : [])];
+/** Returns the paths that must differ, each with what an error shows for it. Those of tokens are not among them. */
+function filesOf({ secret, configMap, downwardAPI }: core.VolumeProjection): (readonly [string, string])[] {
+  return [
+    ...[secret, configMap].flatMap(
+      (source) => source?.items?.map(({ path }) => [path, source.name ?? ''] as const) ?? [],
+    ),
+    ...(downwardAPI?.items ?? []).map(({ path }) => [path, path] as const),
+  ];
 }
 
-function validateProjection(projection: core.VolumeProjection, path: string): FieldError[] {
+function validateProjection(projection: core.VolumeProjection, path: string, volumePath: string): FieldError[] {
   const { secret, configMap, downwardAPI, serviceAccountToken } = projection;
-  if (Object.keys(projection).length > 1) return [forbidden(path, 'may not specify more than 1 volume type')];
-  if (secret !== undefined) return validateFiles(secret.name, 'name', secret as FileSource, `${path}.secret`);
-  if (configMap !== undefined)
-    return validateFiles(configMap.name, 'name', configMap as FileSource, `${path}.configMap`);
-  if (downwardAPI !== undefined) return validateDownward(downwardAPI, `${path}.downwardAPI`);
-  if (serviceAccountToken === undefined) return [];
-  const seconds = serviceAccountToken.expirationSeconds ?? 3600;
-  const here = `${path}.serviceAccountToken`;
+  return [
+    ...(secret ? validateFiles(secret.name, 'name', secret as FileSource, `${path}.secret`) : []),
+    ...(configMap ? validateFiles(configMap.name, 'name', configMap as FileSource, `${path}.configMap`) : []),
+    ...(downwardAPI ? validateDownward(downwardAPI, `${path}.downwardAPI`) : []),
+    ...(serviceAccountToken ? validateToken(serviceAccountToken, `${path}.serviceAccountToken`, volumePath) : []),
+    ...(Object.keys(projection).length > 1
+      ? [forbidden(path, 'may not specify more than 1 volume type per source')]
+      : []),
+  ];
+}
+
+/** As in Kubernetes, an error in the path of the token is named as one of the volume. */
+function validateToken(token: core.ServiceAccountTokenProjection, path: string, volumePath: string): FieldError[] {
+  const seconds = token.expirationSeconds ?? 3600;
   const errors: FieldError[] = [];
   if (seconds < 600)
-    errors.push(invalid(`${here}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes'));
+    errors.push(invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes'));
   if (seconds > 2 ** 32)
-    errors.push(invalid(`${here}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds'));
-  if (!serviceAccountToken.path) return [...errors, required(`${here}.path`)];
-  return [...errors, ...validateFilePath(serviceAccountToken.path, `${here}.path`)];
+    errors.push(invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds'));
+  const here = `${volumePath}.path`;
+  return [...errors, ...(token.path ? validateFilePath(token.path, here) : [required(here)])];
 }

@@ -98,9 +98,10 @@ story:
                 restartPolicy: Never
                 containers: [{ name: export, image: registry.example/export }]
   - at: 8m
-    say: The API server dies on every start. List requests are blocked, so that the pods can be deleted.
+    say: The API server dies on every start. List requests and new pods are blocked, so that the old ones can be deleted.
     steps:
       - { refuse: { message: object.list, error: 503 }, for: 30s }
+      - { refuse: { message: object.create, resource: pods, error: 503 }, for: 80s }
       - restart: { component: kube-apiserver }
       - { after: 5s, delete: cronjob/export }
       - delete: { pod: { matching: job-name, pick: all } }

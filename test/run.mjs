@@ -117,7 +117,8 @@ function printSlowest(files) {
 /** Returns the failed tests of a file, or the file itself if it has failed outside its tests. */
 function failuresOf({ name, message, assertionResults }) {
   const file = relative(process.cwd(), name);
-  const ownLines = (error) => error.split('\n').filter((line) => !line.includes('/node_modules/@vitest/'));
+  const ownLines = (error) =>
+    error.split('\n').filter((line) => !/^ +at .*(node_modules|node:|<anonymous>)/.test(line));
   const describe = (title, error) => [title, ...ownLines(error).slice(0, 12)].join('\n    ');
   const tests = assertionResults
     .filter(({ status }) => status === 'failed')

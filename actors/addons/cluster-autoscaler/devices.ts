@@ -6,6 +6,7 @@
  */
 
 import { ownField } from '../../../protocol/copy-object.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf, objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { parseQuantity } from '../../../protocol/kubernetes/quantity.ts';
 import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
@@ -21,7 +22,7 @@ import {
 import { claimsOfPod, isReservedFor } from '../../control-plane/scheduler/devices/pod-claims.ts';
 import { sliceIndexers } from '../../control-plane/scheduler/devices/pools.ts';
 import type { ResourceClaim } from '../../control-plane/scheduler/devices/requested-devices.ts';
-import { devicesOf, poolKey, type ResourceSlice } from '../../control-plane/scheduler/devices/slice-devices.ts';
+import { devicesOf, poolKey } from '../../control-plane/scheduler/devices/slice-devices.ts';
 
 /** Devices that can be changed, and what takes each change back. */
 interface DeviceSnapshot {

@@ -1,5 +1,6 @@
 /** A copy of the cluster on which placements are tried, with the cache and the filters of the scheduler itself. */
 
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import type { Node, Pod } from '../../../protocol/objects.ts';
 import {
@@ -13,7 +14,6 @@ import {
 } from '../../control-plane/scheduler/cache.ts';
 import { deviceCycleOf } from '../../control-plane/scheduler/devices/device-cycle.ts';
 import type { DeviceObjects } from '../../control-plane/scheduler/devices/device-objects.ts';
-import type { ResourceSlice } from '../../control-plane/scheduler/devices/slice-devices.ts';
 import type { NodeInfo, PodInfo } from '../../control-plane/scheduler/node-pods.ts';
 import { makeOwners } from '../../control-plane/scheduler/owners.ts';
 import {

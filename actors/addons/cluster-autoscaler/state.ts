@@ -1,11 +1,11 @@
 /** The state of the cluster autoscaler. All but the input is lost with its process. */
 
 import type { Self } from '../../../protocol/actor.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { Node, Pod, PodDisruptionBudget } from '../../../protocol/objects.ts';
 import { type EventRecorder, makeEventRecorder } from '../../client-go/event-recorder.ts';
 import { makeStore, type Store } from '../../client-go/store.ts';
 import { type DeviceObjects, makeDeviceObjects } from '../../control-plane/scheduler/devices/device-objects.ts';
-import type { ResourceSlice } from '../../control-plane/scheduler/devices/slice-devices.ts';
 import { makeStorage, type StorageObjects } from '../../control-plane/scheduler/storage.ts';
 import type { KubeletConfig } from '../../node/kubelet/flags.ts';
 import type { GpuDriverConfig } from '../gpus/flags.ts';

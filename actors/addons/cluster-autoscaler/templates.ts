@@ -1,12 +1,12 @@
 /** The node that each group would add, with the pods that run on every new node. */
 
 import { isMirror } from '../../../protocol/kubernetes/kinds/core/pod/pod-facts.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf } from '../../../protocol/kubernetes/meta.ts';
 import type { CloudNodeGroupStatus as NodeGroup } from '../../../protocol/messages/cloud.ts';
 import type { DaemonSet, Node, Pod, Taint } from '../../../protocol/objects.ts';
 import { newPod } from '../../control-plane/controller-manager/daemonset/daemon-pod.ts';
 import { nodeFitFor } from '../../control-plane/controller-manager/daemonset/node-fit.ts';
-import type { ResourceSlice } from '../../control-plane/scheduler/devices/slice-devices.ts';
 import { allocatableOf, nodeLabels } from '../../node/kubelet/node-status.ts';
 import { groupMachine, zoneAt } from '../cloud/group-machine.ts';
 import { kindOf } from '../gpus/drivers.ts';

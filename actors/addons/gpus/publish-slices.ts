@@ -1,5 +1,6 @@
 /** The ResourceSlices of a driver: they always have the devices that it has. */
 
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { InformerChanged, InformerInput } from '../../../protocol/messages/informer.ts';
@@ -8,7 +9,7 @@ import type { Node } from '../../../protocol/objects.ts';
 import { childAddress } from '../../../protocol/subjects.ts';
 import { createObject, deleteObject, getObject, replaceObject } from '../../client-go/api-calls.ts';
 import { kindOf } from './drivers.ts';
-import { decideWrites, type ResourceSlice } from './slice-writes.ts';
+import { decideWrites } from './slice-writes.ts';
 import type { DeviceDriverSelf, SliceNote } from './state.ts';
 
 const sliceResource = 'resourceslices.resource.k8s.io';

@@ -1,7 +1,8 @@
 /** Which ResourceSlices a driver writes when its devices change, and with which generation. */
 
 import { expect, test } from 'vitest';
-import { decideWrites, type ResourceSlice } from './slice-writes.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
+import { decideWrites } from './slice-writes.ts';
 
 /** Makes a pool with one device in each slice. */
 const poolOf = (...devices: string[]) => ({

@@ -1,11 +1,8 @@
 /** The decision which ResourceSlices of a pool have to be written, as the controller in client-go's DRA library does. */
 
 import { deepEqual } from '../../../protocol/deep-equal.ts';
-import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
-import type { StoredObject } from '../../../protocol/objects.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { SliceContent } from './driver-kind.ts';
-
-export type ResourceSlice = StoredObject<resourcev1.ResourceSlice>;
 
 /** A slice that has to be created, replaced or deleted. */
 export type SliceWrite =

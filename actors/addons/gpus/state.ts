@@ -1,9 +1,10 @@
 /** The state of a driver of devices. */
 
 import type { Self, StreamKey } from '../../../protocol/actor.ts';
+import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { resourcev1 } from '../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { DeviceDriverInput } from '../../../protocol/messages/device-plugin.ts';
-import type { ResourceSlice, SliceWrite, WrittenSlice } from './slice-writes.ts';
+import type { SliceWrite, WrittenSlice } from './slice-writes.ts';
 
 /** Everything that a driver knows. */
 export interface DeviceDriverState {

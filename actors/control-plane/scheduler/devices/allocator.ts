@@ -1,5 +1,6 @@
 /** The allocator of devices: it finds devices on a node for all claims of a pod (`structured.Allocator`). */
 
+import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
@@ -9,7 +10,6 @@ import type { FreeCounters } from './counters.ts';
 import { DeviceSearch } from './device-search.ts';
 import { gatherPools } from './pools.ts';
 import type { DeviceClass, ResourceClaim } from './requested-devices.ts';
-import type { ResourceSlice } from './slice-devices.ts';
 
 /** The devices of a cluster. */
 export interface DeviceInventory {

@@ -1,5 +1,6 @@
 /** The scheduler's cache of devices: claims, classes and slices, and which devices are taken. */
 
+import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf, keyOf, objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
@@ -16,7 +17,6 @@ import type { ClusterEvent } from '../cluster-events.ts';
 import { type AllocatedDevices, countAllocation, makeAllocatedDevices } from './allocated-devices.ts';
 import { sliceIndexers } from './pools.ts';
 import type { DeviceClass, ResourceClaim } from './requested-devices.ts';
-import type { ResourceSlice } from './slice-devices.ts';
 
 /** The resources that the scheduler watches as soon as a pod may need devices. */
 export const deviceResources = {

@@ -1,10 +1,11 @@
 /** The pools of devices that a node can reach. A driver publishes each pool as one or more ResourceSlices. */
 
 import { ownField } from '../../../../protocol/copy-object.ts';
+import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { matchesRequired, nodeAffinityOfTerms } from '../../../../protocol/kubernetes/selectors/node-terms.ts';
 import type { Node } from '../../../../protocol/objects.ts';
 import { byIndex, type Indexers, type Store } from '../../../client-go/store.ts';
-import { devicesOf, poolKey, type ResourceSlice, type SliceDevice } from './slice-devices.ts';
+import { devicesOf, poolKey, type SliceDevice } from './slice-devices.ts';
 
 /** A pool as one node sees it. */
 export interface Pool {

@@ -2,11 +2,9 @@
 
 import type { Value } from '../../../../protocol/kubernetes/cel/value.ts';
 import { deviceValue, selectsDevice } from '../../../../protocol/kubernetes/kinds/resource/device-selector.ts';
+import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import { memoizeByObject, memoizeByPair } from '../../../../protocol/memoize.ts';
-import type { StoredObject } from '../../../../protocol/objects.ts';
-
-export type ResourceSlice = StoredObject<resourcev1.ResourceSlice>;
 
 /** A device of a slice. */
 export interface SliceDevice {

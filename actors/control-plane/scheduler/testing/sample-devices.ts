@@ -1,9 +1,9 @@
 /** Devices, classes and claims for tests of the scheduler. */
 
+import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { Pod } from '../../../../protocol/objects.ts';
 import type { DeviceClass, ResourceClaim } from '../devices/requested-devices.ts';
-import type { ResourceSlice } from '../devices/slice-devices.ts';
 import { type PodSample, pod } from './sample-objects.ts';
 
 const apiVersion = 'resource.k8s.io/v1';

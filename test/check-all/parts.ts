@@ -70,7 +70,7 @@ export const parts: Readonly<Record<string, Part>> = {
   },
   hosts: {
     command: 'npm run check:hosts',
-    minutes: 90,
+    minutes: 45,
     figuresIn: groupsOf(
       /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run$/m,
     ),

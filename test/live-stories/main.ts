@@ -1,6 +1,7 @@
 /**
  * The command `npm run check:hosts`: plays the shipped experiments and outages on three hosts with a NATS cluster, and
- * compares each verdict with that of virtual time.
+ * compares each verdict with that of virtual time. A run that differs is repeated more slowly only if it has itself
+ * warned of lag or delay.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -13,16 +14,17 @@ import { experimentNames, findStory } from '../../lab/story/shipped-experiments.
 import { controlPlaneOf } from '../../lab/story/story-cluster.ts';
 import { StoryCluster } from './story-cluster.ts';
 
-// npm run check:hosts -- [NAME…] [--speed 10] [--rate 3000] [--minutes 30] [--parallel 1] [--output FOLDER]
+// npm run check:hosts -- [NAME…] [--speed 5] [--rate 1500] [--minutes 30] [--parallel 3] [--output FOLDER]
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     /** The highest speed. A story gets a lower one if the hosts would have more than `rate` messages a second. */
-    speed: { type: 'string', default: '10' },
-    rate: { type: 'string', default: '3000' },
+    speed: { type: 'string', default: '5' },
+    rate: { type: 'string', default: '1500' },
     /** A story that would take longer is not run. */
     minutes: { type: 'string', default: '30' },
-    parallel: { type: 'string', default: '1' },
+    /** The hosts mostly wait, so several stories play at once. */
+    parallel: { type: 'string', default: '3' },
     /** Gets the output of each run and its hosts. */
     output: { type: 'string' },
   },
@@ -47,46 +49,77 @@ function differences(virtual: RunOutcome, live: RunOutcome): string[] {
   return found.length === 0 && live.passed !== virtual.passed ? [live.passed ? 'passed' : 'failed'] : found;
 }
 
-async function compare(name: string, cluster: StoryCluster, urls: readonly string[]): Promise<Result> {
+/** Gives `use` a cluster, and ends its processes afterwards, or when this command is interrupted. */
+async function withCluster<T>(use: (cluster: StoryCluster) => Promise<T>): Promise<T> {
+  const cluster = new StoryCluster();
+  const stop = () => void cluster.stop().then(() => process.exit(130));
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
+  try {
+    return await use(cluster);
+  } finally {
+    await cluster.stop();
+    for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, stop);
+  }
+}
+
+function playOnHosts(name: string, masters: number, speed: number) {
+  return withCluster(async (cluster) => {
+    const file = findStory(name);
+    // The servers still hold the state of an earlier try, so each speed has a cluster of its own.
+    await cluster.startHosts(file, `${name}-${speed}`, urls, masters);
+    await cluster.on('cluster', 'speed', String(speed)).ended;
+    const run = cluster.on('run', file, '--json', '--keep');
+    const live = await run.outcome();
+    const outputs = [run, ...cluster.hosts].map(({ output }) => output);
+    if (values.output !== undefined) writeFileSync(join(values.output, `${name}-${speed}.log`), outputs.join('\n'));
+    return { live, output: run.output };
+  });
+}
+
+/** Whether a run says that it was too fast for its verdict to be trusted. */
+function wasTooFast({ live }: RunOutcome): boolean {
+  return live?.caveats.some(({ name }) => name === 'lag' || name === 'delay') ?? false;
+}
+
+async function compare(name: string): Promise<Result> {
   const file = findStory(name);
-  const virtual = await cluster.troupe('run', file, '--json').outcome();
+  const virtual = await withCluster((cluster) => cluster.troupe('run', file, '--json').outcome());
   if (virtual === undefined) return ['not run', 'it has no outcome in virtual time'];
   const perSecond = (virtual.messages / virtual.virtualMs) * 1000;
-  const speed = Math.max(1, Math.min(Number(values.speed), Math.floor(Number(values.rate) / perSecond)));
+  let speed = Math.max(1, Math.min(Number(values.speed), Math.floor(Number(values.rate) / perSecond)));
   const minutes = virtual.virtualMs / speed / 60_000;
   if (minutes > Number(values.minutes))
     return ['not run', `it would take ${Math.ceil(minutes)} minutes at speed ${speed}`];
   const { dns, ...replicas } = controlPlaneOf(loadStory([file]).story.cluster);
   const masters = Math.max(...Object.values(replicas));
   if (masters > 3) return ['does not fit', `its control plane needs ${masters} hosts`];
-  await cluster.startHosts(file, name, urls, masters);
-  await cluster.on('cluster', 'speed', String(speed)).ended;
-  const run = cluster.on('run', file, '--json', '--keep');
-  const live = await run.outcome();
-  if (values.output !== undefined)
-    writeFileSync(join(values.output, `${name}.log`), [run, ...cluster.hosts].map(({ output }) => output).join('\n'));
-  if (live === undefined) return [run.output.includes('fix: ') ? 'does not fit' : 'differs', run.output.trim()];
-  const found = differences(virtual, live);
-  const facts = `${live.passed ? 'passed' : 'failed'} at speed ${speed}, lag ${live.live?.lagMs} ms`;
-  return [found.length === 0 ? 'same verdict' : 'differs', [facts, ...found].join('; ')];
+  for (; ; speed = Math.ceil(speed / 3)) {
+    const { live, output } = await playOnHosts(name, masters, speed);
+    if (live === undefined) return [output.includes('fix: ') ? 'does not fit' : 'differs', output.trim()];
+    const found = differences(virtual, live);
+    const facts = `${live.passed ? 'passed' : 'failed'} at speed ${speed}, lag ${live.live?.lagMs} ms`;
+    const detail = [facts, ...found].join('; ');
+    if (found.length === 0) return ['same verdict', detail];
+    if (speed === 1 || !wasTooFast(live)) return ['differs', detail];
+    print('too fast', name, detail);
+  }
+}
+
+function print(list: string, name: string, detail: string): void {
+  process.stdout.write(`${list.padEnd(13)} ${name.padEnd(22)} ${detail}\n`);
 }
 
 if (values.output !== undefined) mkdirSync(values.output, { recursive: true });
 const servers = await startServerCluster(3, { jetstream: true });
 await waitUntilHealthy(servers);
+const urls = servers.map(({ url }) => url);
 const names = positionals.length > 0 ? positionals : experimentNames();
 const counts: Record<Result[0], number> = { 'same verdict': 0, differs: 0, 'does not fit': 0, 'not run': 0 };
 const work = async () => {
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
-    const cluster = new StoryCluster();
-    const stop = () => void cluster.stop().then(() => process.exit(130));
-    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
-    const urls = servers.map(({ url }) => url);
-    const [list, detail] = await compare(name, cluster, urls).catch((error): Result => ['differs', error.message]);
-    await cluster.stop();
-    for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, stop);
+    const [list, detail] = await compare(name).catch((error): Result => ['differs', error.message]);
     counts[list]++;
-    process.stdout.write(`${list.padEnd(13)} ${name.padEnd(22)} ${detail}\n`);
+    print(list, name, detail);
   }
 };
 await Promise.all(Array.from({ length: Number(values.parallel) }, work));

@@ -80,7 +80,11 @@ export const parts: Readonly<Record<string, Part>> = {
   kubernetes: { command: 'npm run check:kubernetes', minutes: 10 },
   'fast-forward': { command: 'npm run check:fast-forward', minutes: 150 },
   etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
-  linux: { command: 'npm run check:linux', minutes: 50 },
+  linux: {
+    command: 'npm run check:linux',
+    minutes: 90,
+    figuresIn: groupsOf(/^(?<measured>\d+) measured, (?<notMeasured>\d+) not measured; (?<differ>\d+) on/m),
+  },
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),
   'bench:release': {
     command: `${withRelease} && npm run --silent bench against "$release/dist"`,

@@ -73,6 +73,7 @@ function row(title: string, { requests, failed, p50, p90, p99 }: ResponseTimes):
 }
 
 const measured: Measured = {};
+const leftOut: string[] = [];
 
 const clusterTools = ['go', 'micromamba', 'apt-get'];
 const areInstalled = (programs: readonly string[]) => programs.every((one) => !spawnSync(one, ['-h']).error);
@@ -82,6 +83,7 @@ function compare(name: string, programs: readonly string[], real: () => object, 
   console.log(name);
   if (!areInstalled(programs)) {
     console.log(`  not measured: it needs ${programs.join(', ')} on the PATH`);
+    leftOut.push(name);
     return;
   }
   measured[name] = real();
@@ -129,14 +131,19 @@ else {
   const stories = [...writtenStories(), ...lifeCycleStories(), ...generatedStories(seeds)].filter(isChosen);
   const canStart = stories.length > 0 && areInstalled(clusterTools);
   const figures = canStart ? await measureCluster(stories) : {};
+  const differing: string[] = [];
   for (const one of stories) {
     const real = figures[one.name] ?? {};
     const simulated = () => {
       const ours = simulatedFigures(one, real);
-      return { ...ours, differences: differencesOf(real, ours) };
+      const differences = differencesOf(real, ours);
+      if (differences.length > 0) differing.push(`${one.name}: ${differences.join(', ')}`);
+      return { ...ours, differences };
     };
     compare(one.name, clusterTools, () => real, simulated);
   }
+  const counts = `${Object.keys(measured).length} measured, ${leftOut.length} not measured`;
+  console.log([`${counts}; ${differing.length} on the whole cluster differ`, ...differing].join('\n  '));
   if (values.keep) writeFileSync(measuredFile, `${JSON.stringify({ ...readMeasured(), ...measured }, undefined, 2)}\n`);
   if (isChosen({ name: 'cluster: fixed' }) && areInstalled(clusterTools) && !(await playFixed(seeds)))
     process.exitCode = 1;

@@ -37,9 +37,6 @@ jobs:
       - uses: actions/checkout@v7
         # The upgrade builds the last release.
         with: { fetch-depth: 0 }
-      - if: matrix.part == 'conformance' || matrix.part == 'other-specs'
-        uses: azure/setup-kubectl@v4
-        with: { version: v1.36.1 }
       - run: git config --global --add safe.directory "$PWD" && .ci/run all "$PART"
         env: { PART: "${{ matrix.part }}" }
       - if: always()

@@ -1,9 +1,9 @@
 /** `npm run check:conformance`: runs Kubernetes's end-to-end specs on Troupe, in a network that has only loopback. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { builtProgram } from '../built.ts';
 import { jiti } from '../reality/linux/typescript.ts';
@@ -13,7 +13,7 @@ import { runSpecs, type Suite } from './worker.ts';
 const usage = `npm run check:conformance -- [PATTERN…] [--others] [--jobs N] [--limit SECONDS] [--output FOLDER] [--e2e FILE]
 
 Runs Kubernetes's conformance specs on Troupe, and compares the results with test/conformance/failing.md.
-It needs Linux with unshare and ip, kubectl, and Go 1.26 or newer. The first build of the suite takes about 15 minutes.
+It needs Linux with unshare and ip, and Go 1.26 or newer. The first build of the suite and its kubectl takes about 15 minutes.
 
   PATTERN          Only specs whose names match one of these regular expressions.
   --others         Runs the other specs of sig-node, sig-cli, sig-auth and sig-apps instead.
@@ -51,34 +51,40 @@ function fail(text: string): never {
   process.exit(2);
 }
 
-/** Builds the suite without optimization, which halves the time. Go fetches Kubernetes's modules. */
-function buildSuite(): string {
-  const program = join(import.meta.dirname, '../../node_modules/.cache/upstream/e2e.test');
-  const words = ['test', '-c', '-vet=off', '-gcflags=all=-N -l -dwarf=false', '-ldflags=-s -w', '-o', program, './e2e'];
+const programs = join(import.meta.dirname, '../../node_modules/.cache/upstream');
+
+/** Builds a program without optimization, which halves the time. Go fetches Kubernetes's modules. */
+function build(name: string, command: readonly string[], source: string): string {
+  const program = join(programs, name);
+  const words = [...command, '-gcflags=all=-N -l -dwarf=false', '-o', program, source];
   const { error, status } = spawnSync('go', words, {
     cwd: join(import.meta.dirname, '../upstream/go'),
     stdio: 'inherit',
   });
   if (error) fail(`there is no Go here (${error.message}): install Go 1.26 or newer from https://go.dev/dl`);
-  return status === 0 ? program : fail('the suite does not build: see the messages above');
+  return status === 0 ? program : fail(`${name} does not build: see the messages above`);
 }
 
-/** The specs of sig-cli use new commands of kubectl. With an older one they would fail, as if Troupe were wrong. */
-function checkKubectl(): void {
-  const { error, stdout } = spawnSync('kubectl', ['version', '--client'], { encoding: 'utf8' });
-  if (error) fail('there is no kubectl here: put it on the PATH');
-  const [version = 'of no known version', minor = 0] = /v1\.(\d+)/.exec(stdout) ?? [];
-  if (values.others && Number(minor) < 36) fail(`kubectl is ${version}: put 1.36 or newer first on the PATH`);
+const buildSuite = () => build('e2e.test', ['test', '-c', '-vet=off', '-ldflags=-s -w'], './e2e');
+
+/** Builds the suite's own kubectl. With an older one, specs of sig-cli would fail as if Troupe were wrong. */
+function buildKubectl(): string {
+  const modules = readFileSync(join(import.meta.dirname, '../upstream/go/go.mod'), 'utf8');
+  const [, gitVersion, gitMajor, gitMinor] = /k8s\.io\/kubernetes (v(\d+)\.(\d+)\S*)/.exec(modules) ?? [];
+  const stamps = Object.entries({ gitVersion, gitMajor, gitMinor }).map(
+    ([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`,
+  );
+  return build('kubectl', ['build', `-ldflags=-s -w ${stamps.join(' ')}`], 'k8s.io/kubernetes/cmd/kubectl');
 }
 
 /** Some specs dial the addresses of nodes, pods and Services, which may be real machines in the user's network. */
 function runIsolated(): number {
-  checkKubectl();
+  const env = { ...process.env, PATH: `${dirname(buildKubectl())}:${process.env.PATH}` };
   const built = ['--e2e', resolve(values.e2e ?? buildSuite()), '--troupe', join(builtProgram(), 'cli', 'main.js')];
   const namespace = ['--net', ...(process.getuid?.() === 0 ? [] : ['--map-root-user'])];
   const command = [process.execPath, jiti, import.meta.filename, ...process.argv.slice(2), ...built];
   const inside = ['sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command];
-  const { error, status } = spawnSync('unshare', [...namespace, ...inside], { stdio: 'inherit' });
+  const { error, status } = spawnSync('unshare', [...namespace, ...inside], { env, stdio: 'inherit' });
   return error ? fail(`no network namespace can be made (${error.message}): run this on Linux`) : (status ?? 1);
 }
 

@@ -18,7 +18,7 @@ import type { RequestAbandon } from '../../protocol/messages/traffic.ts';
 import { isComponent, nodeOf } from '../../protocol/subjects.ts';
 import type { RequestCount, ShownPod } from '../snapshot/cluster-change.ts';
 import { isPodOf, visitors } from '../snapshot/service-calls.ts';
-import { OpenRequests, type RequestId } from './open-requests.ts';
+import { PendingRequests, type RequestId } from './pending-requests.ts';
 import { RequestTargets } from './request-targets.ts';
 
 /** Returns how many requests of a traffic generator have failed until now; undefined for any other address. */
@@ -84,7 +84,7 @@ export class RequestCounter {
   /** Where the run itself is at hand: it knows of failures that no message shows, such as those of a client's back-off. */
   readFailures: FailureReader | undefined;
   readonly #pods: KnownPods;
-  readonly #pending = new OpenRequests<PendingRequest>();
+  readonly #pending = new PendingRequests<PendingRequest>();
   /** The look-ups of the names of Services, by client and request number. */
   readonly #lookups = new Map<string, PendingRequest>();
   /** By client, the look-ups of this second that found no DNS server. They have failed unless they are repeated. */

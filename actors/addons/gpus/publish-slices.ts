@@ -1,6 +1,9 @@
 /** The ResourceSlices of a driver: they always have the devices that it has. */
 
-import type { ResourceSlice } from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
+import {
+  type ResourceSlice,
+  resourceSliceResource,
+} from '../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type { WithNote } from '../../../protocol/message.ts';
 import type { RequestRefused, RequestSucceeded } from '../../../protocol/messages/api.ts';
 import type { InformerChanged, InformerInput } from '../../../protocol/messages/informer.ts';
@@ -12,7 +15,6 @@ import { kindOf } from './drivers.ts';
 import { decideWrites } from './slice-writes.ts';
 import type { DeviceDriverSelf, SliceNote } from './state.ts';
 
-const sliceResource = 'resourceslices.resource.k8s.io';
 const classResource = 'deviceclasses.resource.k8s.io';
 
 /** The user of the container that runs the driver, if it runs in one. */
@@ -48,7 +50,7 @@ function createOtherClasses(self: DeviceDriverSelf): void {
 function startInformer(self: DeviceDriverSelf): void {
   const { apiserver, node } = self.state.input;
   const fieldSelector = `spec.driver=${nameOf(self)},spec.nodeName=${node}`;
-  const input: InformerInput = { resource: sliceResource, apiserver, fieldSelector, ...userOf(self) };
+  const input: InformerInput = { resource: resourceSliceResource, apiserver, fieldSelector, ...userOf(self) };
   self.spawn(childAddress(self.address, 'informer', 'resourceslices'), 'informer', input);
 }
 
@@ -75,7 +77,7 @@ function writeSlices(self: DeviceDriverSelf): void {
   state.unanswered = state.writes.length;
   for (const write of state.writes) {
     const options = { note: { about: 'slice', write } } as const;
-    const target = { resource: sliceResource, ...userOf(self) };
+    const target = { resource: resourceSliceResource, ...userOf(self) };
     const { apiserver } = state.input;
     if (write.do === 'create') createObject(self, apiserver, target, write.slice, options);
     else if (write.do === 'delete') deleteObject(self, apiserver, { ...target, name: write.name }, undefined, options);

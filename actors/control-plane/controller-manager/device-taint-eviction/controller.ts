@@ -7,6 +7,7 @@
 
 import { isTolerated } from '../../../../protocol/kubernetes/kinds/resource/device-tolerations.ts';
 import { claimReferredTo } from '../../../../protocol/kubernetes/kinds/resource/pod-claim-names.ts';
+import { resourceSliceResource } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { isControlledBy, isDeleting, keyOf, objectKey, splitKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
@@ -35,8 +36,6 @@ interface DeviceTaintCache {
 }
 
 type DeviceTaintSelf = ControllerSelf<DeviceTaintCache>;
-
-const sliceResource = 'resourceslices.resource.k8s.io';
 
 const devicesOf = ({ status }: ResourceClaim) => status?.allocation?.devices?.results ?? [];
 const poolOfDevice = ({ driver, pool }: AllocatedDevice) => `${driver}/${pool}`;
@@ -114,7 +113,7 @@ export const deviceTaintEvictionReconciler: Reconciler<DeviceTaintCache> = {
   kind: 'device-taint-eviction-controller',
   component: 'device-taint-eviction-controller',
   lateFor: 'devices',
-  watched: [resources.pods, resources.claims, sliceResource],
+  watched: [resources.pods, resources.claims, resourceSliceResource],
   changeFilter: (resource) => (resource === resources.pods ? { usesDevices: true } : undefined),
   workers: () => 8,
   initialCache: () => ({ pods: makeStore(), claims: makeStore(), slices: makeStore(), planned: new Set() }),

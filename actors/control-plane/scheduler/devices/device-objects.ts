@@ -1,6 +1,9 @@
 /** The scheduler's cache of devices: claims, classes and slices, and which devices are taken. */
 
-import type { ResourceSlice } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
+import {
+  type ResourceSlice,
+  resourceSliceResource,
+} from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import { controllerOf, keyOf, objectKey } from '../../../../protocol/kubernetes/meta.ts';
 import type { resourcev1 } from '../../../../protocol/kubernetes/schema/newer-fields.ts';
 import type { ObjectDelta } from '../../../../protocol/messages/informer.ts';
@@ -22,7 +25,7 @@ import type { DeviceClass, ResourceClaim } from './requested-devices.ts';
 export const deviceResources = {
   claims: 'resourceclaims.resource.k8s.io',
   classes: 'deviceclasses.resource.k8s.io',
-  slices: 'resourceslices.resource.k8s.io',
+  slices: resourceSliceResource,
 } as const;
 
 /** The annotation of the claim that the scheduler has made for the extended resources of a pod. */

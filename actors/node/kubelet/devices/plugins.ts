@@ -1,5 +1,6 @@
 /** The kubelet's side of its plugins: their registration, the devices that they report, and the claims that they prepare. */
 
+import { resourceSliceResource } from '../../../../protocol/kubernetes/kinds/resource/resource-slice.ts';
 import type {
   ClaimsPrepare,
   ClaimUnprepare,
@@ -126,12 +127,7 @@ export function wipeSlices(self: KubeletSelf): void {
     if (dueMs > self.monotonic()) continue;
     gone.delete(driver);
     const fieldSelector = `spec.driver=${driver},spec.nodeName=${node.name}`;
-    deleteCollection(
-      self,
-      apiserver,
-      { resource: 'resourceslices.resource.k8s.io', fieldSelector },
-      { isUnheard: true },
-    );
+    deleteCollection(self, apiserver, { resource: resourceSliceResource, fieldSelector }, { isUnheard: true });
   }
 }
 

@@ -13,7 +13,7 @@ export interface RequestId {
 const givenUpMax = 10_000;
 
 /** Keeps open requests. Most connections carry one at a time, which is found without building a key. */
-export class OpenRequests<Request extends RequestId> {
+export class PendingRequests<Request extends RequestId> {
   /** The last request on each connection, and the earlier ones by their keys. */
   readonly #last = new Map<string, Request>();
   readonly #earlier = new Map<string, Request>();

@@ -1,7 +1,7 @@
 /** Tests of open requests, above all of several on one connection. */
 
 import { expect, test } from 'vitest';
-import { OpenRequests, type RequestId } from './open-requests.ts';
+import { PendingRequests, type RequestId } from './pending-requests.ts';
 
 const [first, second, third] = [1, 2, 3].map((exchange) => ({ flow: 'a', exchange })) as [
   RequestId,
@@ -9,8 +9,8 @@ const [first, second, third] = [1, 2, 3].map((exchange) => ({ flow: 'a', exchang
   RequestId,
 ];
 
-function openAll(): OpenRequests<RequestId> {
-  const open = new OpenRequests<RequestId>();
+function openAll(): PendingRequests<RequestId> {
+  const open = new PendingRequests<RequestId>();
   for (const request of [first, second, third]) open.add(request);
   return open;
 }

@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { manifestOf, type ShopObjects, shop } from '../bench/pull-requests/well-built-shop.ts';
 import { filesInMemory } from '../cluster/files/files.ts';
+import { withField } from '../cluster/manifests/field-values.ts';
 import { readApplication } from '../lab/sources/read-application.ts';
 import { findLostServices } from './lost-services.ts';
-import { withField } from './report/field-values.ts';
 
 const read = (objects: unknown) =>
   readApplication(['a.yaml'], { files: filesInMemory({ 'a.yaml': manifestOf(objects as ShopObjects) }) });

@@ -1,6 +1,6 @@
 /** Pull requests for the well-built shop: twenty that each weaken one thing, and twenty harmless ones. */
 
-import { type FieldPath, withField } from '../../check/report/field-values.ts';
+import { type FieldPath, withField } from '../../cluster/manifests/field-values.ts';
 import { type ShopObjects, wellBuilt } from './well-built-shop.ts';
 
 /** Changes the objects of an application. */

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { Files } from '../../cluster/files/files.ts';
 import { pathOf } from '../../cluster/manifests/field-path.ts';
+import { type FieldPath, fieldAt, joinValues, withField } from '../../cluster/manifests/field-values.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { readManifestFile } from '../../cluster/manifests/render/read-manifest-file.ts';
 import type { RenderOptions } from '../../cluster/manifests/render/render-options.ts';
@@ -17,7 +18,6 @@ import { fieldsOf, objectsOf } from '../../protocol/kubernetes/tables/fields.ts'
 import { getOrCreate } from '../../protocol/memoize.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { Change, CheckFinding, CheckReport, FieldChange } from '../report/check-report.ts';
-import { type FieldPath, fieldAt, joinValues, withField } from '../report/field-values.ts';
 import { changeKey, findObject } from '../report/object-changes.ts';
 import { hasBudget, isMade } from './made-changes.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';

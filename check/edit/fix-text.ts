@@ -1,9 +1,9 @@
 /** A fix as short pieces of YAML, each with the place where it belongs. */
 
 import { pathOf } from '../../cluster/manifests/field-path.ts';
+import { joinValues, withField } from '../../cluster/manifests/field-values.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import type { Change, CheckFinding, FieldChange } from '../report/check-report.ts';
-import { joinValues, withField } from '../report/field-values.ts';
 import type { CaptionedYaml } from './patches.ts';
 import { formatBlock, formatFlow } from './yaml-style.ts';
 

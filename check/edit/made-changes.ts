@@ -1,10 +1,10 @@
 /** Tells whether a chart that was rendered again has a change of a fix, and nothing that nobody asked for. */
 
+import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { JsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Change, NewObject } from '../report/check-report.ts';
-import { fieldAt, withField } from '../report/field-values.ts';
 import { findObject } from '../report/object-changes.ts';
 
 const keyOf = ({ kind, metadata }: JsonObject) => `${kind} ${fieldsOf(metadata).name}`;

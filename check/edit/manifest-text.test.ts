@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
 import type { KubernetesObject } from '../../protocol/objects.ts';
 import type { Change } from '../report/check-report.ts';
-import type { FieldPath } from '../report/field-values.ts';
 import { editDocument } from './document-edit.ts';
 import { editManifestText } from './manifest-text.ts';
 

@@ -1,11 +1,11 @@
 /** Applies the changes of fixes to the text of a manifest file. */
 
+import { type FieldPath, fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import { splitJsonObjects } from '../../cluster/manifests/json-objects.ts';
 import { parseDocuments } from '../../cluster/manifests/yaml-parser.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { yamlOptions } from '../../protocol/yaml.ts';
 import type { Change } from '../report/check-report.ts';
-import { type FieldPath, fieldAt, withField } from '../report/field-values.ts';
 import { changedObject, findObject, newObjectBeside } from '../report/object-changes.ts';
 import { applySplices, editDocument, type Splice } from './document-edit.ts';
 import { formatBlock, formatInBrackets, lineStartOf, startOf, styleOf, type YamlStyle } from './yaml-style.ts';

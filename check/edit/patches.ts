@@ -1,6 +1,7 @@
 /** Formats changes as patches, for the objects whose text Troupe does not edit: those of overlays, charts and dumps. */
 
 import { join } from 'node:path';
+import { fieldAt, joinValues, withField } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
 import { formatPosition } from '../../cluster/manifests/problem.ts';
 import type { ManifestName } from '../../lab/application/application.ts';
@@ -8,7 +9,6 @@ import { deepEqual } from '../../protocol/deep-equal.ts';
 import { isJsonObject } from '../../protocol/json-object.ts';
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { Change, FieldChange } from '../report/check-report.ts';
-import { fieldAt, joinValues, withField } from '../report/field-values.ts';
 import { findObject, newObjectBeside } from '../report/object-changes.ts';
 import { type RenderedSources, renderedFolderOf } from './rendered-sources.ts';
 import { formatBlock } from './yaml-style.ts';

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { Files } from '../../cluster/files/files.ts';
 import { pathOf } from '../../cluster/manifests/field-path.ts';
+import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import { flattenList } from '../../cluster/manifests/object.ts';
 import type { FilePosition } from '../../cluster/manifests/problem.ts';
 import { kustomizeFiles } from '../../cluster/manifests/project.ts';
@@ -14,7 +15,6 @@ import { KindLookup } from '../../protocol/kubernetes/custom-resources/kind-look
 import { listOf, textOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { FileError } from '../../protocol/text/file-error.ts';
 import type { CheckFinding, CheckReport } from '../report/check-report.ts';
-import { type FieldPath, fieldAt } from '../report/field-values.ts';
 import { findObject } from '../report/object-changes.ts';
 
 const renderedMark = ' (as rendered)';

@@ -1,9 +1,9 @@
 /** Makes the changes that set a field of an object, a workload or a container. */
 
+import type { FieldPath } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { type DeployedWorkload, objectNameOf } from '../../lab/application/play/workloads.ts';
 import type { Change } from '../report/check-report.ts';
-import type { FieldPath } from '../report/field-values.ts';
 
 /** Formats a path as a manifest locates it: `spec.ports[0].port`. */
 export function fieldOf(path: FieldPath): string {

@@ -1,10 +1,10 @@
 /** The mistakes that keep pods from starting: keys, ports of probes, and disks that several pods need. */
 
+import { type FieldPath, fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
 import { objectNameOf } from '../../lab/application/play/workloads.ts';
 import { listWords } from '../edit/fix-text.ts';
 import { fieldOf, setInWorkload } from '../fixes/changes.ts';
-import { type FieldPath, fieldAt } from '../report/field-values.ts';
 import { contestedDisksOf, isSurelyAttached, rivalsFor } from '../setup/disks.ts';
 import { servedPortOf } from '../setup/played-objects.ts';
 import type { MistakeFinder } from './mistake.ts';

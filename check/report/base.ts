@@ -1,10 +1,10 @@
 /** Compares a check with that of an earlier commit, the base: what is new, what is clearly worse, and what is gone. */
 
+import { fieldAt } from '../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../cluster/manifests/object.ts';
 import { type Application, type Guesses, guessNames, type ServiceCall } from '../../lab/application/application.ts';
 import { listOf } from '../../protocol/kubernetes/tables/fields.ts';
 import type { CheckFinding, CheckReport, ScenarioResult } from './check-report.ts';
-import { fieldAt } from './field-values.ts';
 import { findObject } from './object-changes.ts';
 
 /** A finding or a question, which may have been compared with a base. */

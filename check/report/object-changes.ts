@@ -1,9 +1,9 @@
 /** What the changes of a fix make of an object as its author wrote it. */
 
+import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import type { ManifestName } from '../../lab/application/application.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import type { Change, FieldChange, NewObject } from './check-report.ts';
-import { fieldAt, withField } from './field-values.ts';
 
 /** Returns changes without repetitions: several findings may share one. */
 export function distinctChanges(changes: readonly Change[]): Change[] {

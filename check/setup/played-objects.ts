@@ -6,9 +6,10 @@
 import { isPlainServer } from '../../actors/node/pod/container-worker/config/known-servers.ts';
 import { listeningPorts } from '../../actors/node/pod/container-worker/config/listening-ports.ts';
 import { startsServer } from '../../actors/programs/server-commands.ts';
+import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, readLocated } from '../../cluster/manifests/manifests.ts';
 import { isTrivial } from '../../lab/application/play/guesses.ts';
-import { type DeployedWorkload, objectNameOf, targetPortsOf, withField } from '../../lab/application/play/workloads.ts';
+import { type DeployedWorkload, objectNameOf, targetPortsOf } from '../../lab/application/play/workloads.ts';
 import { istioRoleOf } from '../../protocol/istio.ts';
 import type {
   Container,

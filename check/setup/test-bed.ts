@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml';
 import type { NodeGroup } from '../../cluster/cluster-spec.ts';
+import { withField } from '../../cluster/manifests/field-values.ts';
 import { type Manifest, yamlOptions } from '../../cluster/manifests/manifests.ts';
 import type { Application, Guesses } from '../../lab/application/application.ts';
 import { launchMsOf } from '../../lab/application/play/guesses.ts';
@@ -11,7 +12,6 @@ import {
   findWorkloads,
   keyOfObject,
   objectNameOf,
-  withField,
 } from '../../lab/application/play/workloads.ts';
 import type { Step } from '../../lab/story/format/step.ts';
 import type { Story, TrafficPlan } from '../../lab/story/format/story.ts';

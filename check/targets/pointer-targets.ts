@@ -2,6 +2,7 @@
 
 import { isAbsolute, join } from 'node:path';
 import { stepsOf } from '../../cluster/manifests/field-path.ts';
+import { fieldAt, withField } from '../../cluster/manifests/field-values.ts';
 import type { KustomizeOverrides } from '../../cluster/manifests/render/render-options.ts';
 import { readYaml } from '../../cluster/manifests/yaml-text.ts';
 import { type Environment, environmentOf } from '../../lab/sources/environments.ts';
@@ -10,7 +11,6 @@ import type { JsonObject } from '../../protocol/json-object.ts';
 import { fieldsOf, objectsOf, textOf, textsOf } from '../../protocol/kubernetes/tables/fields.ts';
 import { appendTo } from '../../protocol/multimap.ts';
 import { shellQuote } from '../../protocol/text/shell-quote.ts';
-import { fieldAt, withField } from '../report/field-values.ts';
 import type { Charts } from './chart-targets.ts';
 import type { Overlays } from './overlay-targets.ts';
 import type { RepositoryIndex } from './repository-index.ts';

@@ -1,8 +1,8 @@
 /** A small, well-built application for tests, whose parts can be weakened one by one. */
 
+import { withField } from '../../cluster/manifests/field-values.ts';
 import { readLocated } from '../../cluster/manifests/manifests.ts';
 import type { Application, AppWorkload, ServiceCall } from '../../lab/application/application.ts';
-import { withField } from '../../lab/application/play/workloads.ts';
 import { read, textOf } from '../../lab/sources/testing/small-files.ts';
 import { throwMistakes } from '../../lab/story/prepared-story.ts';
 import { TrialPlayer } from '../../lab/trial/trial-player.ts';
@@ -45,7 +45,11 @@ function objectsOf({
   const workload = Object.entries(set).reduce(
     (object, [field, value]) => {
       const path = field.replace(/^container\./, 'pod.containers.0.').replace(/^pod\./, 'spec.template.spec.');
-      return withField(object, path.split('.'), value);
+      return withField(
+        object,
+        path.split('.').map((step) => (/^\d+$/.test(step) ? Number(step) : step)),
+        value,
+      );
     },
     { apiVersion: 'apps/v1', kind, metadata: { name }, spec },
   );

@@ -1,6 +1,7 @@
 /** Gives the workloads of an application their programs, as annotations of their pods. */
 
 import { listeningPorts } from '../../../actors/node/pod/container-worker/config/listening-ports.ts';
+import { withField } from '../../../cluster/manifests/field-values.ts';
 import type { Manifest } from '../../../cluster/manifests/manifests.ts';
 import {
   type ContainerProgram,
@@ -11,14 +12,7 @@ import { amountsOf } from '../../../protocol/kubernetes/kinds/core/pod/pod-resou
 import type { KubernetesObject, Service } from '../../../protocol/objects.ts';
 import type { Application, Guesses, ServiceCall } from '../application.ts';
 import { clientOfCall, startMsOf } from './guesses.ts';
-import {
-  type DeployedWorkload,
-  findWorkloads,
-  numbersInSettings,
-  targetPortOf,
-  targetPortsOf,
-  withField,
-} from './workloads.ts';
+import { type DeployedWorkload, findWorkloads, numbersInSettings, targetPortOf, targetPortsOf } from './workloads.ts';
 
 /** The calls that a program makes while a request waits. */
 const servingNeeds: readonly ServiceCall['need'][] = ['required', 'unsure', 'optional'];

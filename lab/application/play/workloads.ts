@@ -117,12 +117,3 @@ export function targetPortsOf({ services, pod }: DeployedWorkload): number[] {
 export function numbersInSettings({ env, command, args }: Container): number[] {
   return JSON.stringify([env, command, args]).split(/\D+/).map(Number);
 }
-
-/** Returns a copy of a value with a field set, and the maps on the way to it. `null` removes the field. */
-export function withField<T>(value: T, path: readonly (string | number)[], field: unknown): T {
-  const [step, ...rest] = path;
-  if (step === undefined) return field as T;
-  if (Array.isArray(value)) return value.with(Number(step), withField(value[Number(step)], rest, field)) as T;
-  const { [step]: inner, ...others } = (value ?? {}) as Record<string, unknown>;
-  return (field === null && rest.length === 0 ? others : { ...value, [step]: withField(inner, rest, field) }) as T;
-}

@@ -11,6 +11,7 @@ export function fieldAt(value: unknown, path: FieldPath): unknown {
 }
 
 /** Returns a copy of a value with a field set, and the maps on the way to it. `null` removes the field. */
+export function withField<T>(outer: T, path: FieldPath, value: unknown): T;
 export function withField(outer: unknown, [step, ...rest]: FieldPath, value: unknown): unknown {
   if (step === undefined) return value;
   if (value === null && fieldAt(outer, [step, ...rest]) === undefined) return outer;

@@ -1,6 +1,7 @@
 /** The command `npm run check:fast-forward`: plays all shipped stories, and random ones, with and without `fastForward`. */
 
 import { parseArgs } from 'node:util';
+import { tuneV8 } from '../../engine/process/heap-limit.ts';
 import { whyNoFastForward } from '../../lab/story/fast-forward.ts';
 import type { PreparedStory } from '../../lab/story/prepared-story.ts';
 import { experimentNames } from '../../lab/story/shipped-experiments.ts';
@@ -19,6 +20,9 @@ const { values, positionals } = parseArgs({
     'failure-seeds': { type: 'string', default: '200' },
   },
 });
+
+// The script in package.json also turns off jiti's proxies around modules. Together that saves a third of the time.
+tuneV8();
 
 const counts = { same: 0, differs: 0, 'never fast-forwarded': 0 };
 

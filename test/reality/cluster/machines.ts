@@ -86,7 +86,7 @@ export async function withMachines<Result>(
     await firstLineOf(owner);
     for (const map of ['uid_map', 'gid_map']) writeFileSync(`/proc/${owner.pid}/${map}`, '0 2000000 65536');
     const machines: NamespaceMachine[] = [];
-    const script = [join(import.meta.dirname, 'machine.sh'), String(lifetimeSeconds)];
+    const script = [join(import.meta.dirname, 'machine.sh'), String(lifetimeSeconds), toolsFolder];
     while (machines.length < count) {
       const child = enter(owner.pid, [], ['unshare', ...otherNamespaces, '--fork', '--kill-child', ...script]);
       children.push(child);

@@ -70,7 +70,7 @@ export const parts: Readonly<Record<string, Part>> = {
   },
   hosts: {
     command: 'npm run check:hosts',
-    minutes: 45,
+    minutes: 40,
     figuresIn: groupsOf(
       /^(?<same>\d+) same verdict, (?<differ>\d+) differs, (?<unfit>\d+) does not fit, (?<notRun>\d+) not run$/m,
     ),
@@ -78,7 +78,7 @@ export const parts: Readonly<Record<string, Part>> = {
   conformance: { command: 'npm run check:conformance', minutes: 20, figuresIn: specCounts },
   'other-specs': { command: 'npm run check:conformance -- --others', minutes: 45, figuresIn: specCounts },
   kubernetes: { command: 'npm run check:kubernetes', minutes: 10 },
-  'fast-forward': { command: 'npm run check:fast-forward', minutes: 150 },
+  'fast-forward': { command: 'npm run check:fast-forward', minutes: 60 },
   etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
   linux: {
     command: 'npm run check:linux',

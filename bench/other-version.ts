@@ -48,6 +48,23 @@ const costs: Readonly<Record<string, Cost>> = {
 
 /** Runs differ by nearly this much on an idle machine. */
 const ratioMax = 1.1;
+const roundsMax = 3;
+
+/** Returns the mean of each figure in both versions. A row that seems too costly gets more rounds, and all of them count. */
+async function meansOf(costOf: Cost, other: string) {
+  const ours: Figures[] = [];
+  const theirs: Figures[] = [];
+  const mean = (runs: Figures[], name: string) => runs.reduce((sum, run) => sum + Number(run[name]), 0) / runs.length;
+  for (let round = 1; ; round++) {
+    // A drift in the machine's speed cancels out in this order.
+    theirs.push(await costOf(other));
+    ours.push(await costOf(own), await costOf(own));
+    theirs.push(await costOf(other));
+    const names = Object.keys(ours[0] ?? {});
+    const means = names.map((name) => ({ name, ours: mean(ours, name), theirs: mean(theirs, name) }));
+    if (round === roundsMax || means.every((one) => one.ours / one.theirs <= ratioMax)) return means;
+  }
+}
 
 /** Prints a line for each row, and last all ratios as JSON. Returns 1 if this version costs clearly more in any. */
 export async function printComparison([other, ...chosen]: readonly string[]): Promise<number> {
@@ -59,17 +76,11 @@ export async function printComparison([other, ...chosen]: readonly string[]): Pr
   const ratios: Figures = {};
   for (const [row, costOf] of Object.entries(costs)) {
     if (chosen.length > 0 && !chosen.includes(row)) continue;
-    const runs: Figures[] = [];
-    // A drift in the machine's speed cancels out in this order.
-    for (const dist of [other, own, own, other]) runs.push(await costOf(dist));
-    for (const name of Object.keys(runs[0] ?? {})) {
-      const [a = 0, b = 0, c = 0, d = 0] = runs.map((run) => run[name]);
+    for (const { name, ours, theirs } of await meansOf(costOf, other)) {
       const key = name === 'cpu' ? row : `${row}-${name}`;
-      ratios[key] = (b + c) / (a + d);
-      const [ours, theirs] = [b + c, a + d].map((sum) => (sum / 2).toPrecision(3));
-      console.log(
-        `${key.padEnd(14)}${ratios[key].toFixed(2)} ×   ${ours} against ${theirs} ${name === 'cpu' ? 's' : 'MiB'}`,
-      );
+      ratios[key] = ours / theirs;
+      const means = `${ours.toPrecision(3)} against ${theirs.toPrecision(3)} ${name === 'cpu' ? 's' : 'MiB'}`;
+      console.log(`${key.padEnd(14)}${ratios[key].toFixed(2)} ×   ${means}`);
     }
   }
   console.log(JSON.stringify(ratios));

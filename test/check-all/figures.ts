@@ -59,7 +59,18 @@ function performanceTable(results: Results): string {
     asOf(result),
   ]);
   const machines = new Set(lines.map(({ result }) => result.machine));
-  return `${table([['what', 'measured', 'row', 'as of'], ...rows])}\n\nMeasured on: ${[...machines].join('; ')}.`;
+  const paragraphs = [
+    table([['what', 'measured', 'row', 'as of'], ...rows]),
+    `Measured on: ${[...machines].join('; ')}.`,
+    releaseRatios(results['bench:release']),
+  ];
+  return paragraphs.filter(Boolean).join('\n\n');
+}
+
+function releaseRatios(result: PartResult | undefined): string {
+  if (result === undefined) return '';
+  const ratios = Object.entries(result.figures).map(([row, ratio]) => `\`${row}\` ${ratio.toFixed(2)}`);
+  return `The cost divided by that of the release before: ${ratios.join(', ')} (${asOf(result)}).`;
 }
 
 function specTable(results: Results): string {

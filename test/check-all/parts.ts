@@ -82,7 +82,7 @@ export const parts: Readonly<Record<string, Part>> = {
   etcd: { command: 'npm run check:etcd && npm run check:etcd -- --members 3', minutes: 5 },
   linux: {
     command: 'npm run check:linux',
-    minutes: 90,
+    minutes: 50,
     figuresIn: groupsOf(/^(?<measured>\d+) measured, (?<notMeasured>\d+) not measured; (?<differ>\d+) on/m),
   },
   ...Object.fromEntries(tableLines.map(([, row]) => [`bench:${row}`, benchRow(row)])),

@@ -6,6 +6,7 @@ import { heapOptions, tuneV8 } from '../engine/process/heap-limit.ts';
 import { benchmarks } from './benchmarks.ts';
 import { flightCases, measureFlightRecorder } from './flight-recorder.ts';
 import { measureGoController } from './go-controller.ts';
+import { printManyHosts } from './nats/many-hosts.ts';
 import { printScaleOut } from './nats/scale-out.ts';
 import { printComparison } from './other-version.ts';
 import { printPeer } from './peer/main.ts';
@@ -105,7 +106,9 @@ if (requestedRow === 'growth') {
 } else if (requestedRow === 'alone' && requestedSize in benchmarks) {
   console.log(JSON.stringify(runAlone(requestedSize as RowName)));
 } else if (requestedRow === 'scale-out') {
-  await printScaleOut(requestedSize === '' ? undefined : requestedSize.split(',').map(Number));
+  await printScaleOut(requestedSize || undefined);
+} else if (requestedRow === 'many-hosts') {
+  process.exitCode = await printManyHosts(Number(requestedSize) || undefined);
 } else if (requestedRow === 'flight') {
   const seconds = process.argv[4] === undefined ? undefined : Number(process.argv[4]);
   for (const name of requestedSize === '' ? Object.keys(flightCases) : [requestedSize])
@@ -130,7 +133,7 @@ if (requestedRow === 'growth') {
   process.stdout.write(JSON.stringify(await benchmarks[requestedRow as RowName]()));
 } else if (requestedRow !== undefined) {
   process.stderr.write(
-    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'servers', 'soak'].join(', ')}\n`,
+    `there is no row "${requestedRow}"; rows: ${[...Object.keys(benchmarks), 'alone ROW', 'growth', 'scale-out [DIST]', 'many-hosts', 'flight', 'quiet-day', 'go-controller', 'against DIST', 'peer', 'pull-requests', 'search', 'servers', 'soak'].join(', ')}\n`,
   );
   process.exitCode = 2;
 } else {

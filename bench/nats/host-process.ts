@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { heapOptions } from '../../engine/process/heap-limit.ts';
 
-const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
+const ownProgram = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 
 /** A process of Troupe: a host, or a command beside it. */
 export class HostProcess {
@@ -14,7 +14,7 @@ export class HostProcess {
   readonly #ended: Promise<unknown>;
   #output = '';
 
-  constructor(folder: string, args: readonly string[]) {
+  constructor(folder: string, args: readonly string[], program = ownProgram) {
     const env = { ...process.env, XDG_STATE_HOME: folder };
     this.#child = spawn(process.execPath, [...heapOptions(), program, ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -43,8 +43,8 @@ export class HostProcess {
     }
   }
 
-  async stop(): Promise<void> {
-    this.#child.kill('SIGTERM');
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    this.#child.kill(signal);
     await this.#ended;
   }
 }

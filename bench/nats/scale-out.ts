@@ -1,100 +1,82 @@
 /**
- * The same cluster and traffic on 1, 2, 4 and 8 hosts: the CPU time and memory of each host and of NATS, and what passes
- * between them. With several sizes, it tells what grows with the nodes from what grows with the hosts.
+ * The command `npm run bench scale-out [OTHER/dist]`: what a first host with two node hosts costs, divided by what one
+ * process costs. That process runs another version, if one is given.
  */
 
-import { connect, type NatsConnection } from 'nats';
-import type { HostHealth } from '../../deploy/hosts/health.ts';
-import { hostAddress } from '../../protocol/subjects.ts';
-import { delay, residentMiB, usedSeconds } from './host-process.ts';
-import { LiveShop } from './live-shop.ts';
-import type { BenchServer } from './server.ts';
+import { join } from 'node:path';
+import { BenchCluster, type ClusterLayout } from './bench-cluster.ts';
+import { delay, usedSeconds } from './host-process.ts';
 
-const hostCounts = [1, 2, 4, 8];
-const [pods, ratePerSecond] = [80, 100];
-/** In seconds. Leases are renewed every 10, so the measurement has whole periods. */
-const [settleSeconds, measuredSeconds] = [10, 20];
-
-/** What a cluster uses, per second except for memory. Lists have the hosts in their order, and then NATS. */
-interface Usage {
-  readonly cpuMs: readonly number[];
-  readonly memoryMiB: readonly number[];
-  /** The messages that actors send to other hosts. */
-  readonly messages: number;
-  /** What NATS receives: batches of such messages, and the hosts' own leases and requests. */
-  readonly frames: number;
-  readonly bytes: number;
+/** The CPU seconds of the first process and of all, with NATS. */
+interface CpuTimes {
+  readonly first: number;
+  readonly all: number;
 }
 
-const columns = [
-  ...['nodes', 'hosts', 'CPU ms/s: first host', 'each other host', 'NATS', 'all, × one host'],
-  ...['MiB: first host', 'each other host', 'NATS', 'messages/s', 'NATS messages/s', 'kB/s', 'failed'],
-];
+/** Leases are renewed every 10 seconds and watches kept alive every 30, so the measurement has whole periods. */
+const [settleSeconds, restSeconds] = [30, 60];
 
-/** Prints a table with a row for each number of nodes and of hosts. The clusters run one after the other. */
-export async function printScaleOut(sizes: readonly number[] = [200]): Promise<void> {
-  if (!sizes.every((nodes) => nodes > 0 && hostCounts.every((hosts) => nodes % hosts === 0)))
-    throw new Error(`the numbers of nodes must be multiples of ${hostCounts.at(-1)}`);
-  console.log(`| ${columns.join(' | ')} |\n|${'---|'.repeat(columns.length)}`);
-  for (const nodes of sizes) {
-    let oneHostMs = Number.NaN;
-    for (const hosts of hostCounts) {
-      const shop = new LiveShop();
-      try {
-        await shop.start({ hosts, nodes, pods });
-        await shop.startTraffic(ratePerSecond);
-        await delay(settleSeconds);
-        const { cpuMs, memoryMiB, messages, frames, bytes } = await measureUsage(shop);
-        const totalMs = cpuMs.reduce((sum, one) => sum + one);
-        if (hosts === 1) oneHostMs = totalMs;
-        const cells = [
-          ...[nodes, hosts, ...cellsOf(cpuMs, 1), (totalMs / oneHostMs).toFixed(2), ...cellsOf(memoryMiB, 0)],
-          ...[...[messages, frames, bytes / 1000].map(Math.round), `${(100 * shop.failedShare).toFixed(1)}%`],
-        ];
-        console.log(`| ${cells.join(' | ')} |`);
-      } catch (error) {
-        console.log(`| ${nodes} | ${hosts} | not measured: ${(error as Error).message.split('\n')[0]} |`);
-        process.exitCode = 1;
-      } finally {
-        await shop.stop();
-      }
-    }
-  }
+/** Prints a table. The clusters run one after the other. */
+export async function printScaleOut(other: string | undefined): Promise<void> {
+  const program = other && join(other, 'cli/main.js');
+  const print = (what: string, ours: number, base: number) =>
+    console.log(`| ${what} | ${ours.toFixed(1)} | ${base.toFixed(1)} | ${(ours / base).toFixed(2)} |`);
+  console.log('| what | CPU s | one process | ratio |\n|---|---|---|---|');
+  const base = await withCluster({ nodes: [300], hasNats: false, program }, startPods);
+  const { first, all, megabytes } = await withCluster({ nodes: [0, 150, 150], hasNats: true }, async (cluster) => ({
+    ...(await startPods(cluster)),
+    megabytes: await rollOut(cluster),
+  }));
+  print('300 nodes, 3,000 pods with probes and Services, until Ready: first host', first, base.all);
+  print('… all hosts and NATS', all, base.all);
+  if (program) print('… one process', (await withCluster({ nodes: [300], hasNats: false }, startPods)).all, base.all);
+  const baseAtRest = await withCluster({ nodes: [3000], hasNats: false, program }, rest);
+  const atRest = await withCluster({ nodes: [0, 1500, 1500], hasNats: true }, rest);
+  print('3,000 nodes with a pod each, a minute at rest: first host', atRest.first, baseAtRest.all);
+  print('… all hosts and NATS', atRest.all, baseAtRest.all);
+  console.log(`\nA rollout of 100 pods behind a Service sends ${megabytes.toFixed(1)} MB.`);
 }
 
-/** Returns the figure of the first host, the mean of the others, and that of NATS. */
-function cellsOf(figures: readonly number[], digits: number): string[] {
-  const [first = 0, ...others] = figures;
-  const nats = others.pop() ?? 0;
-  const mean = others.reduce((sum, one) => sum + one, 0) / others.length;
-  return [first, mean, nats].map((one) => (Number.isNaN(one) ? '-' : one.toFixed(digits)));
-}
-
-async function measureUsage(shop: LiveShop): Promise<Usage> {
-  const nats = shop.nats as BenchServer;
-  const pids = [...shop.hosts, nats].map(({ pid }) => pid);
-  const connection = await connect({ servers: nats.url });
+async function withCluster<Result>(layout: ClusterLayout, use: (cluster: BenchCluster) => Promise<Result>) {
+  const cluster = new BenchCluster();
   try {
-    const before = await readUsage(connection, nats, pids);
-    await delay(measuredSeconds);
-    const after = await readUsage(connection, nats, pids);
-    const rateOf = (from: number, to: number) => (1000 * (to - from)) / (after.atMs - before.atMs);
-    return {
-      cpuMs: after.cpuMs.map((ms, i) => rateOf(before.cpuMs[i] ?? 0, ms)),
-      memoryMiB: pids.map(residentMiB),
-      messages: rateOf(before.messages, after.messages),
-      frames: rateOf(before.frames, after.frames),
-      bytes: rateOf(before.bytes, after.bytes),
-    };
+    await cluster.startHosts(layout);
+    return await use(cluster);
   } finally {
-    await connection.close();
+    await cluster.stop();
   }
 }
 
-async function readUsage(connection: NatsConnection, nats: BenchServer, pids: readonly number[]) {
-  const ask = (i: number) => connection.request(hostAddress('c', `h${i}`, 'health'), '', { timeout: 30_000 });
-  const answers = await Promise.all(pids.slice(0, -1).map((_, i) => ask(i)));
-  const messages = answers.reduce((sum, answer) => sum + answer.json<HostHealth>().messages.out, 0);
-  const { frames, bytes } = await nats.received();
-  return { atMs: performance.now(), cpuMs: pids.map((pid) => 1000 * usedSeconds(pid)), messages, frames, bytes };
+async function startPods(cluster: BenchCluster, isBusy = true): Promise<CpuTimes> {
+  const names = Array.from({ length: 30 }, (_, i) => `app-${i}`);
+  for (const name of names) {
+    await cluster.deploy({ name, pods: 100, hasProbes: isBusy });
+    if (isBusy) await cluster.expose(name);
+  }
+  for (const name of names) await cluster.awaitRollout(name);
+  return cpuOf(cluster);
+}
+
+async function rollOut(cluster: BenchCluster): Promise<number> {
+  const sentBytes = async () => (await cluster.nats?.received())?.bytes ?? 0;
+  await delay(10);
+  const before = await sentBytes();
+  await cluster.restart('app-0');
+  await cluster.awaitRollout('app-0');
+  await delay(8); // until the old pods are gone
+  return ((await sentBytes()) - before) / 1e6;
+}
+
+async function rest(cluster: BenchCluster): Promise<CpuTimes> {
+  await startPods(cluster, false);
+  await delay(settleSeconds);
+  const before = cpuOf(cluster);
+  await delay(restSeconds);
+  const { first, all } = cpuOf(cluster);
+  return { first: first - before.first, all: all - before.all };
+}
+
+function cpuOf({ hosts, nats }: BenchCluster): CpuTimes {
+  const seconds = [...hosts, ...(nats ? [nats] : [])].map(({ pid }) => usedSeconds(pid));
+  return { first: seconds[0] ?? 0, all: seconds.reduce((sum, one) => sum + one) };
 }

@@ -1,0 +1,63 @@
+/**
+ * The command `npm run bench many-hosts [NODES]`: eight hosts with 2,500 nodes each join at once and get a pod for each
+ * node. Then one is killed. However slow the machine is, no message may be lost, and only that host's nodes may fail.
+ */
+
+import { connect, type NatsConnection } from 'nats';
+import type { HostHealth } from '../../deploy/hosts/health.ts';
+import { hostAddress } from '../../protocol/subjects.ts';
+import { BenchCluster, until } from './bench-cluster.ts';
+import { delay, residentMiB, usedSeconds } from './host-process.ts';
+
+const [hostCount, podsPerDeployment] = [8, 100];
+
+/** Prints a line for each phase. Returns the exit code. */
+export async function printManyHosts(nodesEach = 2500): Promise<number> {
+  const cluster = new BenchCluster();
+  const names = Array.from({ length: Math.ceil((hostCount * nodesEach) / podsPerDeployment) }, (_, i) => `app-${i}`);
+  const count = async (path: string) => (await cluster.call<{ items: unknown[] }>(`/api/v1/${path}`)).items.length;
+  const failedNodes = () => count('events?fieldSelector=reason=NodeNotReady,involvedObject.kind=Node');
+  const readyPods = async () => {
+    await delay(5);
+    const { items } = await cluster.call<{ items: { status: { readyReplicas?: number } }[] }>(
+      '/apis/apps/v1/deployments',
+    );
+    return items.reduce((sum, { status }) => sum + (status.readyReplicas ?? 0), 0);
+  };
+  let nats: NatsConnection | undefined;
+  try {
+    await cluster.startHosts({ nodes: [0, ...Array(hostCount).fill(nodesEach)], hasNats: true });
+    nats = await connect({ servers: cluster.nats?.url ?? '' });
+    await report(`${hostCount * nodesEach} nodes Ready`, cluster, nats);
+    await Promise.all(names.map((name) => cluster.deploy({ name, pods: podsPerDeployment })));
+    for (const name of names) await cluster.awaitRollout(name);
+    await report(`${names.length * podsPerDeployment} pods Ready`, cluster, nats);
+    await delay(60);
+    await report('a minute later', cluster, nats);
+    const failedBefore = await failedNodes();
+    await cluster.hosts.pop()?.stop('SIGKILL');
+    while ((await failedNodes()) === failedBefore) await delay(10);
+    await report('the nodes of a killed host turn NotReady', cluster, nats);
+    await until('pods to turn unready', async () => (await readyPods()) < names.length * podsPerDeployment);
+    await until('the pods to move', async () => (await readyPods()) === names.length * podsPerDeployment);
+    const lost = await report('their pods are Ready on other nodes', cluster, nats);
+    const failed = await failedNodes();
+    console.log(`${lost} messages lost; ${failedBefore} nodes turned NotReady before the kill, and ${failed} in all`);
+    return Number(lost > 0 || failedBefore > 0 || failed > nodesEach);
+  } finally {
+    await nats?.close();
+    await cluster.stop();
+  }
+}
+
+/** Prints what was used so far. Returns the number of lost messages. */
+async function report(what: string, cluster: BenchCluster, nats: NatsConnection): Promise<number> {
+  const ask = async (i: number) =>
+    (await nats.request(hostAddress('c', `h${i}`, 'health'), '', { timeout: 60_000 })).json<HostHealth>();
+  const all = await Promise.all(cluster.hosts.map((_, i) => ask(i)));
+  const usage = (pid = 0) => `${usedSeconds(pid).toFixed(1)} CPU s, ${Math.round(residentMiB(pid))} MiB`;
+  const [realS, lagS] = [performance.now(), all[0]?.lagMs ?? 0].map((ms) => Math.round(ms / 1000));
+  const [first, other, server] = [cluster.hosts[0], cluster.hosts[1], cluster.nats].map((one) => usage(one?.pid));
+  console.log(`${realS} s, ${lagS} s behind: ${what}. First host ${first}; a node host ${other}; NATS ${server}`);
+  return all.reduce((sum, { messages }) => sum + messages.dropped, 0);
+}

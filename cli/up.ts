@@ -253,11 +253,6 @@ async function firstHostOptions(
   roles: readonly string[],
 ): Promise<HostOptions> {
   const { speed } = options;
-  if (speed === 'max')
-    throw new UsageError(
-      '--speed max cannot be used with NATS: hosts have to keep the same time',
-      'give a number, such as 10',
-    );
   if (options.opensBalancers === true)
     throw new UsageError('--load-balancers cannot be used with NATS', 'omit it, and use kubectl port-forward');
   if (options.serverPort !== undefined)
@@ -274,7 +269,7 @@ async function firstHostOptions(
   const manifests = [...dnsManifestsOf(requested), ...options.manifests];
   const isNodeCountDefault =
     options.nodes === undefined && (requested.nodes === undefined || !isCountedElsewhere(options));
-  const newCluster = { ...first.newCluster, speed };
+  const newCluster = { ...first.newCluster, ...(speed === 'max' ? { isMax: true } : { speed }) };
   return {
     ...options,
     ...first,

@@ -267,7 +267,7 @@ export class Engine extends FaultInjector {
   }
 
   /** Controls the time of a run along the wall clock. @throws Error in virtual time */
-  get time(): Pick<WallClock, 'pace' | 'setSpeed' | 'pause' | 'resume' | 'step' | 'follow'> {
+  get time(): Omit<WallClock, 'start' | 'halt' | 'catchUp' | 'hurry' | 'lagMs' | 'isRunning'> {
     if (this.wallClock === undefined) throw new Error('this run is in virtual time: create it with the option "wall"');
     return this.wallClock;
   }

@@ -1,7 +1,7 @@
 /** The wire format of envelopes: msgpack with the fields in a fixed order, so that their names are not written. */
 
 import { DecodedBodyCache, EncodedBodyCache } from './body-cache.ts';
-import { encodedBodyFlag, fieldCount, flatten, optionsFlag, unchanged } from './flat-messages.ts';
+import { encodedBodyFlag, fieldCount, flatten, optionsFlag, repeatedBodyFlag, unchanged } from './flat-messages.ts';
 import type { SendOptions, WireMessage } from './message.ts';
 import { MessagePack } from './msgpack.ts';
 
@@ -25,9 +25,10 @@ export class Codec {
   /**
    * Encodes envelopes that leave together. The caller owns the bytes.
    * The first `room` of them (at most 255) are free for a header. `note` is not encoded.
+   * With `sharesBodies`, a body that several streams carry is written once; Troupe 0.4 cannot read that.
    */
-  encodeFrame(messages: readonly WireMessage[], room = 0): Uint8Array {
-    return this.#packr.pack(flatten(messages, this.#written), room);
+  encodeFrame(messages: readonly WireMessage[], room = 0, sharesBodies = false): Uint8Array {
+    return this.#packr.pack(flatten(messages, this.#written, sharesBodies), room);
   }
 
   /** Decodes a frame. @throws CodecError if it is damaged */
@@ -77,10 +78,16 @@ function unflatten(values: readonly unknown[], decodeBody: (bytes: unknown) => u
   let before: WireMessage | undefined;
   for (let at = 0; at < values.length; at += fieldCount) {
     const role = values[at + 11] as number;
-    const [body, options] = role >= optionsFlag ? readOptions(values[at + 1], before) : [values[at + 1], undefined];
+    const [body, options] =
+      (role & optionsFlag) !== 0 ? readOptions(values[at + 1], before) : [values[at + 1], undefined];
     before = {
       type: (values[at] === unchanged ? before?.type : values[at]) as string,
-      body: (role & encodedBodyFlag) === 0 ? body : decodeBody(body),
+      body:
+        role >= repeatedBodyFlag
+          ? earlierBody(messages, body)
+          : (role & encodedBodyFlag) === 0
+            ? body
+            : decodeBody(body),
       from: (values[at + 2] === unchanged ? before?.from : values[at + 2]) as string,
       to: (values[at + 3] === unchanged ? before?.to : values[at + 3]) as string,
       seq: values[at + 4] as number,
@@ -99,6 +106,13 @@ function unflatten(values: readonly unknown[], decodeBody: (bytes: unknown) => u
     messages.push(before);
   }
   return messages;
+}
+
+/** @throws CodecError */
+function earlierBody(messages: readonly WireMessage[], index: unknown): unknown {
+  const earlier = typeof index === 'number' ? messages[index] : undefined;
+  if (earlier === undefined) throw new CodecError('not an envelope: its body is not there');
+  return earlier.body;
 }
 
 /** Reads a body that is in a list with the options of its envelope. @throws CodecError */

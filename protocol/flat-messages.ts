@@ -11,6 +11,8 @@ export const unchanged = null;
 export const encodedBodyFlag = 16;
 /** Added to the role of an envelope with options. In place of its body, it has a list of the body and the options. */
 export const optionsFlag = 32;
+/** Added to the role of an envelope that has, in place of its body, the index of an earlier one with the same. */
+export const repeatedBodyFlag = 64;
 
 /** Bodies that were encoded before; undefined for another one. */
 interface EncodedBodies {
@@ -18,7 +20,8 @@ interface EncodedBodies {
 }
 
 /** Writes all envelopes into one flat list, which is faster than a list of lists. */
-export function flatten(messages: readonly WireMessage[], written: EncodedBodies): unknown[] {
+export function flatten(messages: readonly WireMessage[], written: EncodedBodies, sharesBodies = false): unknown[] {
+  const firstWith = sharesBodies ? new Map<object, number>() : undefined;
   const values = new Array<unknown>(messages.length * fieldCount);
   let at = 0;
   let before: WireMessage | undefined;
@@ -27,7 +30,10 @@ export function flatten(messages: readonly WireMessage[], written: EncodedBodies
     const hasOptions = options !== undefined;
     // Only bodies in streams have several readers.
     const isShared = one.place > 0 && !hasOptions && typeof body === 'object' && body !== null;
-    const encodedBody = isShared ? written.find(body) : undefined;
+    const earlier = isShared ? firstWith?.get(body) : undefined;
+    if (isShared && earlier === undefined) firstWith?.set(body, at / fieldCount);
+    const encodedBody = earlier ?? (isShared && !sharesBodies ? written.find(body) : undefined);
+    const bodyFlag = earlier === undefined ? encodedBodyFlag : repeatedBodyFlag;
     values[at++] = one.type === before?.type ? unchanged : one.type;
     values[at++] = hasOptions ? [body, options === before?.options ? unchanged : options] : (encodedBody ?? body);
     values[at++] = one.from === before?.from ? unchanged : one.from;
@@ -39,7 +45,7 @@ export function flatten(messages: readonly WireMessage[], written: EncodedBodies
     values[at++] = one.request;
     values[at++] = one.stream;
     values[at++] = one.place;
-    values[at++] = one.role + (hasOptions ? optionsFlag : encodedBody === undefined ? 0 : encodedBodyFlag);
+    values[at++] = one.role + (hasOptions ? optionsFlag : encodedBody === undefined ? 0 : bodyFlag);
     before = one;
   }
   return values;

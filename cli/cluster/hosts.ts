@@ -11,6 +11,7 @@ import {
 } from '../../deploy/hosts/cluster-admin.ts';
 import { type ClusterDocument, describeNodes, describeRoles } from '../../deploy/hosts/cluster-document.ts';
 import { type HostReport, queryHosts, relativeClocks } from '../../deploy/hosts/query-hosts.ts';
+import { describeSlowdown } from '../../deploy/hosts/speed-meter.ts';
 import { upgradeProgress } from '../../deploy/hosts/version-skew.ts';
 import { natsStore } from '../../deploy/nats/nats-store.ts';
 import type { NatsClient } from '../../engine/nats/nats-client.ts';
@@ -101,6 +102,8 @@ async function listHosts({ nats }: NatsClient, cluster: string, asJson: boolean)
     if (Math.abs(clock.offsetMs) - clock.uncertaintyMs <= clockOffsetMaxMs) continue;
     printWarning(`the clock of host ${name} is off by ${describeOffset(clock)}: synchronize it with NTP`);
   }
+  const slowdown = reports.find(({ health }) => health?.slowdown)?.health?.slowdown;
+  if (slowdown !== undefined) printWarning(describeSlowdown(slowdown));
   const upgrade = upgradeProgress(document, living);
   if (upgrade !== undefined) {
     const { versions, next } = upgrade;

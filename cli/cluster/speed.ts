@@ -13,7 +13,7 @@ export const command = defineCommand({
 
   troupe cluster speed 10   ten times real time
   troupe cluster speed 0.1  slow enough to watch
-  troupe cluster speed max  as fast as this machine can go; not on several hosts
+  troupe cluster speed max  as fast as the machines can go
 `,
   args: {
     speed: positional('Up to 1000 times real time, or max', { valueHint: 'N' }),

@@ -7,7 +7,7 @@ import { externalMachine } from '../../cluster/cluster-part.ts';
 import { groupMachinesMax, type NodeGroup } from '../../cluster/cluster-spec.ts';
 import { type AddonModule, describeModule } from '../../cluster/extensions/typescript/addon-module.ts';
 import type { Manifest } from '../../cluster/manifests/manifests.ts';
-import { clockOf } from '../../deploy/hosts/cluster-clock.ts';
+import { clockOf, speedOf } from '../../deploy/hosts/cluster-clock.ts';
 import {
   addonHashesOf,
   describeNodes,
@@ -269,8 +269,8 @@ export class HostSession extends LiveSession<HostOptions> {
     const { entry, document } = membership;
     if (seed !== undefined && seed !== String(document.seed))
       this.output.warn(`--seed ${seed} has no effect: cluster ${cluster} already has the seed ${document.seed}`);
-    const { speed = 1 } = newCluster ?? {};
-    if (speed !== 1 && speed !== clockOf(document).speed)
+    const speed = speedOf(newCluster ?? {});
+    if (speed !== 1 && speed !== speedOf(clockOf(document)))
       this.output.warn(`--speed has no effect: cluster ${cluster} already exists; use troupe cluster speed ${speed}`);
     if (saved !== undefined && addonHashesOf(saved.frame) !== addonHashesOf(document.frame))
       this.output.warn('the add-ons have changed since the last start of this host; all hosts need the same versions');

@@ -1,8 +1,8 @@
 /** `troupe trace record`: records a running cluster of several hosts in one trace, or fetches what was recorded. */
 
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
-import { clusterTimeOf } from '../../deploy/hosts/cluster-clock.ts';
 import { specOf } from '../../deploy/hosts/cluster-document.ts';
+import { readReachedTime } from '../../deploy/hosts/nats-pacing.ts';
 import { RecordingSession } from '../../deploy/recording/recording-session.ts';
 import { fetchRecording } from '../../deploy/recording/stored-recording.ts';
 import { defaultStreamLimits, type StreamLimits } from '../../deploy/recording/trace-stream.ts';
@@ -132,7 +132,7 @@ function parseSince(text: string): number {
 async function headerOf(client: NatsClient, { cluster, level }: RecordingRequest): Promise<TraceHeader> {
   const document = await readCluster(client.nats, cluster);
   const [seed, code] = [document.seed, currentCode(version()).fingerprint];
-  const epochMs = Math.floor(clusterTimeOf(document, Date.now()));
+  const epochMs = Math.floor((await readReachedTime(client.nats, document)).nowMs);
   return mergedHeader({ level, version: version(), code, epochMs, seed, cluster: specOf(document) });
 }
 

@@ -2,8 +2,13 @@
 
 import type { CodeVersion } from '../../engine/process/code-version.ts';
 import { HostsError } from '../nats/hosts-error.ts';
-import { type ClusterClock, type ClusterDocument, documentFormatWithClock } from './cluster-document.ts';
-import { checkHostsAreCurrent } from './version-skew.ts';
+import {
+  type ClusterClock,
+  type ClusterDocument,
+  documentFormatAtMax,
+  documentFormatWithClock,
+} from './cluster-document.ts';
+import { checkHostsAreCurrent, isPaced, olderHosts } from './version-skew.ts';
 
 /** The clock of a cluster that has never been paused or changed its speed. */
 const wallClock: ClusterClock = { atMs: 0, wallMs: 0, speed: 1, isPaused: false };
@@ -13,7 +18,20 @@ export function clockOf({ clock = wallClock }: Pick<ClusterDocument, 'clock'>): 
   return clock;
 }
 
-/** Returns the cluster's time at a wall time. Shortly before a change, this is the time of that change. */
+/** Returns the speed of a clock as users give it. */
+export function speedOf({ speed = 1, isMax }: { readonly speed?: number; readonly isMax?: boolean }): number | 'max' {
+  return isMax ? 'max' : speed;
+}
+
+/** Returns whether all hosts count the same time, and not each that of its machine. */
+export function hasCommonTime(document: ClusterDocument): boolean {
+  return document.clock !== undefined || olderHosts(document, isPaced).length === 0;
+}
+
+/**
+ * Returns what the cluster's clock shows at a wall time; the hosts may lag behind it. Shortly before a change, this is
+ * the time of that change.
+ */
 export function clusterTimeOf(document: Pick<ClusterDocument, 'clock'>, nowMs: number): number {
   const { atMs, wallMs, speed, isPaused } = clockOf(document);
   return isPaused ? atMs : atMs + Math.max(0, nowMs - wallMs) * speed;
@@ -29,6 +47,8 @@ export function checkClockHosts(document: ClusterDocument): CodeVersion {
 
 /** Returns the document with another clock. @throws HostsError if a host would ignore it */
 export function withClock(document: ClusterDocument, clock: ClusterClock): ClusterDocument {
+  if (clock.isMax) checkHostsAreCurrent(document, 'run at speed max', isPaced);
+  const format = clock.isMax ? documentFormatAtMax : documentFormatWithClock;
   // An older host that is refused names `code` as the version to run.
-  return { ...document, code: checkClockHosts(document), format: documentFormatWithClock, clock };
+  return { ...document, code: checkClockHosts(document), format, clock };
 }

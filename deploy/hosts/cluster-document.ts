@@ -13,6 +13,8 @@ export const documentFormat = 1;
 export const documentFormatWithAddons = 2;
 /** The format of a cluster with a clock of its own. It keeps out hosts of earlier releases, which would ignore it. */
 export const documentFormatWithClock = 3;
+/** The format while a cluster is at speed `max`. It keeps out hosts of earlier releases, which would not wait for others. */
+export const documentFormatAtMax = 4;
 
 /** The settings of a cluster without its nodes, which belong to hosts. */
 export type ClusterSettings = Omit<ClusterSpec, 'nodes'>;
@@ -45,6 +47,8 @@ export interface HostCode extends CodeVersion {
   readonly exchange: ExchangeFormats;
   /** The version of the commands that it answers (`commandsVersion`); absent up to Troupe 0.2. */
   readonly commands?: number;
+  /** Whether it waits for hosts that lag (`host-pacer.ts`); absent up to Troupe 0.4. */
+  readonly isPaced?: true;
 }
 
 /** The identity of one process of a host. */
@@ -103,6 +107,8 @@ export interface ClusterClock {
   /** ms of the cluster's time per ms of real time, while it is not paused. */
   readonly speed: number;
   readonly isPaused: boolean;
+  /** Speed `max`: `speed` is 1, and the hosts keep setting this clock ahead of their time, which never passes it. */
+  readonly isMax?: true;
 }
 
 /** The document of a cluster. */
@@ -138,15 +144,17 @@ export interface InitialCluster {
   readonly foundedAt: number;
   /** 1 by default. */
   readonly speed?: number;
+  readonly isMax?: boolean;
 }
 
 /** Returns the document of a new cluster, before any host has joined. */
 export function createClusterDocument(initial: InitialCluster, code: CodeVersion, host: string): ClusterDocument {
-  const { frame, seed, foundedAt, speed = 1 } = initial;
+  const { frame, seed, foundedAt, speed = 1, isMax = false } = initial;
   const format = frame.addons === undefined ? documentFormat : documentFormatWithAddons;
   const document = { format, code, frame, seed, foundedAt, foundedBy: host, hosts: {}, members: {} };
-  if (speed === 1) return document;
+  if (speed === 1 && !isMax) return document;
   const clock = { atMs: foundedAt, wallMs: foundedAt, speed, isPaused: false };
+  if (isMax) return { ...document, format: documentFormatAtMax, clock: { ...clock, isMax } };
   return { ...document, format: documentFormatWithClock, clock };
 }
 

@@ -7,16 +7,18 @@
 
 import type { NatsConnection } from 'nats';
 import { type Clock, sleep } from '../../engine/event-loop/clock.ts';
+import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
 import { hostAddress } from '../../protocol/subjects.ts';
 import { checkedSpeed, type StepGoal, stepLimitMs, type TimeAnswer, type TimeRequest } from '../live/time-control.ts';
 import type { BucketStore } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { natsStore } from '../nats/nats-store.ts';
-import { checkClockHosts, clockOf, clusterTimeOf, withClock } from './cluster-clock.ts';
+import { checkClockHosts, clockOf, clusterTimeOf, speedOf, withClock } from './cluster-clock.ts';
 import type { ClusterClock } from './cluster-document.ts';
 import { hostsIn } from './document-inventory.ts';
 import { DocumentStore } from './document-store.ts';
 import type { ClockRequest, HostClock, HostTime } from './host-clock.ts';
+import { isPaced, olderHosts } from './version-skew.ts';
 
 /** The way to the hosts of a cluster. */
 export interface ClockLink {
@@ -64,20 +66,18 @@ export function controlClusterTime(
 
 /** Carries out a request. It returns when the change has happened. @throws HostsError */
 export async function controlHostsTime(link: ClockLink, request: TimeRequest): Promise<TimeAnswer> {
-  if (request.do === 'speed' && checkedSpeed(request.speed) === 'max') {
-    const what = 'cannot run at speed max: its hosts have to keep the same time';
-    throw new HostsError('bad-ask', `cluster ${link.cluster}`, what, 'give a number, such as 10');
-  }
   const control = new ClockControl(link, new DocumentStore(await link.store.open(link.cluster, { isFounding: false })));
   await control.begin();
-  if (request.do === 'speed') await control.change({ speed: request.speed as number });
+  if (request.do === 'speed') await control.change({ speed: checkedSpeed(request.speed) });
   else await control.change({ isPaused: request.do !== 'resume' });
   const reached = request.do === 'step' ? await control.step(request.until) : {};
   return { ...control.answer(), ...reached };
 }
 
-function describeSpeed(speed: number): string {
-  return `messages between hosts take real time, so their latency is ${speed} times higher for the cluster; too high a speed causes timeouts and elections`;
+function describeSpeed(older: string | undefined): string {
+  return older === undefined
+    ? "messages between hosts take real time, so above speed 1 they take longer in the cluster's time; use speed 1 to measure latencies"
+    : `host ${older} runs an earlier release, which does not wait for other hosts: too high a speed causes timeouts and elections`;
 }
 
 /** One request, from the first question to the hosts to the answer. */
@@ -87,6 +87,7 @@ class ClockControl {
   readonly #realTime: Clock;
   #clock = clockOf({});
   #hosts: readonly string[] = [];
+  #unpacedHost: string | undefined;
   /** The last answer of each host that has answered every request. */
   #times = new Map<string, HostTime>();
 
@@ -100,6 +101,7 @@ class ClockControl {
     const { document } = await this.#documents.read();
     checkClockHosts(document);
     this.#clock = clockOf(document);
+    this.#unpacedHost = olderHosts(document, isPaced)[0]?.host;
     this.#hosts = hostsIn(document).sort();
     // The times are read twice if a host is silent, since the others have moved on during the timeout.
     await this.#ask({ do: 'read' }, this.#hosts);
@@ -107,14 +109,20 @@ class ClockControl {
   }
 
   /** Changes the pace, and waits until the hosts have done so. */
-  async change(pace: Partial<Pick<ClusterClock, 'speed' | 'isPaused'>>): Promise<void> {
+  async change(pace: Partial<RunPace>): Promise<void> {
     const before = this.#clock;
-    const { speed, isPaused } = { ...before, ...pace };
-    if (speed !== before.speed || isPaused !== before.isPaused) {
-      const { nowMs, wallMs } = this.#latest();
-      const atMs = before.isPaused ? Math.max(nowMs, before.atMs) : nowMs + noticeMs * before.speed;
+    const { speed = speedOf(before), isPaused = before.isPaused } = pace;
+    if (speed !== speedOf(before) || isPaused !== before.isPaused) {
+      const { nowMs, wallMs, slowdown } = this.#latest();
+      const realSpeed = slowdown?.realSpeed ?? before.speed;
+      const atMs = before.isPaused ? Math.max(nowMs, before.atMs) : nowMs + noticeMs * realSpeed;
       const notice = sleep(this.#realTime, noticeMs);
-      await this.#write({ atMs, wallMs: wallMs + noticeMs, speed, isPaused });
+      await this.#write({
+        atMs,
+        wallMs: wallMs + noticeMs,
+        ...(speed === 'max' ? { speed: 1, isMax: true } : { speed }),
+        isPaused,
+      });
       await notice;
     }
     if (isPaused) await this.#awaitPause();
@@ -145,14 +153,17 @@ class ClockControl {
   }
 
   answer(): TimeAnswer {
-    const { speed, isPaused, atMs } = this.#clock;
+    const { isPaused, atMs, isMax } = this.#clock;
+    const [speed, { nowMs }] = [speedOf(this.#clock), this.#latest()];
     const silentHosts = this.#hosts.filter((host) => !this.#times.has(host));
     const laggingHosts = [...this.#times].filter(([, time]) => isPaused && !time.isPaused).map(([host]) => host);
     return {
       speed,
       isPaused,
-      now: isPaused ? atMs : Math.max(atMs, this.#latest().nowMs),
-      ...(speed > 1 && !isPaused && this.#hosts.length > 1 && { caveat: describeSpeed(speed) }),
+      now: isPaused ? atMs : isMax ? nowMs : Math.max(atMs, nowMs),
+      ...((speed === 'max' || speed > 1) &&
+        !isPaused &&
+        this.#hosts.length > 1 && { caveat: describeSpeed(this.#unpacedHost) }),
       ...(silentHosts.length > 0 && { silentHosts }),
       ...(laggingHosts.length > 0 && { laggingHosts }),
     };
@@ -188,7 +199,7 @@ class ClockControl {
   }
 
   /** Returns the time of the host that is furthest ahead; without any, that of the document. */
-  #latest(): Pick<HostTime, 'nowMs' | 'wallMs'> {
+  #latest(): Pick<HostTime, 'nowMs' | 'wallMs' | 'slowdown'> {
     const [latest] = [...this.#times.values()].sort((a, b) => b.nowMs - a.nowMs);
     const wallMs = this.#realTime.wall();
     return latest ?? { nowMs: clusterTimeOf({ clock: this.#clock }, wallMs), wallMs };

@@ -3,6 +3,7 @@
 import type { Clock } from '../../engine/event-loop/clock.ts';
 import type { MeasuredOffset } from './clock-monitor.ts';
 import type { Membership } from './membership.ts';
+import type { Slowdown } from './speed-meter.ts';
 
 /** The health report of a host. Durations are in ms, times in ms since the Unix epoch on the host's clock. */
 export interface HostHealth {
@@ -31,6 +32,8 @@ export interface HostHealth {
   };
   /** How far the actors are behind the clock. */
   readonly lagMs: number;
+  /** While the cluster lags or runs at speed `max`. */
+  readonly slowdown?: Slowdown;
   readonly lease: { readonly isValid: boolean; readonly ageMs: number };
   readonly nats: { readonly server: string; readonly roundTripMs: number };
   /** The offsets of the other hosts' clocks from this one's. */

@@ -38,6 +38,7 @@ export interface AgentOptions {
   readonly engine: FollowedEngine & Pick<Engine, 'actors' | 'actorCount' | 'lagMs'>;
   /** Answers the requests about the cluster's time. */
   readonly time?: Pick<HostClock, 'answer'>;
+  readonly slowdown?: () => HostHealth['slowdown'];
   /** Returns the envelopes to and from other hosts until now. */
   readonly traffic: () => EnvelopeCounts;
   readonly warn: (line: string) => void;
@@ -101,7 +102,11 @@ export class HostAgent {
     const { connection, membership, engine, traffic } = this.#options;
     const engineHealth = { actors: engine.actorCount(), lagMs: engine.lagMs(), traffic: traffic() };
     const nats = { server: connection.getServer(), roundTripMs: this.#roundTripMs };
-    return healthOf(membership, engineHealth, this.#usage.rates, nats, this.clocks.offsets);
+    const slowdown = this.#options.slowdown?.();
+    return {
+      ...healthOf(membership, engineHealth, this.#usage.rates, nats, this.clocks.offsets),
+      ...(slowdown && { slowdown }),
+    };
   }
 
   #serve(service: (typeof hostServices)[number], answer: (text: string, receivedAt: number) => unknown): void {

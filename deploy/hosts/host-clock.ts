@@ -4,11 +4,13 @@
  */
 
 import type { Engine } from '../../engine/engine.ts';
+import { every } from '../../engine/event-loop/clock.ts';
 import { deepEqual } from '../../protocol/deep-equal.ts';
 import { type StepGoal, type TimeAnswer, watchGoal } from '../live/time-control.ts';
-import { clockOf, clusterTimeOf } from './cluster-clock.ts';
+import { clockOf, clusterTimeOf, speedOf } from './cluster-clock.ts';
 import type { ClusterClock } from './cluster-document.ts';
 import type { Membership } from './membership.ts';
+import type { Slowdown } from './speed-meter.ts';
 
 /** A request to one host. */
 export type ClockRequest =
@@ -23,6 +25,7 @@ export interface HostTime extends Pick<TimeAnswer, 'message'> {
   readonly nowMs: number;
   readonly wallMs: number;
   readonly isPaused: boolean;
+  readonly slowdown?: Slowdown | undefined;
   /** When its next event is due; `nowMs` if it has just sent messages to other hosts. Absent without any event. */
   readonly nextMs?: number;
   /** Whether the goal of a step was reached here; absent if the goal's actor is not on this host. */
@@ -32,11 +35,19 @@ export interface HostTime extends Pick<TimeAnswer, 'message'> {
 /** The options of a host's clock. */
 export interface HostClockOptions {
   readonly engine: Engine;
-  readonly membership: Pick<Membership, 'document' | 'clock' | 'refresh'>;
+  readonly membership: Pick<Membership, 'document' | 'clock' | 'refresh' | 'setClockAhead'>;
+  /** How far the wall clocks of the other hosts are ahead of this machine's. */
+  readonly wallOffsetMs?: number;
+  readonly slowdown?: () => Slowdown | undefined;
   /** Returns how many messages have left for other hosts, once those of the present turn have. */
   readonly sentCount: () => Promise<number>;
   readonly print: (line: string) => void;
 }
+
+/** How far the clock is set ahead at speed `max`, in ms. If all hosts stop, they skip what is left of it. */
+const aheadAtMaxMs = 600_000;
+/** How often the clocks are checked, and by how much the wall clock must have jumped to matter, in ms. */
+const [checkEveryMs, jumpMinMs] = [250, 250];
 
 /** The clock of one host, from `start` to `stop`. */
 export class HostClock {
@@ -48,22 +59,37 @@ export class HostClock {
   #cancelChange = () => {};
   /** How many messages had left after the last round of a step. */
   #sent = 0;
+  /** The cluster's wall time minus the monotonic clock. It stays when the machine's wall clock is set back. */
+  #wallBaseMs: number;
+  #isSettingAhead = false;
+  #stopChecking = () => {};
 
   constructor(options: HostClockOptions) {
     this.#options = options;
+    this.#wallBaseMs = this.#readWallBase();
+  }
+
+  #readWallBase(): number {
+    const { membership, wallOffsetMs = 0 } = this.#options;
+    return membership.clock.wall() + wallOffsetMs - membership.clock.now();
+  }
+
+  #wall(): number {
+    return Math.round(this.#wallBaseMs + this.#options.membership.clock.now());
   }
 
   /** Returns how far the engine is behind the cluster's clock, in ms. */
   behindMs(): number {
     const { engine, membership } = this.#options;
-    return Math.max(0, clusterTimeOf(membership.document, membership.clock.wall()) - engine.now());
+    return Math.max(0, clusterTimeOf(membership.document, this.#wall()) - engine.now());
   }
 
   /** Adopts the cluster's clock. Call this right after the engine has started. */
   start(): void {
     const clock = clockOf(this.#options.membership.document);
     this.#adopt(clock);
-    if (clock.isPaused || clock.speed !== 1) this.#options.print(describeClock(clock));
+    this.#stopChecking = every(this.#options.membership.clock, checkEveryMs, () => void this.#check());
+    if (clock.isPaused || speedOf(clock) !== 1) this.#options.print(describeClock(clock));
   }
 
   /** Adopts the clock of a new document. */
@@ -75,6 +101,7 @@ export class HostClock {
   }
 
   stop(): void {
+    this.#stopChecking();
     this.#cancelChange();
     this.#known = undefined;
   }
@@ -87,11 +114,29 @@ export class HostClock {
     return this.#readTime();
   }
 
+  async #check(): Promise<void> {
+    const { engine, membership } = this.#options;
+    const clock = this.#known;
+    if (clock === undefined || clock.isPaused) return;
+    // A machine that has slept would otherwise stay behind for good, and the others with it.
+    if (this.#readWallBase() - this.#wallBaseMs > jumpMinMs) {
+      this.#wallBaseMs = this.#readWallBase();
+      this.#adopt(clock);
+    }
+    if (!clock.isMax || this.#isSettingAhead || this.behindMs() > aheadAtMaxMs / 2) return;
+    this.#isSettingAhead = true;
+    // Rounded, so that only the first host writes. Without NATS the next check tries again.
+    const stepMs = aheadAtMaxMs / 4;
+    const atMs = Math.floor((engine.now() + aheadAtMaxMs) / stepMs) * stepMs;
+    await membership.setClockAhead(atMs, this.#wall()).catch(() => {});
+    this.#isSettingAhead = false;
+  }
+
   #adopt(clock: ClusterClock): void {
     const { membership } = this.#options;
     this.#known = clock;
     this.#cancelChange();
-    const inMs = clock.wallMs - membership.clock.wall();
+    const inMs = clock.wallMs - this.#wall();
     if (inMs <= 0) {
       this.#follow(clock);
       return;
@@ -102,10 +147,15 @@ export class HostClock {
   }
 
   #follow(clock: ClusterClock, changesAtMs = Number.POSITIVE_INFINITY): void {
-    const { engine, membership } = this.#options;
+    const { engine } = this.#options;
     this.#followed = clock;
     const untilMs = Math.min(changesAtMs, clock.isPaused ? clock.atMs : Number.POSITIVE_INFINITY);
-    engine.time.follow({ nowMs: clusterTimeOf({ clock }, membership.clock.wall()), speed: clock.speed, untilMs });
+    engine.time.follow({
+      nowMs: clusterTimeOf({ clock }, this.#wall()),
+      speed: clock.speed,
+      isMax: clock.isMax,
+      untilMs,
+    });
   }
 
   async #advance(untilMs: number, goal: StepGoal): Promise<HostTime> {
@@ -119,7 +169,7 @@ export class HostClock {
     const watch = isElsewhere ? undefined : watchGoal(engine, goal);
     await new Promise<void>((resolve) => {
       this.#cancelChange = resolve;
-      engine.time.follow({ nowMs: untilMs, speed: clock.speed, untilMs, onPause: resolve });
+      engine.time.follow({ nowMs: untilMs, speed: clock.speed, isMax: clock.isMax, untilMs, onPause: resolve });
     });
     watch?.stop();
     const sentBefore = this.#sent;
@@ -132,14 +182,21 @@ export class HostClock {
   }
 
   #readTime(): HostTime {
-    const { engine, membership } = this.#options;
+    const { engine, slowdown } = this.#options;
     engine.catchUp();
     const nextMs = engine.nextAt();
-    const time = { nowMs: engine.now(), wallMs: membership.clock.wall(), isPaused: engine.time.pace.isPaused };
+    const time = {
+      nowMs: engine.now(),
+      wallMs: this.#wall(),
+      isPaused: engine.time.pace.isPaused,
+      slowdown: slowdown?.(),
+    };
     return Number.isFinite(nextMs) ? { ...time, nextMs } : time;
   }
 }
 
-function describeClock({ speed, isPaused }: ClusterClock): string {
-  return isPaused ? 'the cluster is paused; troupe cluster resume continues it' : `the cluster runs at speed ${speed}`;
+function describeClock(clock: ClusterClock): string {
+  return clock.isPaused
+    ? 'the cluster is paused; troupe cluster resume continues it'
+    : `the cluster runs at speed ${speedOf(clock)}`;
 }

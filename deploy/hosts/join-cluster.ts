@@ -84,7 +84,10 @@ export interface JoinResult {
 export async function joinCluster(buckets: ClusterBuckets, options: JoinOptions): Promise<JoinResult> {
   const { host, exchange = exchangeFormats } = options;
   const { store, cluster, leaseMaxAgeMs } = buckets;
-  const process = { ...thisProcess(), code: { ...options.code, exchange, commands: commandsVersion } };
+  const process = {
+    ...thisProcess(),
+    code: { ...options.code, exchange, commands: commandsVersion, isPaced: true as const },
+  };
   const leases = new LeaseStore(buckets);
   const placement = new DocumentStore(buckets);
   const restoreStore = async () => {

@@ -25,16 +25,19 @@ import type { HostNetwork } from '../metrics/host-view.ts';
 import { extractTraces, type TracePropagation, traceTransport } from '../metrics/traced-transport.ts';
 import { HostRecorder } from '../recording/host-recorder.ts';
 import { announceCloudMachines, cloudMachinesOf } from './cloud-machines.ts';
-import { clusterTimeOf } from './cluster-clock.ts';
+import { hasCommonTime } from './cluster-clock.ts';
 import { type ClusterDocument, nodesOfHost, specOf } from './cluster-document.ts';
 import { hostsIn, inventoryOfDocument } from './document-inventory.ts';
 import type { EnvelopeCounts } from './health.ts';
 import { HostAgent } from './host-agent.ts';
 import { HostClock } from './host-clock.ts';
+import type { HostPacer } from './host-pacer.ts';
 import { HostTraffic } from './host-traffic.ts';
 import { HostWatch } from './host-watch.ts';
 import type { Membership } from './membership.ts';
 import { natsFaultClient, type ServedFaults, serveFaults } from './nats-faults.ts';
+import { holdForStart, pacedPeersOf, paceOverNats, type ReachedTime } from './nats-pacing.ts';
+import { describeSlowdown } from './speed-meter.ts';
 
 /** The options of a live host. */
 export interface LiveHostOptions
@@ -52,7 +55,7 @@ export interface LiveHostOptions
   readonly tracePropagation?: TracePropagation | undefined;
 }
 
-/** How far an engine may lag behind the clock before messages from other hosts have to wait, in ms. */
+/** How far an engine may be behind the other hosts before messages from other hosts have to wait, in ms. */
 const lagMaxMs = 2_000;
 
 /** A host from joining to leaving. */
@@ -70,6 +73,7 @@ export class LiveHost {
   readonly agent: HostAgent;
   /** How this host is joined to the others, for its metrics. */
   readonly network: HostNetwork;
+  readonly #pacer: HostPacer;
   readonly #recorder: HostRecorder;
   readonly #flight: FlightRecorder | undefined;
   readonly #servedFaults: ServedFaults;
@@ -103,11 +107,15 @@ export class LiveHost {
         if (host !== undefined) host.#handleDocument(document);
       },
     });
-    host = new LiveHost(options, lost.signal);
+    host = new LiveHost(options, lost.signal, await holdForStart(options.natsClient.nats, membership));
     return host;
   }
 
-  private constructor({ natsClient, membership, print, warn, ...options }: LiveHostOptions, lost: AbortSignal) {
+  private constructor(
+    { natsClient, membership, print, warn, ...options }: LiveHostOptions,
+    lost: AbortSignal,
+    time: ReachedTime,
+  ) {
     this.#lost = lost;
     const { tracePropagation } = options;
     const { host, cluster, document, entry, nodes } = membership;
@@ -139,9 +147,10 @@ export class LiveHost {
       refuse: (envelope) => this.liveCluster.engine.bounceRequest(envelope),
       onPressure: (isHigh) => this.#handlePressure(isHigh),
       onLoss: (loss) => warn(describeLoss(loss)),
-      isBehind: () => this.liveCluster.engine.lagMs() > lagMaxMs,
+      isBehind: () => this.liveCluster.engine.time.backlogMs() > lagMaxMs,
     });
-    const now = Math.floor(clusterTimeOf(document, membership.clock.wall()));
+    const now = Math.floor(time.nowMs);
+    const slowdown = () => this.#pacer.slowdown;
     // Every start is a run of its own. With the random numbers of an earlier run, two objects would get the same UID.
     const start = membership.joinedAtChange;
     const seed = `${document.seed}/${host}/${start}`;
@@ -160,16 +169,19 @@ export class LiveHost {
       numbersFrom,
       hostPart: {
         part: this.part,
+        explainLag: () => this.#pacer.slowdown && describeSlowdown(this.#pacer.slowdown),
         transport: tracePropagation === undefined ? this.transport : traceTransport(this.transport, tracePropagation),
       },
     });
     const sentCount = () => nextTurn().then(() => this.transport.statistics.sent.envelopes);
-    this.clock = new HostClock({ engine: this.liveCluster.engine, membership, sentCount, print });
     const connection = natsClient.nats;
     const { engine } = this.liveCluster;
+    this.clock = new HostClock({ engine, membership, wallOffsetMs: time.wallOffsetMs, slowdown, sentCount, print });
+    this.#pacer = paceOverNats(connection, this.transport, engine, membership);
     const hostNames = async () => hostsIn(membership.document);
     this.traffic = new HostTraffic(this.liveCluster.cluster, connection, this.transport, membership);
     this.#handleDocument(document);
+    if (time.host !== undefined) this.#pacer.handleReport({ host: time.host, nowMs: now });
     this.#stopAnnouncing = announceCloudMachines(this.liveCluster.cluster, membership);
     this.clientFaults = new ClientFaults(() => newestRevisionOfHost(this.liveCluster.cluster));
     const { request } = natsFaultClient(connection, cluster, hostNames);
@@ -207,7 +219,7 @@ export class LiveHost {
       answerFlight: flightAnswers(this.liveCluster.engine, connection, this.#flight),
       cluster,
       epochMs: now,
-      hasClusterClock: () => membership.document.clock !== undefined,
+      hasClusterClock: () => hasCommonTime(membership.document),
     });
     const traffic = () => trafficOf(this.transport);
     this.agent = new HostAgent({
@@ -215,6 +227,7 @@ export class LiveHost {
       membership,
       engine: this.liveCluster.engine,
       time: this.clock,
+      slowdown,
       traffic,
       warn,
     });
@@ -222,6 +235,7 @@ export class LiveHost {
       hosts: () => Object.values(membership.document.hosts).filter(({ leftAt }) => leftAt === undefined).length,
       lease: membership.lease,
       nats: natsClient,
+      pace: this.#pacer,
       transport: this.transport,
       roundTrips: this.agent.roundTrips,
       clocks: this.agent.clocks.offsets,
@@ -255,6 +269,7 @@ export class LiveHost {
     this.agent.stop();
     this.#others.stop();
     this.clock.stop();
+    this.#pacer.stop();
     this.#servedFaults.stop();
     this.faults.stop();
     this.traffic.stop();
@@ -272,6 +287,12 @@ export class LiveHost {
     this.#others.handleDocument(document);
     this.clock.update();
     this.traffic.update();
+    const nodeCount = Object.values(hosts)
+      .flatMap(({ nodes }) => nodes)
+      .reduce((sum, { count }) => sum + count, 0);
+    this.#pacer.setPeers(pacedPeersOf(document, this.part.host), nodeCount);
+    for (const [name, process] of this.#processes)
+      if (hosts[name]?.id !== process) this.transport.forgetHost(hostAddress(frame.name, name, 'wire'));
     for (const [name, entry] of Object.entries(hosts)) {
       if (name === this.part.host) continue;
       // A fault of a zone applies on all hosts, so each of them knows the zones of all machines.

@@ -6,6 +6,7 @@ import type { NodeConfig } from '../../protocol/node-config.ts';
 import type { BucketStore, ClusterBuckets } from '../nats/bucket-store.ts';
 import { HostsError } from '../nats/hosts-error.ts';
 import { findLostClaim, hostLostError, leaveHost, releaseHost, setCloudMachines, startMember } from './claims.ts';
+import { clusterTimeOf } from './cluster-clock.ts';
 import {
   type CloudMachine,
   type ClusterDocument,
@@ -153,6 +154,15 @@ export class Membership {
     this.#handleVersion(
       await this.#placement.change((to) => setCloudMachines(to, this.host, this.process.id, machines)),
     );
+  }
+
+  /** Sets the clock of a cluster that runs at speed `max` ahead, so that it shows `atMs` at `wallMs`. @throws HostsError */
+  async setClockAhead(atMs: number, wallMs: number): Promise<void> {
+    const change = (to: ClusterDocument) =>
+      to.clock?.isMax && !to.clock.isPaused && clusterTimeOf(to, wallMs) < atMs
+        ? { ...to, clock: { ...to.clock, atMs, wallMs } }
+        : to;
+    this.#handleVersion(await this.#placement.change(change));
   }
 
   /**

@@ -8,6 +8,7 @@ import { HostsError } from '../nats/hosts-error.ts';
 import {
   type ClusterDocument,
   documentFormat,
+  documentFormatAtMax,
   documentFormatWithAddons,
   documentFormatWithClock,
   type ExchangeFormats,
@@ -24,10 +25,18 @@ export const exchangeFormats: ExchangeFormats = { writes: 1, reads: [1, 1] };
  */
 export const commandsVersion = 1;
 
+const answersCommands = ({ code }: HostEntry) => (code?.commands ?? 0) >= commandsVersion;
+
+/** Returns whether a host waits for those that lag. */
+export const isPaced = (entry: HostEntry | undefined) => entry?.code?.isPaced === true;
+
 /** Returns the hosts that have not left and do not answer these commands, each with its version of Troupe. */
-export function olderHosts({ hosts, code }: ClusterDocument): { host: string; version: string }[] {
+export function olderHosts(
+  { hosts, code }: ClusterDocument,
+  isCurrent = answersCommands,
+): { host: string; version: string }[] {
   return Object.entries(hosts)
-    .filter(([, entry]) => entry.leftAt === undefined && (entry.code?.commands ?? 0) < commandsVersion)
+    .filter(([, entry]) => entry.leftAt === undefined && !isCurrent(entry))
     .map(([host, entry]) => ({ host, version: codeOf(entry, code).version }));
 }
 
@@ -37,8 +46,8 @@ export function olderHosts({ hosts, code }: ClusterDocument): { host: string; ve
  * @param need what the older host cannot do, such as `change the cluster's clock`
  * @throws HostsError that names the first older host
  */
-export function checkHostsAreCurrent(document: ClusterDocument, need: string): void {
-  const [older] = olderHosts(document);
+export function checkHostsAreCurrent(document: ClusterDocument, need: string, isCurrent = answersCommands): void {
+  const [older] = olderHosts(document, isCurrent);
   if (older === undefined) return;
   const fix = `upgrade it or stop it; if it is gone for good, run troupe cluster hosts --release ${older.host}`;
   throw new HostsError('other-code', `host ${older.host}`, `runs Troupe ${older.version}, which cannot ${need}`, fix);
@@ -64,7 +73,7 @@ export function checkVersionSkew(
   living: ReadonlySet<string>,
 ): void {
   const { format, code, frame, hosts } = document;
-  if (![documentFormat, documentFormatWithAddons, documentFormatWithClock].includes(format)) {
+  if (![documentFormat, documentFormatWithAddons, documentFormatWithClock, documentFormatAtMax].includes(format)) {
     const what = `was created by Troupe ${code.version}, which writes format ${format}; this is ${own.version}, which writes format ${documentFormat}`;
     throw new HostsError('other-code', `cluster ${frame.name}`, what, `run Troupe ${code.version} on all hosts`);
   }

@@ -29,6 +29,8 @@ import { storedVolumes, unstoredVolumes } from './volume-disks.ts';
 export interface HostPart {
   readonly part: ClusterPart;
   readonly transport: Transport;
+  /** Says how fast the cluster runs while it lags, and which host limits it. */
+  readonly explainLag?: () => string | undefined;
 }
 
 /** The options of a live cluster. */
@@ -107,7 +109,11 @@ export class LiveCluster {
       numbersFrom,
       onFailure: 'crash',
       fingerprint: options.record !== undefined,
-      wall: { speed, onLag: (behindMs) => warn(describeLag(behindMs)), ...(time !== undefined && { time }) },
+      wall: {
+        speed,
+        onLag: (behindMs) => warn([describeLag(behindMs), hostPart?.explainLag?.() ?? []].flat().join('; ')),
+        ...(time !== undefined && { time }),
+      },
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),
       ...(hostPart !== undefined && { transport: hostPart.transport }),
     });

@@ -42,7 +42,7 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
   {
     name: 'troupe_lag_seconds',
     type: 'gauge',
-    help: 'How far the actors lag behind the clock. If this stays above a second, the machine is too slow for this host.',
+    help: 'How far the actors lag behind the clock. If this stays above a second, a machine is too slow for its host.',
     read: ({ engine }) => engine.lagMs() / 1000,
   },
   {
@@ -168,6 +168,18 @@ export const hostMetrics: readonly (NumberMetric | HistogramMetric)[] = [
     type: 'gauge',
     help: 'Bytes from other hosts queued for the actors on this host.',
     read: ({ transport }) => transport.statistics.waitingBytes,
+  }),
+  ofNetwork({
+    name: 'troupe_real_speed_ratio',
+    type: 'gauge',
+    help: "Seconds of the cluster's time per second of real time.",
+    read: ({ pace }) => pace.realSpeed,
+  }),
+  ofNetwork({
+    name: 'troupe_speed_limited_by',
+    type: 'gauge',
+    help: 'Always 1, while the cluster lags or runs at speed max. The label names the host that the others wait for.',
+    read: ({ pace: { slowdown } }) => (slowdown === undefined ? [] : [[{ peer: slowdown.limitedBy }, 1]]),
   }),
   ofNetwork({
     name: 'troupe_clock_offset_seconds',

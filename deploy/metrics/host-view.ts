@@ -26,6 +26,7 @@ export interface HostNetwork {
   /** The hosts that have joined and not left, this one included. */
   readonly hosts: () => number;
   readonly lease: { isCertainlyValid(): boolean; readonly ageMs: number };
+  readonly pace: { readonly realSpeed: number; readonly slowdown: { readonly limitedBy: string } | undefined };
   readonly nats: { readonly isConnected: boolean };
   readonly transport: { readonly statistics: NatsTransportStatistics };
   /** The round trips to the NATS server, in seconds. */

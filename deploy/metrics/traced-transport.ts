@@ -21,6 +21,8 @@ export function traceTransport(transport: Transport, propagation: TracePropagati
   return {
     isLocal: (address) => transport.isLocal(address),
     machineOf: (address) => transport.machineOf(address),
+    addMachine: (machine) => transport.addMachine?.(machine),
+    removeMachine: (machine) => transport.removeMachine?.(machine),
     subscribe: (subject, isQueue) => transport.subscribe(subject, isQueue),
     unsubscribe: (subject) => transport.unsubscribe(subject),
     send: (message) => {

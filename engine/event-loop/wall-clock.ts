@@ -7,6 +7,7 @@ import type { EngineCore } from '../core/engine-core.ts';
 import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
 import { callInNextTurn } from './next-turn.ts';
+import { type HostsLimit, TimeLimit } from './time-limit.ts';
 
 /** The source of real time; tests use their own. */
 export interface TimeSource extends Pick<Clock, 'now' | 'wait'>, Partial<Pick<Clock, 'wall'>> {
@@ -34,6 +35,8 @@ export interface SharedClock {
   /** The time that it shows now. */
   readonly nowMs: number;
   readonly speed: number;
+  /** Whether it is kept ahead of the run, which therefore goes as fast as it can. */
+  readonly isMax?: boolean | undefined;
   /** The time at which it stops, if it does. The run pauses when it has got there. */
   readonly untilMs?: number;
   /** Called when the run has paused at `untilMs`, or later if it was past that time already. */
@@ -83,11 +86,15 @@ const lagReportIntervalMs = 10_000;
  * time.
  */
 export class WallClock {
+  /** Called whenever the run yields to the rest of the process. */
+  afterTurn: (() => void) | undefined;
   private readonly core: EngineCore;
   private readonly loop: EventLoop;
   /** Virtual ms per real ms. */
   private speed: number;
   private isPaused = false;
+  private followsAtMax = false;
+  private limit: TimeLimit | undefined;
   private readonly time: TimeSource;
   private readonly onLag: ((behindMs: number) => void) | undefined;
   /** The real clock and the virtual one (µs) when the run was started. */
@@ -121,7 +128,11 @@ export class WallClock {
 
   /** The present speed, and whether the run is paused. */
   get pace(): RunPace {
-    return { speed: this.speed === Number.POSITIVE_INFINITY ? 'max' : this.speed, isPaused: this.isPaused };
+    return { speed: this.#isMax ? 'max' : this.speed, isPaused: this.isPaused };
+  }
+
+  get #isMax(): boolean {
+    return this.followsAtMax || this.speed === Number.POSITIVE_INFINITY;
   }
 
   /** Changes the speed from now on. A run that is behind does not catch up any more. */
@@ -139,17 +150,27 @@ export class WallClock {
   }
 
   /** Follows a shared clock from now on. A run that is behind it catches up, and one that is ahead of it waits. */
-  follow({ nowMs, speed, untilMs = Number.POSITIVE_INFINITY, onPause }: SharedClock): void {
+  follow({ nowMs, speed, isMax = false, untilMs = Number.POSITIVE_INFINITY, onPause }: SharedClock): void {
     const { epochMs } = this.core.settings;
     this.speed = factorOf(speed);
     this.startedAt = this.time.now();
     this.startedUs = Math.round((nowMs - epochMs) * 1000);
     this.wallOffsetMs = undefined;
+    this.followsAtMax = isMax;
     this.untilUs = Math.round((untilMs - epochMs) * 1000);
     this.onPause = onPause;
     if (this.isPaused && this.core.nowUs >= this.untilUs) onPause?.();
     else this.isPaused = false;
     this.hurry();
+  }
+
+  /** Sets how far other hosts let the run go. What it loses by that is lag, which it makes up later. */
+  setLimit(limit: HostsLimit): void {
+    const [core, now] = [this.core, this.time.now()];
+    const fromUs =
+      this.isRunning && !this.isBehind ? Math.max(this.#dueUs(now), core.nowUs - leadMs * 1000) : core.nowUs;
+    this.limit = new TimeLimit(limit, core.settings.epochMs, fromUs, now);
+    this.#takeTurnSoon();
   }
 
   #stop(): void {
@@ -250,10 +271,23 @@ export class WallClock {
     this.cancelTurn = this.time.yield(() => this.#turn());
   }
 
-  /** Returns how many ms of real time the next event is overdue. */
+  /** Returns how many ms of real time the next event is overdue; 0 at speed `max`. */
   lagMs(): number {
+    return this.#isMax ? 0 : this.behindMs();
+  }
+
+  /** Returns by how many ms of real time the run has missed the clock, by its own work or by waiting for other hosts. */
+  behindMs(): number {
+    if (this.ended === undefined || this.isPaused) return 0;
+    const now = this.time.now();
+    const reachedUs = Math.min(this.core.queue.nextTime(), this.#dueUs(now));
+    return Math.max(0, this.#clockUs(now) - reachedUs) / 1000 / this.speed;
+  }
+
+  /** Returns how many ms of its own time the run could advance without waiting for the clock or for other hosts. */
+  backlogMs(): number {
     if (this.ended === undefined || this.isPaused || this.speed === Number.POSITIVE_INFINITY) return 0;
-    return Math.max(0, this.#dueUs(this.time.now()) - this.core.queue.nextTime()) / 1000 / this.speed;
+    return Math.max(0, this.#dueUs(this.time.now()) - this.core.queue.nextTime()) / 1000;
   }
 
   /** Processes what is due at a real time, as far as one time slice allows. */
@@ -262,7 +296,7 @@ export class WallClock {
     const loop = this.loop;
     const { queue } = core;
     const dueUs = this.#dueUs(startedAt);
-    const untilUs = Math.min(dueUs + leadMs * 1000 * this.speed, this.untilUs);
+    const untilUs = this.#dueUs(startedAt + leadMs);
     this.isBehind = true;
     for (let next = queue.nextTime(); next <= untilUs && next < core.blockedUntilUs; next = queue.nextTime()) {
       if (!loop.next()) break;
@@ -272,7 +306,7 @@ export class WallClock {
     this.isBehind = false;
     const reachedUs = Math.min(dueUs, core.blockedUntilUs - 1);
     if (reachedUs !== Number.POSITIVE_INFINITY) loop.runTo(reachedUs);
-    if (core.nowUs >= dueUs) this.catchingUp = undefined;
+    if (core.nowUs >= this.#clockUs(startedAt)) this.catchingUp = undefined;
     if (core.nowUs < this.untilUs || queue.nextTime() <= this.untilUs) return;
     this.#stop();
     this.onPause?.();
@@ -289,6 +323,7 @@ export class WallClock {
       this.#fail(error);
       return;
     }
+    this.afterTurn?.();
     if (this.ended === undefined || this.isPaused) return;
     this.#reportLag(startedAt);
     if (this.isBehind) this.#takeTurnSoon();
@@ -312,9 +347,12 @@ export class WallClock {
   #waitForNext(): void {
     const { blockedUntilUs, queue } = this.core;
     const nextUs = Math.min(queue.nextTime(), this.untilUs);
-    const waitMs =
-      nextUs >= blockedUntilUs ? waitMsMax : (nextUs - this.#dueUs(this.time.now())) / 1000 / this.speed - leadMs;
     const now = this.time.now();
+    const dueInMs = Math.max(
+      (nextUs - this.#clockUs(now)) / 1000 / this.speed,
+      this.limit?.waitMsFor(nextUs, now) ?? 0,
+    );
+    const waitMs = nextUs >= blockedUntilUs ? waitMsMax : dueInMs - leadMs;
     const leastMs = now - this.lastInputAt > restsAfterMs ? restingTurnMs : 1;
     const inMs = Math.min(Math.max(Math.ceil(waitMs), leastMs), waitMsMax);
     this.cancelTurn = this.time.wait(inMs, () => this.#wake(now + inMs));
@@ -335,8 +373,8 @@ export class WallClock {
 
   #reportLag(now: number): void {
     if (this.onLag === undefined || now - this.lagReportedAt < lagReportIntervalMs) return;
-    if (this.speed === Number.POSITIVE_INFINITY) return;
-    const behindMs = (this.#dueUs(now) - this.core.nowUs) / 1000 / this.speed;
+    if (this.#isMax) return;
+    const behindMs = (this.#clockUs(now) - this.core.nowUs) / 1000 / this.speed;
     if (behindMs < lagMinMs) return;
     const before = this.catchingUp;
     if (before !== undefined) {
@@ -351,6 +389,11 @@ export class WallClock {
 
   /** Returns the time in µs that the run should have reached at a real time. */
   #dueUs(now: number): number {
+    return Math.min(this.#clockUs(now), this.limit?.usAt(now) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Returns the time in µs that the clock shows at a real time. */
+  #clockUs(now: number): number {
     if (this.speed === Number.POSITIVE_INFINITY) return Number.POSITIVE_INFINITY;
     return Math.min(this.startedUs + Math.floor((now - this.startedAt) * 1000 * this.speed), this.untilUs);
   }

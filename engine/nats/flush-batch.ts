@@ -1,11 +1,11 @@
 /**
- * The envelopes that are sent together: those to the same subject share a frame if the order of each pair allows it.
+ * The envelopes that are sent together: those to the same subject or host share a frame if the order of each pair allows it.
  */
 
 import type { WireMessage } from '../../protocol/message.ts';
 import { PUBLISHED, STREAM_OPEN } from '../core/envelope.ts';
 
-/** Envelopes to one subject that are sent in one frame. */
+/** Envelopes to one subject, or to the nodes of one host, that are sent in one frame. */
 export class OutgoingFrame {
   readonly subject: string;
   /** Whether several hosts may receive messages to this subject. */
@@ -26,7 +26,7 @@ export class OutgoingFrame {
 }
 
 /** How many envelopes a frame may hold. */
-const envelopesPerFrameMax = 256;
+const envelopesPerFrameMax = 4096;
 /**
  * How many envelopes a frame to a group may hold. One member receives them all, so a burst is split into several
  * frames.
@@ -57,8 +57,9 @@ export class FlushBatch {
     this.#isShared = isShared;
   }
 
-  add(envelope: WireMessage): void {
-    const frame = this.#frameFor(envelope);
+  /** `subject` is that of the receiver, or of its host. */
+  add(envelope: WireMessage, subject = envelope.to): void {
+    const frame = this.#frameFor(envelope, subject);
     frame.envelopes.push(envelope);
     this.count++;
     if (!this.#hasShared) return;
@@ -83,12 +84,11 @@ export class FlushBatch {
     return frames;
   }
 
-  #frameFor(envelope: WireMessage): OutgoingFrame {
-    const { to } = envelope;
+  #frameFor(envelope: WireMessage, to: string): OutgoingFrame {
     const openFrame = this.#open.get(to);
     if (openFrame !== undefined && this.#mayJoin(openFrame, envelope)) return openFrame;
     const isToAll = envelope.role === PUBLISHED;
-    const isShared = isToAll || this.#isShared(to);
+    const isShared = isToAll || this.#isShared(envelope.to);
     const newFrame = new OutgoingFrame(to, isShared, isToAll, this.#frames.length);
     this.#frames.push(newFrame);
     this.#open.set(to, newFrame);

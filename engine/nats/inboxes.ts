@@ -13,11 +13,15 @@ export function isInbox(subject: string | undefined): subject is string {
 
 /** Returns whether a subject is where another transport waits for a reply: as `own`, but of any host, and with a number. */
 export function isTransportInbox(subject: string | undefined, own: string): boolean {
-  const [tokens, ownTokens] = [subject?.split('.') ?? [], own.split('.')];
+  return subject !== undefined && isOfAnyTransport(subject, own) && /^\d+$/.test(subject.split('.').at(-1) ?? '');
+}
+
+/** Returns whether a subject is one token below `own`, or below the same subject of another host. */
+export function isOfAnyTransport(subject: string, own: string): boolean {
+  const [tokens, ownTokens] = [subject.split('.'), own.split('.')];
   const hostIndex = ownTokens.length - 2;
   return (
     tokens.length === ownTokens.length + 1 &&
-    ownTokens.every((token, index) => index === hostIndex || token === tokens[index]) &&
-    /^\d+$/.test(tokens.at(-1) ?? '')
+    ownTokens.every((token, index) => index === hostIndex || token === tokens[index])
   );
 }

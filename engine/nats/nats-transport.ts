@@ -1,19 +1,21 @@
 /**
  * The NATS transport: it sends an engine's envelopes to the actors of other hosts, and receives theirs.
  *
- * The NATS subject of an envelope is its `to`. Delivery is at most once: losses are counted and reported, and a sender
- * that waits for a reply retries.
+ * The NATS subject of an envelope is its `to`, unless it shares a frame with those to other nodes of the same host.
+ * Delivery is at most once: losses are counted and reported, and a sender that waits for a reply retries.
  */
 
 import type { Msg } from 'nats';
 import { Codec } from '../../protocol/codec.ts';
 import type { WireMessage } from '../../protocol/message.ts';
 import { isAddress } from '../../protocol/subjects.ts';
+import { PUBLISHED } from '../core/envelope.ts';
 import type { Transport } from '../core/transport.ts';
 import { every } from '../event-loop/clock.ts';
 import { FlushBatch } from './flush-batch.ts';
 import { FragmentReassembly } from './fragment-reassembly.ts';
 import { BROADCAST, BROADCAST_FRAGMENT, FRAGMENT, FrameError, LOCATE, readFragment, readFrameHeader } from './frame.ts';
+import { bundleToken, HostRoutes } from './host-routes.ts';
 import { isTransportInbox } from './inboxes.ts';
 import { LossCounter, type LossReason, type LossReport } from './loss-counter.ts';
 import type { NatsClient, NatsEvent } from './nats-client.ts';
@@ -85,7 +87,13 @@ export interface NatsTransportStatistics {
 }
 
 /** How many envelopes are collected before they are sent without waiting for the end of the turn. */
-const batchEnvelopesMax = 256;
+const batchEnvelopesMax = 16_384;
+/** From so many frames in one turn on, it pays to learn which hosts they go to. */
+const framesWorthBundling = 8;
+/** For how many ms after a packet a host counts as one with packets. */
+const packetsLastMs = 1_000;
+/** The last token of the subject for notes between the hosts themselves. */
+export const noteToken = 'notes';
 /** The reasons for losses while there is no connection. The client's word of the next one has their sum. */
 const disconnectedReasons: readonly LossReason[] = ['disconnected', 'connection lost'];
 /** The reasons that the events of the client tell. */
@@ -97,26 +105,27 @@ const maintenanceMs = 1_000;
 export class NatsTransport implements Transport {
   readonly isLocal: Transport['isLocal'];
   readonly machineOf: Transport['machineOf'];
+  /** Gets what `sendNote` of another host has sent. */
+  onNote: (text: string) => void = () => {};
   readonly #options: NatsTransportOptions;
   readonly #client: NatsClient;
   readonly #codec = new Codec();
   readonly #losses: LossCounter;
   readonly #batch: FlushBatch;
+  readonly #routes: HostRoutes;
   readonly #window: SendWindow;
   readonly #sendQueue: SendQueue;
   readonly #reassembly: FragmentReassembly;
   readonly #receiveQueue: ReceiveQueue;
   readonly #subscriptions: NatsSubscriptions;
-  /**
-   * The prefix of the subjects for replies to this transport, and the subject for fragments of large requests to its
-   * groups.
-   */
   readonly #inbox: string;
   readonly #replyPrefix: string;
-  readonly #fragmentSubject: string;
+  /** The subject for bundles, and for fragments of large requests to this host's groups. */
+  readonly #bundleSubject: string;
   readonly #stopMaintaining: () => void;
   readonly #removeListener: () => void;
   readonly #received = { frames: 0, envelopes: 0, bytes: 0 };
+  #packetAt = Number.NEGATIVE_INFINITY;
   #isFlushing = false;
   #isClosed = false;
   #hasLeftGroups = false;
@@ -167,7 +176,8 @@ export class NatsTransport implements Transport {
     );
     this.#inbox = inbox;
     this.#replyPrefix = `${inbox}.`;
-    this.#fragmentSubject = `${inbox}.pieces`;
+    this.#bundleSubject = `${inbox}.${bundleToken}`;
+    this.#routes = new HostRoutes(inbox);
     for (const pattern of [...options.ownSubjects, `${inbox}.*`]) this.addLocalPattern(pattern);
     this.#removeListener = client.onEvent((event) => this.#handleEvent(event));
     this.#stopMaintaining = every(client.clock, maintenanceMs, () => this.#maintain());
@@ -183,6 +193,23 @@ export class NatsTransport implements Transport {
       openBytes: this.#window.unconfirmedBytes,
       waitingBytes: this.#receiveQueue.bytes + this.#reassembly.bytes,
     };
+  }
+
+  /** How many bytes were sent, and whether packets of applications were among the last. */
+  get activity(): { bytes: number; hasPackets: boolean } {
+    return { bytes: this.#sendQueue.sent.bytes, hasPackets: this.#client.clock.now() - this.#packetAt < packetsLastMs };
+  }
+
+  /** Sends a text to another host, behind all envelopes so far. Its loss is not counted. */
+  sendNote(subject: string, text: string): void {
+    this.flush();
+    if (this.#lossReason() === undefined) this.#client.nats.publish(subject, text);
+  }
+
+  /** Forgets which nodes the transport with this inbox has. */
+  forgetHost(inbox: string): void {
+    this.flush();
+    this.#routes.forget(inbox);
   }
 
   /** Subscribes to a subject or pattern of this host's own addresses. */
@@ -216,7 +243,8 @@ export class NatsTransport implements Transport {
 
   send(envelope: WireMessage): void {
     if (this.#sendQueue.isBlocked(envelope)) return;
-    this.#batch.add(envelope);
+    if (envelope.type === 'packet.forward') this.#packetAt = this.#client.clock.now();
+    this.#batch.add(envelope, envelope.role === PUBLISHED ? undefined : this.#routes.find(envelope.to));
     if (this.#batch.count >= batchEnvelopesMax) this.flush();
     else if (!this.#isFlushing) {
       this.#isFlushing = true;
@@ -236,6 +264,11 @@ export class NatsTransport implements Transport {
       return;
     }
     for (const frame of frames) this.#sendQueue.send(frame);
+    if (frames.length < framesWorthBundling) return;
+    for (const { subject, isShared } of frames) {
+      const reply = isShared ? undefined : this.#routes.ask(subject, this.#client.clock.now());
+      if (reply !== undefined) this.#sendQueue.locate(subject, reply);
+    }
   }
 
   /** Leaves the groups of this host's actors before it ends. What was sent to them here still arrives. */
@@ -264,13 +297,17 @@ export class NatsTransport implements Transport {
 
   #receive(message: Msg, isFirst: (isToAll: boolean) => boolean): void {
     const { subject, data } = message;
+    if (subject === this.#replyPrefix + noteToken) {
+      if (this.#options.fence.isOpen()) callEngine(() => this.onNote(message.string()));
+      return;
+    }
     this.#received.frames++;
     this.#received.bytes += data.length;
     if (!this.#options.fence.isOpen()) {
       this.#losses.add('fenced off', 1, `a frame to ${subject}`);
       return;
     }
-    if (subject.startsWith(this.#replyPrefix) && subject !== this.#fragmentSubject) {
+    if (subject.startsWith(this.#replyPrefix) && subject !== this.#bundleSubject) {
       if (isFirst(false)) this.#receiveReply(message, Number(subject.slice(this.#replyPrefix.length)));
       return;
     }
@@ -286,8 +323,7 @@ export class NatsTransport implements Transport {
     const { kind, content } = readFrameHeader(message.data);
     if (!isFirst(kind === BROADCAST || kind === BROADCAST_FRAGMENT)) return;
     if (kind === LOCATE) {
-      if (isTransportInbox(message.reply, this.#inbox))
-        message.respond(new TextEncoder().encode(this.#fragmentSubject));
+      if (isTransportInbox(message.reply, this.#inbox)) message.respond(new TextEncoder().encode(this.#bundleSubject));
     } else if (kind === FRAGMENT || kind === BROADCAST_FRAGMENT) {
       const { frame, lost } = this.#reassembly.add(readFragment(content), this.#client.clock.now());
       this.#losses.add('incomplete', lost, `a large frame to ${message.subject}`);
@@ -297,7 +333,13 @@ export class NatsTransport implements Transport {
 
   #receiveReply({ headers, data }: Msg, number: number): void {
     if (headers?.code === 503) this.#sendQueue.handleNoResponders(number);
-    else this.#sendQueue.handleLocateReply(number, new TextDecoder().decode(data));
+    else {
+      const subject = new TextDecoder().decode(data);
+      this.#sendQueue.handleLocateReply(number, subject);
+      // What waits for the old route must not be overtaken on the new one.
+      this.flush();
+      this.#routes.handleAnswer(number, subject);
+    }
   }
 
   #decode(content: Uint8Array): WireMessage[] | undefined {
@@ -326,6 +368,7 @@ export class NatsTransport implements Transport {
     // A host that may not answer must not receive requests: the group's other members do.
     this.#subscriptions.setGroupMember(this.#options.fence.isOpen() && !this.#hasLeftGroups);
     this.#sendQueue.sweep(now);
+    this.#routes.sweep(now);
     this.#losses.add('incomplete', this.#reassembly.sweep(now), 'a large frame with missing fragments');
     this.#losses.reportDue();
   }

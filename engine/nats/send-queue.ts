@@ -90,12 +90,21 @@ export class SendQueue {
   }
 
   /** Sends a frame. If it is too large, its envelopes are sent in several frames or in fragments. */
-  send({ subject, envelopes, isShared, isBroadcast }: OutgoingFrame): void {
+  send(frame: OutgoingFrame): void {
+    const { envelopes, isShared, isBroadcast } = frame;
+    const { to } = envelopes[0] as WireMessage;
+    const subject = envelopes.every((one) => one.to === to) ? to : frame.subject;
     if (!subjectPattern.test(subject)) {
       this.#options.losses.add('cannot be sent', envelopes.length, `"${subject}" is not a valid subject`);
       return;
     }
     this.#sendAll(subject, envelopes, isShared, isBroadcast);
+  }
+
+  /** Asks who receives a subject. */
+  locate(subject: string, reply: string): void {
+    if (subjectPattern.test(subject))
+      this.#publish(subject, writeFrameHeader(new Uint8Array(headerBytes), LOCATE), 0, reply);
   }
 
   /** Handles the server's confirmation up to a mark: requests that were not refused by now have reached a receiver. */
@@ -149,7 +158,7 @@ export class SendQueue {
   #sendAll(subject: string, batch: readonly WireMessage[], isShared: boolean, isToAll: boolean): void {
     const envelopes = this.#held.size === 0 ? batch : batch.filter((envelope) => !this.isBlocked(envelope));
     if (envelopes.length === 0) return;
-    const frame = this.#encode(envelopes);
+    const frame = this.#encode(envelopes, subject !== envelopes[0]?.to);
     const isTooLarge = frame === undefined || frame.length > this.#options.maxPayload();
     if (isTooLarge && envelopes.length > 1) {
       const half = envelopes.length >> 1;
@@ -165,9 +174,9 @@ export class SendQueue {
   }
 
   /** Returns undefined for envelopes that cannot be encoded. A single one is counted as a loss. */
-  #encode(envelopes: readonly WireMessage[]): Uint8Array | undefined {
+  #encode(envelopes: readonly WireMessage[], isBundle: boolean): Uint8Array | undefined {
     try {
-      return this.#codec.encodeFrame(envelopes, headerBytes);
+      return this.#codec.encodeFrame(envelopes, headerBytes, isBundle);
     } catch (error) {
       const [first] = envelopes;
       if (envelopes.length === 1 && first !== undefined) {
@@ -202,12 +211,7 @@ export class SendQueue {
     const number = ++this.#number;
     this.#large.set(number, { envelope, content, sinceMs: this.#options.clock.now() });
     this.#held.set(envelope.from, []);
-    this.#publish(
-      subject,
-      writeFrameHeader(new Uint8Array(headerBytes), LOCATE),
-      0,
-      `${this.#options.inbox}.${number}`,
-    );
+    this.locate(subject, `${this.#options.inbox}.${number}`);
   }
 
   #release(from: string): void {

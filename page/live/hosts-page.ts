@@ -5,9 +5,10 @@
 
 import type { NatsConnection } from 'nats';
 import { liveHosts, readCluster } from '../../deploy/hosts/cluster-admin.ts';
-import { clockOf, clusterTimeOf } from '../../deploy/hosts/cluster-clock.ts';
+import { clockOf, speedOf } from '../../deploy/hosts/cluster-clock.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import { natsFaultClient } from '../../deploy/hosts/nats-faults.ts';
+import { readReachedTime } from '../../deploy/hosts/nats-pacing.ts';
 import { type PlacedActor, queryActivities, queryActors } from '../../deploy/hosts/query-hosts.ts';
 import { isTimeRequest, type TimeAnswer } from '../../deploy/live/time-control.ts';
 import {
@@ -64,10 +65,10 @@ export class HostsPage {
   #selected = '';
   #closeTimer: NodeJS.Timeout | undefined;
 
-  private constructor(options: HostsPageOptions, document: ClusterDocument) {
+  private constructor(options: HostsPageOptions, document: ClusterDocument, nowMs: number) {
     this.#options = options;
     this.#document = document;
-    this.#epochMs = Math.floor(clusterTimeOf(document, Date.now()));
+    this.#epochMs = Math.floor(nowMs);
     this.#hosts = natsFaultClient(options.connection, options.cluster, () => this.#hostNames());
   }
 
@@ -75,7 +76,7 @@ export class HostsPage {
   static async start(options: HostsPageOptions): Promise<{ page: HostsPage; url: string }> {
     const { connection, cluster, version, command, port, host, isReadOnly } = options;
     const document = await readCluster(connection, cluster);
-    const page = new HostsPage(options, document);
+    const page = new HostsPage(options, document, (await readReachedTime(connection, document)).nowMs);
     const run = {
       name: cluster,
       seed: document.seed,
@@ -106,7 +107,8 @@ export class HostsPage {
   async #hostNames(): Promise<string[]> {
     const { connection, cluster } = this.#options;
     this.#document = await readCluster(connection, cluster);
-    this.#view?.setPace(clockOf(this.#document));
+    const clock = clockOf(this.#document);
+    this.#view?.setPace({ speed: speedOf(clock), isPaused: clock.isPaused });
     return [...(await liveHosts(connection, this.#document))].sort();
   }
 
@@ -144,7 +146,7 @@ export class HostsPage {
     await records.start();
     const [objects, faults] = await Promise.all([listObjects(), this.#presentFaults()]);
     const lists = await Promise.all(watchedActors.map((pattern) => this.#actors(pattern)));
-    view.begin(objects, mergeFaults(faults), lists.flat(), clusterTimeOf(this.#document, Date.now()));
+    view.begin(objects, mergeFaults(faults), lists.flat(), (await readReachedTime(connection, this.#document)).nowMs);
     const timer = setInterval(() => this.#askStates(view), statesEveryMs);
     return async () => {
       clearInterval(timer);
@@ -165,12 +167,13 @@ export class HostsPage {
     const patterns = [watchedActors[0], ...(group === undefined ? [] : [group, `${group}.>`])];
     const lists = await Promise.all(patterns.map((pattern) => this.#actors(pattern)));
     view.setStates(lists.flat());
+    const { connection, cluster } = this.#options;
+    const { nowMs, slowdown } = await readReachedTime(connection, this.#document);
+    view.slowdown = slowdown;
     const selected = this.#selected;
     if (selected === '') return;
-    const { connection, cluster } = this.#options;
     const found = await queryActivities(connection, cluster, await this.#hostNames().catch(() => []), selected);
-    if (found !== undefined && selected === this.#selected)
-      view.setActivities(found, clusterTimeOf(this.#document, Date.now()));
+    if (found !== undefined && selected === this.#selected) view.setActivities(found, nowMs);
   }
 
   /** Returns the actors of all hosts that match a pattern after the cluster's name. */

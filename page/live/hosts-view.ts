@@ -3,6 +3,7 @@
 import type { ListedActor } from '../../deploy/hosts/actor-list.ts';
 import type { ClusterDocument } from '../../deploy/hosts/cluster-document.ts';
 import type { ActorActivities } from '../../deploy/hosts/followed-actors.ts';
+import type { Slowdown } from '../../deploy/hosts/speed-meter.ts';
 import type { ActivitySource, LoggedActivity } from '../../engine/activity-log.ts';
 import type { Recorder } from '../../engine/core/recorder.ts';
 import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
@@ -35,6 +36,8 @@ export class HostsView {
   /** Everything before this time is told, in ms since the Unix epoch. */
   #reachedMs = 0;
   #hasBegun = false;
+  /** The page is told with the next records. */
+  slowdown: Slowdown | undefined;
   #pace: RunPace = { speed: 1, isPaused: false };
 
   constructor(epochMs: number, { frame }: ClusterDocument, thread: PageThread) {
@@ -140,7 +143,7 @@ export class HostsView {
     this.#thread.flush();
     const events = this.#tap?.take();
     if (events !== undefined) this.#thread.tell(events);
-    this.#thread.setClock({ atMs: this.#reachedMs - this.#epochMs, ...this.#pace });
+    this.#thread.setClock({ atMs: this.#reachedMs - this.#epochMs, ...this.#pace, slowdown: this.slowdown });
   }
 }
 

@@ -80,6 +80,8 @@ export interface ClockReading {
   readonly atMs: number;
   readonly speed: number | 'max';
   readonly isPaused: boolean;
+  /** Of several hosts that lag or run at speed `max`. */
+  readonly slowdown?: { readonly realSpeed: number; readonly limitedBy: string } | undefined;
 }
 
 /** A transition or a message of an actor, for the panel of what is selected. */

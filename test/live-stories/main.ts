@@ -1,7 +1,6 @@
 /**
  * The command `npm run check:hosts`: plays the shipped experiments and outages on three hosts with a NATS cluster, and
- * compares each verdict with that of virtual time. A run that differs is repeated more slowly only if it has itself
- * warned of lag or delay.
+ * compares each verdict with that of virtual time.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -64,20 +63,14 @@ async function withCluster<T>(use: (cluster: StoryCluster) => Promise<T>): Promi
 function playOnHosts(name: string, masters: number, speed: number) {
   return withCluster(async (cluster) => {
     const file = findStory(name);
-    // The servers still hold the state of an earlier try, so each speed has a cluster of its own.
-    await cluster.startHosts(file, `${name}-${speed}`, urls, masters);
+    await cluster.startHosts(file, name, urls, masters);
     await cluster.on('cluster', 'speed', String(speed)).ended;
     const run = cluster.on('run', file, '--json', '--keep');
     const live = await run.outcome();
     const outputs = [run, ...cluster.hosts].map(({ output }) => output);
-    if (values.output !== undefined) writeFileSync(join(values.output, `${name}-${speed}.log`), outputs.join('\n'));
+    if (values.output !== undefined) writeFileSync(join(values.output, `${name}.log`), outputs.join('\n'));
     return { live, output: run.output };
   });
-}
-
-/** Whether a run says that it was too fast for its verdict to be trusted. */
-function wasTooFast({ live }: RunOutcome): boolean {
-  return live?.caveats.some(({ name }) => name === 'lag' || name === 'delay') ?? false;
 }
 
 async function compare(name: string): Promise<StoryComparison> {
@@ -85,24 +78,18 @@ async function compare(name: string): Promise<StoryComparison> {
   const virtual = await withCluster((cluster) => cluster.troupe('run', file, '--json').outcome());
   if (virtual === undefined) return ['not run', 'it has no outcome in virtual time'];
   const perSecond = (virtual.messages / virtual.virtualMs) * 1000;
-  let speed = Math.max(1, Math.min(Number(values.speed), Math.floor(Number(values.rate) / perSecond)));
+  const speed = Math.max(1, Math.min(Number(values.speed), Math.floor(Number(values.rate) / perSecond)));
   const minutes = virtual.virtualMs / speed / 60_000;
   if (minutes > Number(values.minutes))
     return ['not run', `it would take ${Math.ceil(minutes)} minutes at speed ${speed}`];
   const { dns, ...replicas } = controlPlaneOf(loadStory([file]).story.cluster);
   const masters = Math.max(...Object.values(replicas));
   if (masters > 3) return ['does not fit', `its control plane needs ${masters} hosts`];
-  for (const firstSpeed = speed; ; speed = Math.ceil(speed / 3)) {
-    const isRepeat = speed < firstSpeed;
-    const { live, output } = await playOnHosts(name, masters, speed);
-    if (live === undefined) return [output.includes('fix: ') ? 'does not fit' : 'differs', output.trim(), isRepeat];
-    const found = differences(virtual, live);
-    const facts = `${live.passed ? 'passed' : 'failed'} at speed ${speed}, lag ${live.live?.lagMs} ms`;
-    const detail = [facts, ...found].join('; ');
-    if (found.length === 0) return ['same verdict', detail, isRepeat];
-    if (speed === 1 || !wasTooFast(live)) return ['differs', detail, isRepeat];
-    print('too fast', name, detail);
-  }
+  const { live, output } = await playOnHosts(name, masters, speed);
+  if (live === undefined) return [output.includes('fix: ') ? 'does not fit' : 'differs', output.trim()];
+  const found = differences(virtual, live);
+  const facts = `${live.passed ? 'passed' : 'failed'} at speed ${speed}, lag ${live.live?.lagMs} ms`;
+  return [found.length === 0 ? 'same verdict' : 'differs', [facts, ...found].join('; ')];
 }
 
 function print(list: string, name: string, detail: string): void {

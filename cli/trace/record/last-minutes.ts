@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { NatsConnection } from 'nats';
 import { readCluster } from '../../../deploy/hosts/cluster-admin.ts';
+import { hasCommonTime } from '../../../deploy/hosts/cluster-clock.ts';
 import { InputError } from '../../../protocol/text/input-error.ts';
 import { trimTrace } from '../../../replay/actor/trim-trace.ts';
 import { keepEarlierTrace } from '../../../trace/earlier-trace.ts';
@@ -83,8 +84,9 @@ export async function findOnHosts(
   cluster: string,
   folders: readonly FlightSource[],
 ): Promise<FoundRecorders> {
-  const { hosts, clock } = await readCluster(connection, cluster);
-  const answers = [...(await askHosts(connection, cluster, Object.keys(hosts).sort(), clock !== undefined))];
+  const document = await readCluster(connection, cluster);
+  const { hosts } = document;
+  const answers = [...(await askHosts(connection, cluster, Object.keys(hosts).sort(), hasCommonTime(document)))];
   const running = answers.flatMap(([, answer]) => (typeof answer === 'string' ? [] : [answer]));
   const left = answers
     .filter(([, answer]) => answer === 'silent')

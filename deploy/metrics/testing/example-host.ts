@@ -26,6 +26,7 @@ const network: HostNetwork = {
     },
   },
   roundTrips,
+  pace: { realSpeed: 0.4, slowdown: { limitedBy: 'machine-2' } },
   clocks: new Map([['machine-2', { offsetMs: -250 }]]),
 };
 

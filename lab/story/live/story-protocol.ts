@@ -156,8 +156,6 @@ export interface HostReport {
   readonly nowMs: number;
   readonly realMs: number;
   readonly speed: number;
-  /** The most that the host was behind its clock since the last report, in ms of the cluster's time. */
-  readonly lagMs: number;
   /** Whether it waits at a trigger point. */
   readonly isStopped: boolean;
   readonly events: readonly TimedEvent[];

@@ -31,14 +31,20 @@ export function decodeAnswer(answer: unknown): Uint8Array | undefined {
   return typeof data === 'string' ? new Uint8Array(Buffer.from(data, 'base64')) : undefined;
 }
 
-/** How often the lease of a story and the lag of its host are checked, in ms of real time. */
+/** How often the lease of a story is checked, in ms of real time. */
 const checkEveryMs = 50;
+/** How far a host runs on after the runner's last request, in ms of the cluster's time. */
+const aheadOfRunnerMs = 500;
+/** How long it then waits for the next one, in ms of real time. */
+const runnerPatienceMs = 3_000;
 
 /** The stories of a host. Their code is loaded at the first request, so that a host without any starts no later. */
 export class StoryService {
   readonly #host: StoryHost;
   #agent: Promise<StoryAgent> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #hold: { release(): void } | undefined;
+  #askedAt = 0;
 
   constructor(host: StoryHost) {
     this.#host = host;
@@ -49,8 +55,13 @@ export class StoryService {
     this.#agent ??= import('./host/story-agent.ts').then(({ StoryAgent }) => new StoryAgent(this.#host));
     const agent = await this.#agent;
     const answer = agent.answer(bytes);
+    const { engine } = this.#host.cluster;
+    this.#askedAt = performance.now();
+    this.#release();
+    if (agent.isPlaying) this.#hold = engine.blockAt(engine.now() + aheadOfRunnerMs);
     const check = () => {
       agent.checkLease();
+      if (performance.now() - this.#askedAt > runnerPatienceMs) this.#release();
       if (!agent.isPlaying) this.stop();
     };
     // After a standstill of this process, the requests that wait in its sockets are read first.
@@ -65,5 +76,11 @@ export class StoryService {
   stop(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
+    this.#release();
+  }
+
+  #release(): void {
+    this.#hold?.release();
+    this.#hold = undefined;
   }
 }

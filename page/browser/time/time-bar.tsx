@@ -116,10 +116,16 @@ function Pace() {
       </b>
     );
   const pace = isFollowing.value ? (clock.value?.speed ?? 1) : speed.value;
+  const slowdown = isFollowing.value ? clock.value?.slowdown : undefined;
   return (
     <>
       <span>of {formatTime(endMs.value)}</span>
-      {isMoving() && typeof pace === 'number' && pace > 1 && <b class="pace">{pace} times as fast</b>}
+      {isMoving() && slowdown && (
+        <b class="pace">
+          {slowdown.realSpeed}× real time, limited by host {slowdown.limitedBy}
+        </b>
+      )}
+      {isMoving() && !slowdown && typeof pace === 'number' && pace > 1 && <b class="pace">{pace} times as fast</b>}
     </>
   );
 }

@@ -22,7 +22,6 @@ export class HostedStory {
   /** What the last report has said. */
   #values = new Map<string, unknown>();
   #nodes: readonly NodeConfig[] | undefined;
-  #lagMs = 0;
 
   constructor(host: StoryHost, plan: StoryPlan) {
     const { cluster, faults } = host;
@@ -42,7 +41,6 @@ export class HostedStory {
   /** Carries out calls, and returns the report since the last one. @throws the error of a call */
   exchange(calls: readonly HostCall[], reads: readonly HostCall[]): HostReport {
     const { engine, nodes } = this.#cluster;
-    this.noteLag();
     engine.catchUp();
     const results = calls.map((call) => this.#call(call));
     this.#calls.noteRestarts();
@@ -53,24 +51,17 @@ export class HostedStory {
     );
     const hasNewNodes = !deepEqual(nodes, this.#nodes);
     this.#nodes = nodes;
-    const lagMs = this.#lagMs;
-    this.#lagMs = 0;
     return {
       events: this.#observer.take(),
       blocks: this.#recording?.take() ?? [],
       nowMs: engine.now(),
       realMs: realNow(),
       speed: this.#speed,
-      lagMs,
       isStopped: this.#stops.isStopped,
       results,
       values,
       nodes: hasNewNodes ? nodes : undefined,
     };
-  }
-
-  noteLag(): void {
-    this.#lagMs = Math.max(this.#lagMs, this.#cluster.engine.lagMs() * this.#speed);
   }
 
   end(): void {

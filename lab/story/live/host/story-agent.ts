@@ -49,7 +49,6 @@ export class StoryAgent {
   /** Ends the story if its runner has been silent for too long. */
   checkLease(nowMs = realNow()): void {
     if (this.#playing === undefined) return;
-    this.#playing.story.noteLag();
     if (nowMs - this.#playing.renewedAt > storyLeaseMs) this.#end('its runner is gone');
   }
 

@@ -31,7 +31,7 @@ const keptExchanges = 200;
 
 /** The hosts of a story that has begun. */
 export class HostFeed {
-  /** The most that a host was behind its clock, or the runner behind the hosts, in ms of the cluster's time. */
+  /** The most that a host was behind another, or the runner behind the hosts, in ms of the cluster's time. */
   lagMs = 0;
   /** How long all exchanges took, in ms of the cluster's time. */
   roundTripsMs = 0;
@@ -151,7 +151,7 @@ export class HostFeed {
     for (const [key, { usedAt }] of this.#reads) if (this.exchanges - usedAt > keptExchanges) this.#reads.delete(key);
     const reads = [...this.#reads.values()].map(({ read }) => read);
     const calls = new Map(this.#hosts.map((host) => [host.name, callsOf(host)]));
-    const sentAt = realNow();
+    const [sentAt, beforeMs] = [realNow(), this.nowMs];
     let reports: HostReport[];
     try {
       reports = this.#link.ask<HostReport>((host) => ({ do: 'exchange', calls: calls.get(host) ?? [], reads }));
@@ -163,7 +163,8 @@ export class HostFeed {
     const tookMs = realNow() - sentAt;
     for (const [i, host] of this.#hosts.entries()) this.#handleReport(host, reports[i] as HostReport, sentAt, tookMs);
     this.exchanges++;
-    this.roundTripsMs += tookMs * this.speed;
+    this.roundTripsMs += Math.min(tookMs * this.speed, this.nowMs - beforeMs);
+    this.lagMs = Math.max(this.lagMs, ...reports.map(({ nowMs }) => nowMs - this.nowMs));
     this.#blocks.push(...reports.flatMap(({ blocks }) => blocks));
     for (const block of this.onBlock ? this.#blocks.splice(0) : []) this.onBlock?.(block);
     if (reports.some(({ nodes }) => nodes !== undefined)) this.onNodes();
@@ -176,8 +177,6 @@ export class HostFeed {
     host.next = 0;
     host.nodes = report.nodes ?? host.nodes;
     for (const [key, value] of report.values) host.values.set(key, value);
-    // A single host that lags plays the same run, only later.
-    if (this.#hosts.length > 1) this.lagMs = Math.max(this.lagMs, report.lagMs);
     if (tookMs >= host.fastestMs) return;
     host.fastestMs = tookMs;
     // Clocks that agree as far as a round trip can tell are taken as they are.

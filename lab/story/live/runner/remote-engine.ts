@@ -21,6 +21,8 @@ import { RemoteActor } from './remote-actor.ts';
 
 /** ms of real time between two polls: while time passes, and while a request of the story waits for its reply. */
 const [pollMs, hurriedPollMs] = [25, 1];
+/** The most of the cluster's time between two polls, in ms. The hosts wait for a runner that takes much longer. */
+const pollClusterMs = 250;
 /** For how many polls after a request the runner hurries. */
 const hurriedPolls = 20;
 /** The members of an engine that need no actors. */
@@ -72,7 +74,7 @@ export class RemoteEngine extends Engine {
         this.#nowMs = Math.max(this.#nowMs, endMs);
         return isOver();
       } else {
-        feed.rest(this.#hurriedPolls-- > 0 ? hurriedPollMs : pollMs);
+        feed.rest(this.#hurriedPolls-- > 0 ? hurriedPollMs : Math.min(pollMs, pollClusterMs / feed.speed));
         feed.poll(true);
       }
     }

@@ -1,0 +1,216 @@
+/**
+ * Keeps a host from running ahead of the others, so that overload costs time and causes no timeout. Hosts report their
+ * time to each other, and each stays within a window of the slowest that it hears from.
+ */
+
+import type { Engine } from '../../engine/engine.ts';
+import type { Clock } from '../../engine/event-loop/clock.ts';
+import type { HostsLimit } from '../../engine/event-loop/time-limit.ts';
+import { type Slowdown, SpeedMeter } from './speed-meter.ts';
+
+/** What a host tells another. It travels behind the messages that were sent before it. */
+export interface PaceReport {
+  readonly host: string;
+  /** The time of its actors, in ms since the Unix epoch. */
+  readonly nowMs: number;
+  readonly phase?: 'starting' | 'stopped' | undefined;
+  /** Whether packets of applications have left it lately. */
+  readonly hasPackets?: boolean;
+  /** The host that it waits for, directly or through another. */
+  readonly waitsFor?: string | undefined;
+  /** The bytes that it has sent to all hosts, and that count in the receiver's last report. */
+  readonly sentBytes?: number;
+  readonly seenBytes?: number | undefined;
+}
+
+/** What a pacer needs of its host. */
+export interface PacerOptions {
+  readonly host: string;
+  readonly clock: Clock;
+  readonly engine: Pick<Engine, 'time' | 'now'>;
+  readonly send: (host: string, report: PaceReport) => void;
+  /** Returns whether NATS knows that a host is not connected. */
+  readonly isGone: (host: string) => Promise<boolean>;
+  readonly sent: () => { readonly bytes: number; readonly hasPackets: boolean };
+}
+
+/**
+ * How far a host may be ahead of another's last report, in ms of the cluster's time: at any speed, and at all. Twice the
+ * latter stays below etcd's election timeout. Applications have shorter timeouts, and a request crosses hosts many times.
+ */
+const windows = {
+  quiet: { freeMs: 100, aheadMs: 400, reportEveryMs: 150 },
+  withPackets: { freeMs: 20, aheadMs: 150, reportEveryMs: 50 },
+};
+/** The part of the free window after which a fast cluster reports, so that the others need not stop. */
+const reportShare = 0.75;
+/** ms of silence after which a host counts as frozen or cut off. Collections of garbage grow with the cluster. */
+const patience = { leastMs: 2_000, msPerNode: 1, mostMs: 10_000 };
+/** ms of silence after which NATS is asked about a host. */
+const probeAfterMs = 300;
+/** For so many ms of a host's silence the others make up no lag: that would stretch a short fault into a long one. */
+const steadyMs = 20_000;
+/** A host that returns from further back, in ms, catches up alone. */
+const behindMaxMs = 600_000;
+/** Bytes that another host may have left to read. NATS disconnects a client at 64 MB. */
+const unreadBytesMax = 24 << 20;
+
+interface Peer {
+  report: PaceReport;
+  /** Counts only the time in which this host was listening. */
+  silentMs: number;
+  probe: 'none' | 'sent' | 'gone';
+}
+
+/** The pacer of one host, from its creation to `stop`. */
+export class HostPacer {
+  readonly #options: PacerOptions;
+  readonly #meter = new SpeedMeter();
+  readonly #peers = new Map<string, Peer>();
+  #names: readonly string[] = [];
+  #patienceMs = patience.leastMs;
+  #phase: PaceReport['phase'] = 'starting';
+  #window = windows.quiet;
+  /** The peer that sets the limit. */
+  #slowest: Peer | undefined;
+  #reported = { at: Number.NEGATIVE_INFINITY, nowMs: 0, bytes: 0 };
+  #tickedAt: number;
+  #cancelTick = () => {};
+
+  constructor(options: PacerOptions) {
+    this.#options = options;
+    this.#tickedAt = options.clock.now();
+    options.engine.time.afterTurn = () => this.#handleTurn();
+    this.#scheduleTick();
+  }
+
+  /** The cluster's ms per ms of real time, lately. */
+  get realSpeed(): number {
+    return this.#meter.speed;
+  }
+
+  /** Undefined while the cluster keeps up with its clock. */
+  get slowdown(): Slowdown | undefined {
+    return this.#meter.slowdown;
+  }
+
+  /** Sets the hosts to exchange reports with, and the size of the cluster. */
+  setPeers(names: readonly string[], nodeCount: number): void {
+    this.#names = names;
+    this.#patienceMs = Math.min(patience.leastMs + nodeCount * patience.msPerNode, patience.mostMs);
+    for (const name of this.#peers.keys()) if (!names.includes(name)) this.#peers.delete(name);
+    this.#limit();
+  }
+
+  handleReport(report: PaceReport): void {
+    if (!this.#names.includes(report.host) || !Number.isFinite(report.nowMs)) return;
+    if (report.phase === 'stopped') this.#peers.delete(report.host);
+    else this.#peers.set(report.host, { report, silentMs: 0, probe: 'none' });
+    this.#limit();
+  }
+
+  /** Tells the others not to wait for this host any more. */
+  stop(): void {
+    this.#cancelTick();
+    this.#phase = 'stopped';
+    this.#report();
+  }
+
+  /** The speed of the cluster's clock, for which `max` is only lag that never ends. */
+  get #speed(): number {
+    const { speed, isPaused } = this.#options.engine.time.pace;
+    return speed === 'max' || isPaused ? 1 : speed;
+  }
+
+  #scheduleTick(): void {
+    const { freeMs, reportEveryMs } = this.#window;
+    const isFast = this.#speed > 1 && this.#peers.size > 0;
+    const inMs = isFast ? Math.max(2, (reportShare * freeMs) / this.#speed) : reportEveryMs;
+    this.#cancelTick = this.#options.clock.wait(inMs, () => this.#tick(), true);
+  }
+
+  #tick(): void {
+    const { clock, engine, host } = this.#options;
+    const now = clock.now();
+    const listenedMs = Math.min(now - this.#tickedAt, 2 * windows.quiet.reportEveryMs);
+    this.#tickedAt = now;
+    for (const peer of this.#peers.values()) this.#countSilence(peer, listenedMs);
+    this.#limit();
+    const isLate = engine.time.behindMs() > windows.quiet.aheadMs;
+    this.#meter.add(now, engine.now(), isLate ? (this.#waitsFor() ?? host) : undefined);
+    // A running engine takes a turn now, and reports after it.
+    if (this.#phase === 'starting' || engine.time.pace.isPaused) this.#report();
+    this.#scheduleTick();
+  }
+
+  #countSilence(peer: Peer, ms: number): void {
+    peer.silentMs += ms;
+    const { host, phase } = peer.report;
+    if (peer.silentMs > steadyMs) this.#peers.delete(host);
+    if (peer.silentMs <= probeAfterMs || peer.probe !== 'none' || phase === 'starting') return;
+    peer.probe = 'sent';
+    void this.#options.isGone(host).then((isGone) => {
+      if (isGone) peer.probe = 'gone';
+    });
+  }
+
+  #handleTurn(): void {
+    const { engine, clock, sent } = this.#options;
+    const { freeMs, reportEveryMs } = this.#window;
+    const last = this.#reported;
+    if (this.#phase === 'stopped') return;
+    this.#phase = undefined;
+    const hasSentMuch = sent().bytes - last.bytes > unreadBytesMax / 4;
+    if (hasSentMuch) this.#limit();
+    const isHurried = this.#speed > 1 || engine.time.behindMs() > freeMs;
+    const hasAdvanced = isHurried && engine.now() - last.nowMs >= freeMs / 2;
+    if (hasSentMuch || hasAdvanced || clock.now() - last.at >= reportShare * reportEveryMs) this.#report();
+  }
+
+  #report(): void {
+    const { host, engine, clock, send, sent } = this.#options;
+    const { bytes, hasPackets } = sent();
+    const [nowMs, phase, waitsFor] = [engine.now(), this.#phase, this.#waitsFor()];
+    this.#reported = { at: clock.now(), nowMs, bytes };
+    for (const name of this.#names) {
+      const seenBytes = this.#peers.get(name)?.report.sentBytes;
+      send(name, { host, nowMs, phase, hasPackets, waitsFor, sentBytes: bytes, seenBytes });
+    }
+  }
+
+  #waitsFor(): string | undefined {
+    const { engine, host } = this.#options;
+    const report = this.#slowest?.report;
+    if (report === undefined || report.nowMs >= engine.now()) return undefined;
+    return report.waitsFor === host ? report.host : (report.waitsFor ?? report.host);
+  }
+
+  #limit(): void {
+    const own = this.#options.sent();
+    const limit = { freeUntilMs: Number.POSITIVE_INFINITY, untilMs: Number.POSITIVE_INFINITY };
+    this.#slowest = undefined;
+    this.#window = windows.quiet;
+    for (const peer of this.#peers.values()) {
+      const window = own.hasPackets || peer.report.hasPackets ? windows.withPackets : windows.quiet;
+      if (window !== windows.quiet) this.#window = window;
+      const { freeUntilMs, untilMs } = this.#limitBy(peer, window, own.bytes) ?? limit;
+      if (freeUntilMs < limit.freeUntilMs) this.#slowest = peer;
+      limit.freeUntilMs = Math.min(limit.freeUntilMs, freeUntilMs);
+      limit.untilMs = Math.min(limit.untilMs, untilMs);
+    }
+    this.#options.engine.time.setLimit(limit);
+  }
+
+  #limitBy({ report, silentMs, probe }: Peer, window: typeof windows.quiet, sentBytes: number): HostsLimit | undefined {
+    const { nowMs, phase, seenBytes = sentBytes } = report;
+    if (this.#options.engine.now() - nowMs > behindMaxMs) return undefined;
+    if (probe === 'gone' || silentMs > (phase === 'starting' ? patience.mostMs : this.#patienceMs)) {
+      const untilMs = nowMs + (silentMs + windows.quiet.aheadMs) * this.#speed;
+      return { freeUntilMs: untilMs, untilMs };
+    }
+    if (sentBytes - seenBytes <= unreadBytesMax)
+      return { freeUntilMs: nowMs + window.freeMs, untilMs: nowMs + window.aheadMs };
+    const untilMs = this.#options.engine.now() - 1;
+    return { freeUntilMs: untilMs, untilMs };
+  }
+}

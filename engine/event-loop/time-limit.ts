@@ -1,0 +1,39 @@
+/** How far other hosts let a live run go, whatever its clock shows. */
+
+/** A limit, in ms since the Unix epoch. */
+export interface HostsLimit {
+  /** The run may reach this time at any speed. */
+  readonly freeUntilMs: number;
+  /** It may go on to this time at about real time, at which the real latency between hosts is not magnified. */
+  readonly untilMs: number;
+}
+
+/** µs of the run per ms of real time beyond the free part: a little more than real time, so that lag is made up. */
+const usPerMs = 1250;
+
+/** A limit as a function of real time. Times of the run are in µs. */
+export class TimeLimit {
+  readonly #freeUs: number;
+  readonly #untilUs: number;
+  readonly #fromUs: number;
+  readonly #setAt: number;
+
+  /** `fromUs` is the time that was due at the real time `now`. */
+  constructor({ freeUntilMs, untilMs }: HostsLimit, epochMs: number, fromUs: number, now: number) {
+    this.#untilUs = Math.round((untilMs - epochMs) * 1000);
+    this.#freeUs = Math.round((freeUntilMs - epochMs) * 1000);
+    this.#fromUs = fromUs;
+    this.#setAt = now;
+  }
+
+  /** Returns how far the run may be at a real time. */
+  usAt(now: number): number {
+    return Math.min(this.#untilUs, Math.max(this.#freeUs, this.#fromUs + Math.floor((now - this.#setAt) * usPerMs)));
+  }
+
+  /** Returns the ms of real time until the run may reach a time; Infinity if that takes a new limit. */
+  waitMsFor(us: number, now: number): number {
+    if (us > this.#untilUs) return Number.POSITIVE_INFINITY;
+    return us <= this.#freeUs ? 0 : (us - this.#fromUs) / usPerMs - (now - this.#setAt);
+  }
+}

@@ -23,6 +23,7 @@ import { spawnProcess } from './event-loop/actor-self.ts';
 import type { BeforeEventHook } from './event-loop/before-event-hooks.ts';
 import { EventLoop } from './event-loop/event-loop.ts';
 import { FastForward } from './event-loop/fast-forward.ts';
+import { stallDisk } from './event-loop/pending-sync.ts';
 import { WallClock } from './event-loop/wall-clock.ts';
 import { type ExternalActor, type ExternalActorHandler, ExternalActors } from './external-actor.ts';
 import { FaultInjector } from './fault-injector.ts';
@@ -284,6 +285,11 @@ export class Engine extends FaultInjector {
     return this.core.hold(Math.round((atMs - this.core.settings.epochMs) * 1000));
   }
 
+  /** Whether something outside, such as a real disk, limits how far the run may go. */
+  get isBlocked(): boolean {
+    return this.core.blockedUntilUs !== Number.POSITIVE_INFINITY;
+  }
+
   /** Returns how many ms of real time the run is behind the wall clock; 0 in virtual time. */
   lagMs(): number {
     return this.wallClock?.lagMs() ?? 0;
@@ -315,6 +321,16 @@ export class Engine extends FaultInjector {
     const slot = this.core.slotOf(address);
     slot.syncFailures ??= new Map();
     slot.syncFailures.set(run, message);
+  }
+
+  /** Lets no sync of an actor's disk end before a time (µs), as a real disk did in the run that is repeated. */
+  stallDisk(address: string, untilUs: number): void {
+    stallDisk(this.core, this.core.slotOf(address), untilUs);
+  }
+
+  /** Whether the whole run has spent most of the last seconds waiting for real disks. */
+  get isLimitedByDisk(): boolean {
+    return this.wallClock !== undefined && this.core.diskWait.at(this.wallClock.time.now()) > 0.5;
   }
 
   /** Waits until real disks have finished their work, and closes them. The run cannot continue after that. */

@@ -46,6 +46,7 @@ const commandMethods = {
   setCertificate: 'setCertificate',
   tellFault: 'reportFault',
   failSync: 'failSync',
+  stallDisk: 'stallDisk',
 } as const satisfies Record<Exclude<EngineCommand['do'], 'intercept' | 'verdict' | 'unrepeatable'>, string>;
 
 /** The external actor's method for each recorded call. */

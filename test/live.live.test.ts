@@ -21,7 +21,7 @@ const folder = mkdtempSync(join(tmpdir(), 'troupe-live-'));
 const dataDir = join(folder, 'data');
 const kubeconfig = join(folder, 'my kubeconfig');
 const main = join(builtProgram(), 'cli', 'main.js');
-const env = { ...process.env, XDG_STATE_HOME: join(folder, 'state') };
+const env: NodeJS.ProcessEnv = { ...process.env, XDG_STATE_HOME: join(folder, 'state') };
 
 /** ms between two looks at a condition: looking all the time would take the processor from the cluster. */
 const pollIntervalMs = 50;
@@ -99,10 +99,11 @@ class Client {
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-test('acknowledged objects survive repeated kill -9, and no name or uid is used twice', async () => {
+test('acknowledged objects survive repeated kill -9, also on a slow disk, and no name or uid is used twice', async () => {
   const acknowledged = new Map<string, string>();
   for (let round = 0; round < 3; round++) {
-    const { process } = await startUp('--data-dir', dataDir);
+    if (round === 1) env.NODE_OPTIONS = `--require "${join(import.meta.dirname, 'slow-disk.cjs')}"`;
+    const { process } = await startUp('--data-dir', dataDir).finally(() => delete env.NODE_OPTIONS);
     const client = new Client();
     const { json } = await client.ask('GET', configMaps);
     const found = new Map(

@@ -1,7 +1,6 @@
 /** `troupe up --story`: starts the cluster of a story, plays the story while clients act, and reports the verdict. */
 
 import { once } from 'node:events';
-import { controlTime } from '../../deploy/live/time-control.ts';
 import { localHost } from '../../faults/make-inventory.ts';
 import { refuseFastForward } from '../../lab/story/fast-forward.ts';
 import { playBaseline } from '../../lab/story/live/drill/baseline.ts';
@@ -129,17 +128,17 @@ class DrillSession {
     if (this.#options.waitsForEnter) {
       // They end counted from the start of the cluster.
       const pauses = this.#story.story.cluster?.certificates !== undefined;
-      if (pauses) controlTime(engine, { do: 'pause' });
+      if (pauses) engine.time.pause();
       this.#output.advise(`Press Enter to begin${pauses ? '; until then the cluster is paused' : ''}.`);
       await Promise.race([once(process.stdin.resume(), 'data'), whenAborted(signal)]);
       process.stdin.pause();
-      if (pauses) controlTime(engine, { do: 'resume' });
+      if (pauses) engine.time.resume();
     }
     if (signal.aborted) return;
     void whenAborted(signal).then(() => {
       signalDrill(this.#plan, 'ended');
       // The runner notices it as time passes.
-      if (!ending.aborted) controlTime(engine, { do: 'resume' });
+      if (!ending.aborted) engine.time.resume();
     });
     const hosts = { names: [localHost], partBytes, request: (_: string, bytes: Uint8Array) => stories.request(bytes) };
     // The invariants are about Troupe, and a person may well leave a cluster that never converges.

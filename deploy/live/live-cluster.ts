@@ -71,6 +71,7 @@ export const numbersPerIncarnation = 2 ** 32;
 const markEveryMs = 10_000;
 /** The longest time in ms of real time that an input may wait to be written. */
 const flushEveryMs = 200;
+const diskCheckEveryMs = 10_000;
 
 /** Returns the addresses of the etcd members. */
 export function etcdAddresses(spec: ClusterSpec): string[] {
@@ -107,7 +108,11 @@ export class LiveCluster {
       numbersFrom,
       onFailure: 'crash',
       fingerprint: options.record !== undefined,
-      wall: { speed, onLag: (behindMs) => warn(describeLag(behindMs)), ...(time !== undefined && { time }) },
+      wall: {
+        speed,
+        onLag: (behindMs) => warn(describeLag(behindMs, this.engine)),
+        ...(time !== undefined && { time }),
+      },
       ...((disks ?? volumes) !== undefined && { disks: diskAt }),
       ...(hostPart !== undefined && { transport: hostPart.transport }),
     });
@@ -145,7 +150,7 @@ export class LiveCluster {
         warn(`${address} ${event}; restarting it in ${inMs / 1000} s`);
       },
     );
-    // In the run, a sync takes as long as a real one. Otherwise the run would have to wait for each of them.
+    // In the run, a sync takes as long as a real one usually does, so that few of them are late.
     const { fsyncMs } = options;
     if (fsyncMs === undefined) return;
     for (let i = 0; i < spec.controlPlane.etcd; i++) this.engine.setDisk(controlPlaneMachine(i), { fsyncMs });
@@ -163,7 +168,18 @@ export class LiveCluster {
       this.#every(flushEveryMs, () => record.flush());
       this.#every(markEveryMs, () => this.flushRecording());
     }
+    if (this.#folders.length > 0) this.#watchDiskAtMaxSpeed();
     return this.engine.start(behindMs);
+  }
+
+  /** Says once that the disk sets the speed. At `max` there is no clock to fall behind. */
+  #watchDiskAtMaxSpeed(): void {
+    let hasWarned = false;
+    this.#every(diskCheckEveryMs, () => {
+      if (hasWarned || this.engine.time.pace.speed !== 'max' || !this.engine.isLimitedByDisk) return;
+      hasWarned = true;
+      this.#warn('the disk limits the speed; put --data-dir on a faster one');
+    });
   }
 
   /**
@@ -252,6 +268,7 @@ function describeFailure(path: string, error: Error): string {
   return `${path} cannot be written: ${isFullDiskError(error) ? 'its disk is full; free up some space' : error.message}`;
 }
 
-function describeLag(behindMs: number): string {
-  return `the run cannot keep up: it is ${(behindMs / 1000).toFixed(1)} s behind the clock`;
+function describeLag(behindMs: number, { isLimitedByDisk }: Engine): string {
+  const cause = isLimitedByDisk ? ', because it waits for the disk; put --data-dir on a faster one' : '';
+  return `the run cannot keep up: it is ${(behindMs / 1000).toFixed(1)} s behind the clock${cause}`;
 }

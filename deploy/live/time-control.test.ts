@@ -45,54 +45,65 @@ beforeEach(() => {
 
 afterEach(() => engine.halt());
 
-test('a paused run stands still, and goes on where it stood', () => {
+test('a paused run stands still, and goes on where it stood', async () => {
   pass(100);
-  const { now, isPaused } = controlTime(engine, { do: 'pause' });
+  const { now, isPaused } = await controlTime(engine, { do: 'pause' });
   expect(isPaused).toBe(true);
   pass(5_000);
   expect(engine.now()).toBe(now);
-  controlTime(engine, { do: 'resume' });
+  await controlTime(engine, { do: 'resume' });
   pass(100);
   expect(engine.now() - now).toBeGreaterThan(90);
   expect(engine.now() - now).toBeLessThan(110);
 });
 
-test('the speed changes from now on', () => {
+test('the speed changes from now on', async () => {
   pass(100);
-  const { now } = controlTime(engine, { do: 'speed', speed: 10 });
+  const { now } = await controlTime(engine, { do: 'speed', speed: 10 });
   pass(100);
   expect(engine.now() - now).toBeGreaterThan(900);
-  expect(() => controlTime(engine, { do: 'speed', speed: 0 })).toThrow(
+  await expect(controlTime(engine, { do: 'speed', speed: 0 })).rejects.toThrow(
     '0 is not a valid speed: use a number up to 1000, or "max"',
   );
 });
 
-test('a step ends at the next message of a type, or after a time', () => {
+test('a step ends at the next message of a type, or after a time', async () => {
   const actor = engine.addExternalActor('c.client.a');
   engine.addExternalActor('c.client.b');
-  controlTime(engine, { do: 'pause' });
+  await controlTime(engine, { do: 'pause' });
   actor.send('c.client.b', 'first', undefined);
   actor.send('c.client.b', 'second', undefined);
-  const { message } = controlTime(engine, { do: 'step', until: { message: 'second' } });
+  const { message } = await controlTime(engine, { do: 'step', until: { message: 'second' } });
   expect(message).toEqual({ type: 'second', from: 'c.client.a', to: 'c.client.b' });
   const before = engine.now();
-  controlTime(engine, { do: 'step', until: { forMs: 250 } });
+  await controlTime(engine, { do: 'step', until: { forMs: 250 } });
   expect(engine.now() - before).toBeCloseTo(250, 1);
-  expect(controlTime(engine, { do: 'step', until: { message: 'never' } }).isCutShort).toBe(true);
+  expect((await controlTime(engine, { do: 'step', until: { message: 'never' } })).isCutShort).toBe(true);
 });
 
-test('a step ends when the state of an actor changes', () => {
+test('a step ends when the state of an actor changes', async () => {
   const actor = engine.addExternalActor('c.client.a');
   engine.spawn('c.lamp', 'lamp', undefined);
   pass(10);
   const step = { do: 'step', until: { transition: 'c.lamp' } } as const;
-  controlTime(engine, { do: 'pause' });
+  await controlTime(engine, { do: 'pause' });
   actor.send('c.lamp', 'look', undefined);
   actor.send('c.lamp', 'switch', undefined);
-  expect(controlTime(engine, step).isCutShort).toBeUndefined();
+  expect((await controlTime(engine, step)).isCutShort).toBeUndefined();
   expect(engine.inspectActor('c.lamp')?.stateValue).toBe('on');
-  expect(controlTime(engine, step).isCutShort).toBe(true);
-  expect(() => controlTime(engine, { do: 'step', until: { transition: 'c.nobody' } })).toThrow('there is no actor');
+  expect((await controlTime(engine, step)).isCutShort).toBe(true);
+  await expect(controlTime(engine, { do: 'step', until: { transition: 'c.nobody' } })).rejects.toThrow(
+    'there is no actor',
+  );
+});
+
+test('a step waits for a real disk, and goes on', async () => {
+  const before = engine.now();
+  engine.after(100, 'c.disk', () => {});
+  const sync = engine.blockAt(before + 100);
+  const answer = controlTime(engine, { do: 'step', until: { forMs: 250 } });
+  sync.release();
+  expect(await answer).toEqual({ speed: 1, isPaused: true, now: before + 250 });
 });
 
 test('other requests are not about time', () => {

@@ -1,6 +1,7 @@
 /** Pauses a live cluster, lets it go on, steps it, and changes its speed, by requests from outside. */
 
 import type { Engine } from '../../engine/engine.ts';
+import { sleep, systemClock } from '../../engine/event-loop/clock.ts';
 import type { RunPace } from '../../engine/event-loop/wall-clock.ts';
 
 /** A request. `step` needs a paused cluster, and pauses it first. */
@@ -38,12 +39,12 @@ export function isTimeRequest(request: unknown): request is TimeRequest {
 }
 
 /** Carries out a request. @throws Error with what is wrong in it */
-export function controlTime(engine: Engine, request: TimeRequest): TimeAnswer {
+export async function controlTime(engine: Engine, request: TimeRequest): Promise<TimeAnswer> {
   const { time } = engine;
   if (request.do === 'pause') time.pause();
   else if (request.do === 'resume') time.resume();
   else if (request.do === 'speed') time.setSpeed(checkedSpeed(request.speed));
-  const reached = request.do === 'step' ? step(engine, request.until) : {};
+  const reached = request.do === 'step' ? await step(engine, request.until) : {};
   return { ...engine.time.pace, now: engine.now(), ...reached };
 }
 
@@ -53,13 +54,21 @@ export function checkedSpeed(speed: unknown): number | 'max' {
   throw new Error(`${JSON.stringify(speed)} is not a valid speed: use a number up to ${speedMax}, or "max"`);
 }
 
-function step(engine: Engine, goal: StepGoal): Pick<TimeAnswer, 'message' | 'isCutShort'> {
+async function step(engine: Engine, goal: StepGoal): Promise<Pick<TimeAnswer, 'message' | 'isCutShort'>> {
   engine.time.pause();
   const watch = watchGoal(engine, goal);
+  const startMs = engine.now();
+  const endsAt = systemClock.now() + stepLimitMs;
   try {
-    const limits = { limitMs: stepLimitMs, ...('forMs' in goal && { forMs: goal.forMs }) };
-    const isDone = engine.time.step('forMs' in goal ? () => false : watch.isReached, limits);
-    return isDone ? watch.reached() : { isCutShort: true };
+    do {
+      const rest = 'forMs' in goal && { forMs: Math.round((goal.forMs - (engine.now() - startMs)) * 1000) / 1000 };
+      const limits = { limitMs: endsAt - systemClock.now(), ...rest };
+      if (engine.time.step(rest ? () => false : watch.isReached, limits)) return watch.reached();
+      if (!engine.isBlocked) break;
+      // A real disk needs the turns of the process to finish its sync.
+      await sleep(systemClock, 1);
+    } while (engine.time.pace.isPaused && systemClock.now() < endsAt);
+    return { isCutShort: true };
   } finally {
     watch.stop();
   }

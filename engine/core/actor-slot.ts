@@ -209,7 +209,7 @@ export class ActorSlot implements EventOrigin {
 
   disk: SimulatedDisk | undefined;
   /** The sync that began last; it ends earlier when the disk has become faster. */
-  pendingSync: { reschedule(): void } | undefined;
+  pendingSync: { reschedule(): void; retry(): void } | undefined;
   /** Writes its disk to a real folder, where it has one. */
   folderSyncer: DiskSyncer | undefined;
   /** Whether its machine was removed. The next one of that name does not get the stored files. */

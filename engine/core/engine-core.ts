@@ -22,6 +22,7 @@ import { RecentMessages } from './recent-messages.ts';
 import type { Recorder } from './recorder.ts';
 import { SubscriptionTable } from './subscription-table.ts';
 import type { Transport } from './transport.ts';
+import { WaitShare } from './wait-share.ts';
 
 /** What is on an actor's disk when the run begins: a real folder, which then keeps its data, or plain data. */
 export type StoredDisk = DurableDisk | ReadonlyMap<FileName, readonly unknown[]>;
@@ -67,6 +68,16 @@ export interface ActorStart {
   readonly input: unknown;
   readonly causeFrom: string;
   readonly causeSeq: number;
+}
+
+/** What paces a run along the wall clock. */
+export interface Pacer {
+  readonly isRunning: boolean;
+  /** Real time. */
+  readonly time: { now(): number; wait(ms: number, call: () => void): () => void; yield(call: () => void): () => void };
+  lagMs(): number;
+  catchUp(): void;
+  hurry(): void;
 }
 
 /** The shared state of one engine: all its parts hold it, and nothing outside does. */
@@ -126,10 +137,14 @@ export class EngineCore {
   private isSettingUp = false;
 
   /** Paces the run along the wall clock; undefined in virtual time. */
-  pacer: { readonly isRunning: boolean; catchUp(): void; hurry(): void } | undefined;
+  pacer: Pacer | undefined;
   /** µs; the run must not reach this time yet. */
   blockedUntilUs = Number.POSITIVE_INFINITY;
-  private readonly holds = new Set<{ atUs: number }>();
+  private readonly holds = new Set<{ atUs: number; onReached: (() => void) | undefined }>();
+  /** Of actors whose real disk was late: the µs before which none of their syncs ends. */
+  readonly stalledDisks = new Map<ActorSlot, number>();
+  /** How much the whole run has waited for real disks. */
+  readonly diskWait = new WaitShare();
 
   constructor(settings: EngineSettings) {
     this.settings = settings;
@@ -178,14 +193,14 @@ export class EngineCore {
     else this.afterStep.push(task);
   }
 
-  /** Whether the run can wait for the real world, which it can only along the wall clock. */
-  get canWait(): boolean {
-    return this.pacer?.isRunning === true;
+  /** Tells the earliest hold that the run waits for it. */
+  reachHold(): void {
+    for (const { atUs, onReached } of this.holds) if (atUs === this.blockedUntilUs) onReached?.();
   }
 
   /** Keeps the run from reaching a time (µs) until it is released. */
-  hold(atUs: number): { release(): void } {
-    const hold = { atUs };
+  hold(atUs: number, onReached?: () => void): { release(): void } {
+    const hold = { atUs, onReached };
     this.holds.add(hold);
     this.blockedUntilUs = Math.min(this.blockedUntilUs, atUs);
     return {

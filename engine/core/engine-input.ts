@@ -49,6 +49,8 @@ interface EngineCommandArguments {
   tellFault: [what: string, band: FaultBoundary];
   /** A sync that failed on a real disk: the address, the number of the sync, and the system's error message. */
   failSync: [address: string, run: number, message: string];
+  /** A real disk is late: no sync of the actor ends before this time, in µs of the run. 0 says that it is done. */
+  stallDisk: [address: string, untilUs: number];
   /** A function decides on messages from now on. It is the n-th fault of the run. */
   intercept: [number: number];
   /** What such a function has decided on a message that it does not let pass. */

@@ -23,6 +23,8 @@ export class FolderSyncer {
   readonly #folder: DiskFolder;
   readonly #files = new OpenFiles();
   #running: Promise<void> = Promise.resolve();
+  /** The syncs that wait for the running one. */
+  readonly #waiting: { files: readonly DesiredFile[]; onEnd: (failure: string | undefined) => void }[] = [];
 
   constructor(folder: DiskFolder) {
     this.#folder = folder;
@@ -45,10 +47,18 @@ export class FolderSyncer {
   }
 
   /**
-   * Starts a sync after all previous ones. Calls `onEnd` when it has ended, with the error message if it has failed.
+   * Starts a sync after the running one, together with all others that wait. Calls `onEnd` when it has ended, with the
+   * error message if it has failed.
    */
   begin(files: readonly DesiredFile[], onEnd: (failure: string | undefined) => void): void {
-    this.#running = this.#running.then(() => this.#sync(files)).then(onEnd);
+    if (this.#waiting.push({ files, onEnd }) === 1) this.#running = this.#running.then(() => this.#syncWaiting());
+  }
+
+  async #syncWaiting(): Promise<void> {
+    const group = this.#waiting.splice(0);
+    const newest = new Map(group.flatMap(({ files }) => files.map((file) => [file.name, file] as const)));
+    const failure = await this.#sync([...newest.values()]);
+    for (const { onEnd } of group) onEnd(failure);
   }
 
   /** Waits for the running syncs, and closes the open file. */

@@ -22,6 +22,7 @@ import { SimulatedDisk } from './disk.ts';
 import { type FileOperation, removeAllNow, runOperationsNow } from './file-operations.ts';
 import { DataLossError, type DesiredFile, DiskFolder, type SyncPlan } from './folder.ts';
 import { FolderSyncer } from './folder-syncer.ts';
+import { readMark } from './synced-mark.ts';
 import { testDiskConformance } from './testing/conformance.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'troupe-folder-'));
@@ -327,4 +328,15 @@ test('a folder of an earlier version, which has no mark, opens whole', () => {
   const { path } = folderWith(['first', 'second']);
   rmSync(join(path, 'synced'));
   expect(new DiskFolder(path, { isUsed: true }).contents().get('wal')).toEqual(['first', 'second']);
+});
+
+test('syncs that wait for a folder become one batch, with the newest state of each file', async () => {
+  const path = newPath();
+  const syncer = new DiskFolder(path).openSyncer();
+  const ends: unknown[] = [];
+  for (const [i, name] of ['a', 'b', 'a'].entries())
+    syncer.begin([{ name, records: [i], length: 1, exists: true }], () => ends.push(readMark(path)?.batches));
+  await syncer.close();
+  expect(ends).toEqual([2, 2, 2]);
+  expect(Object.fromEntries(new DiskFolder(path).contents())).toEqual({ a: [2], b: [1] });
 });

@@ -6,6 +6,14 @@ import { type Envelope, makeSystemEnvelope } from '../core/envelope.ts';
 import type { ScheduledTask } from '../core/queued-event.ts';
 import type { SimulatedDisk } from '../disk/disk.ts';
 import type { DiskSyncer } from '../disk/folder-syncer.ts';
+import { RealSync } from './real-sync.ts';
+
+/** Lets no sync of an actor's disk end before a time (µs), in place of the time set before. This is an input. */
+export function stallDisk(core: EngineCore, slot: ActorSlot, untilUs: number): void {
+  core.recordInput({ do: 'stallDisk', args: [slot.address, untilUs] });
+  core.stalledDisks.set(slot, untilUs);
+  slot.pendingSync?.retry();
+}
 
 /** A sync that waits in the event queue for its end. */
 export class PendingSync implements ScheduledTask {
@@ -15,10 +23,11 @@ export class PendingSync implements ScheduledTask {
   private readonly number: number;
   private readonly causeFrom: string;
   private readonly causeSeq: number;
-  private dueUs = 0;
+  dueUs = 0;
+  /** Whether it was due while the disk was stalled. */
+  private isOverdue = false;
   private isOver = false;
-  /** Blocks the run until the real sync has ended. */
-  private holding: { release: () => void } | undefined;
+  private real: RealSync | undefined;
   /** The error message of the real disk, if it failed. */
   private realFailure: string | undefined;
 
@@ -32,7 +41,8 @@ export class PendingSync implements ScheduledTask {
   }
 
   begin(): void {
-    this.#wait(this.#endUs());
+    this.dueUs = this.#endUs();
+    this.#wait(this.dueUs);
     if (this.slot.folderSyncer !== undefined) this.#beginReal(this.slot.folderSyncer);
   }
 
@@ -41,16 +51,25 @@ export class PendingSync implements ScheduledTask {
    * so.
    */
   reschedule(): void {
-    const core = this.core;
-    const disk = this.disk;
-    const holding = this.holding;
     const endUs = this.#endUs();
-    if (this.isOver || disk.syncCount !== this.number || endUs >= this.dueUs) return;
+    if (!this.isAwaited || endUs >= this.dueUs) return;
     // The entry for the later end stays in the queue and will find the sync over.
+    this.dueUs = endUs;
     this.#wait(endUs);
-    if (holding === undefined) return;
-    this.holding = core.hold(endUs);
-    holding.release();
+    this.real?.moveHold();
+  }
+
+  /** Ends an overdue sync now, unless the disk is still stalled. */
+  retry(): void {
+    if (this.isAwaited && this.isOverdue) this.#wait(this.core.nowUs);
+  }
+
+  get isAwaited(): boolean {
+    return !this.isOver && this.disk.syncCount === this.number;
+  }
+
+  stallUntil(us: number): void {
+    stallDisk(this.core, this.slot, us);
   }
 
   /** Returns when a sync that begins now will end. */
@@ -61,30 +80,27 @@ export class PendingSync implements ScheduledTask {
   #wait(untilUs: number): void {
     const core = this.core;
     const slot = this.slot;
-    this.dueUs = untilUs;
     core.queue.push(untilUs, slot, ++slot.queueOrder, this, slot);
   }
 
-  /** Starts the real sync. It takes another time than the simulated one, at whose end the run waits for it. */
+  /** Starts the real sync. The simulated one never ends before it. */
   #beginReal(syncer: DiskSyncer): void {
     const core = this.core;
     const slot = this.slot;
     const disk = this.disk;
     const run = this.number;
-    const dueUs = this.dueUs;
     const files = disk.flushing();
     if (syncer.isNeededFor?.(files) === false) return;
-    if (!core.canWait) {
+    if (!core.pacer?.isRunning) {
       this.realFailure = syncer.syncNow(files);
       return;
     }
-    this.holding = core.hold(dueUs);
+    this.real = new RealSync(core, core.pacer, this);
     syncer.begin(files, (failure) => {
-      // An input from outside, like everything the real world does. It is recorded only if the sync fails.
       if (failure !== undefined) core.recordInput({ do: 'failSync', args: [slot.address, run, failure] });
       this.realFailure = failure;
-      this.holding?.release();
-      this.holding = undefined;
+      this.real?.end();
+      this.real = undefined;
     });
   }
 
@@ -92,7 +108,13 @@ export class PendingSync implements ScheduledTask {
     const core = this.core;
     const slot = this.slot;
     const disk = this.disk;
-    if (this.isOver || disk.syncCount !== this.number) return;
+    if (!this.isAwaited) return;
+    const stalledUntilUs = core.stalledDisks.get(slot) ?? 0;
+    if (core.nowUs < stalledUntilUs) {
+      this.isOverdue = true;
+      this.#wait(stalledUntilUs);
+      return;
+    }
     this.isOver = true;
     const failure = slot.machine?.disk.failure ?? this.realFailure ?? slot.syncFailures?.get(this.number);
     core.setCause(this.causeFrom, this.causeSeq);

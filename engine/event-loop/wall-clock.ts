@@ -88,7 +88,7 @@ export class WallClock {
   /** Virtual ms per real ms. */
   private speed: number;
   private isPaused = false;
-  private readonly time: TimeSource;
+  readonly time: TimeSource;
   private readonly onLag: ((behindMs: number) => void) | undefined;
   /** The real clock and the virtual one (µs) when the run was started. */
   private startedAt = 0;
@@ -270,6 +270,7 @@ export class WallClock {
       if (this.time.now() - startedAt >= sliceLimitMs) return;
     }
     this.isBehind = false;
+    if (core.blockedUntilUs <= dueUs) core.reachHold();
     const reachedUs = Math.min(dueUs, core.blockedUntilUs - 1);
     if (reachedUs !== Number.POSITIVE_INFINITY) loop.runTo(reachedUs);
     if (core.nowUs >= dueUs) this.catchingUp = undefined;

@@ -25,7 +25,14 @@ export interface CausalEvent {
 }
 
 /** Inputs that show in their effects, or do nothing. */
-const ignoredCommands: readonly EngineCommand['do'][] = ['puppet', 'arrive', 'refuse', 'reset', 'tellFault'];
+const ignoredCommands: readonly EngineCommand['do'][] = [
+  'puppet',
+  'arrive',
+  'refuse',
+  'reset',
+  'stallDisk',
+  'tellFault',
+];
 
 /** Makes events from the records of one run. The caller passes the records in order. */
 export class CausalEventReader {

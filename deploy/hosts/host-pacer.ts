@@ -31,6 +31,8 @@ export interface PacerOptions {
   readonly send: (host: string, report: PaceReport) => void;
   /** Returns whether NATS knows that a host is not connected. */
   readonly isGone: (host: string) => Promise<boolean>;
+  /** Called with whether fewer wake-ups matter more than some ms of latency. */
+  readonly setResting: (isResting: boolean) => void;
   readonly sent: () => { readonly bytes: number; readonly hasPackets: boolean };
 }
 
@@ -52,6 +54,8 @@ const probeAfterMs = 300;
 const steadyMs = 20_000;
 /** A host that returns from further back, in ms, catches up alone. */
 const behindMaxMs = 600_000;
+/** From so many nodes on, hosts gather their work, unless packets of applications pass between them. */
+const restsFromNodes = 200;
 /** Bytes that another host may have left to read. NATS disconnects a client at 64 MB. */
 const unreadBytesMax = 24 << 20;
 
@@ -68,7 +72,7 @@ export class HostPacer {
   readonly #meter = new SpeedMeter();
   readonly #peers = new Map<string, Peer>();
   #names: readonly string[] = [];
-  #patienceMs = patience.leastMs;
+  #nodeCount = 0;
   #phase: PaceReport['phase'] = 'starting';
   #window = windows.quiet;
   /** The peer that sets the limit. */
@@ -97,7 +101,7 @@ export class HostPacer {
   /** Sets the hosts to exchange reports with, and the size of the cluster. */
   setPeers(names: readonly string[], nodeCount: number): void {
     this.#names = names;
-    this.#patienceMs = Math.min(patience.leastMs + nodeCount * patience.msPerNode, patience.mostMs);
+    this.#nodeCount = nodeCount;
     for (const name of this.#peers.keys()) if (!names.includes(name)) this.#peers.delete(name);
     this.#limit();
   }
@@ -198,13 +202,16 @@ export class HostPacer {
       limit.freeUntilMs = Math.min(limit.freeUntilMs, freeUntilMs);
       limit.untilMs = Math.min(limit.untilMs, untilMs);
     }
+    const isLarge = this.#nodeCount >= restsFromNodes && this.#peers.size > 0;
+    this.#options.setResting(isLarge && this.#window === windows.quiet && this.#speed <= 1);
     this.#options.engine.time.setLimit(limit);
   }
 
   #limitBy({ report, silentMs, probe }: Peer, window: typeof windows.quiet, sentBytes: number): HostsLimit | undefined {
     const { nowMs, phase, seenBytes = sentBytes } = report;
     if (this.#options.engine.now() - nowMs > behindMaxMs) return undefined;
-    if (probe === 'gone' || silentMs > (phase === 'starting' ? patience.mostMs : this.#patienceMs)) {
+    const patienceMs = phase === 'starting' ? patience.mostMs : patience.leastMs + this.#nodeCount * patience.msPerNode;
+    if (probe === 'gone' || silentMs > Math.min(patienceMs, patience.mostMs)) {
       const untilMs = nowMs + (silentMs + windows.quiet.aheadMs) * this.#speed;
       return { freeUntilMs: untilMs, untilMs };
     }

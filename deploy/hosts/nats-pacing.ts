@@ -75,6 +75,10 @@ export function paceOverNats(
     engine,
     send: (name, report) => transport.sendNote(noteSubject(cluster, name), JSON.stringify(report)),
     isGone: (name) => nats.request(hostAddress(cluster, name, 'clock')).then(() => false, hasNoResponder),
+    setResting: (isResting) => {
+      engine.time.alwaysRests = isResting;
+      transport.lingers = isResting;
+    },
     sent: () => transport.activity,
   });
   transport.onNote = (text) => pacer.handleReport(JSON.parse(text));

@@ -6,6 +6,7 @@
 import type { EngineCore } from '../core/engine-core.ts';
 import { type Clock, systemClock } from './clock.ts';
 import type { EventLoop } from './event-loop.ts';
+import { LagReports } from './lag-reports.ts';
 import { callInNextTurn } from './next-turn.ts';
 import { type HostsLimit, TimeLimit } from './time-limit.ts';
 
@@ -76,9 +77,6 @@ const restsAfterMs = 500;
 const stalledMs = 100;
 /** ms by which the time of day must have moved ahead of the monotonic clock before the run follows it. */
 const sleptMinMs = 250;
-/** ms of real time that the run must be behind before this is reported, and the time between two such reports. */
-const lagMinMs = 1000;
-const lagReportIntervalMs = 10_000;
 
 /**
  * Paces an engine along the wall clock. An event has the time at which it was due, even if it is processed late or
@@ -88,6 +86,8 @@ const lagReportIntervalMs = 10_000;
 export class WallClock {
   /** Called whenever the run yields to the rest of the process. */
   afterTurn: (() => void) | undefined;
+  /** Whether the run rests between its inputs too. Those of thousands of nodes on other hosts never end. */
+  alwaysRests = false;
   private readonly core: EngineCore;
   private readonly loop: EventLoop;
   /** Virtual ms per real ms. */
@@ -95,8 +95,8 @@ export class WallClock {
   private isPaused = false;
   private followsAtMax = false;
   private limit: TimeLimit | undefined;
-  private readonly time: TimeSource;
-  private readonly onLag: ((behindMs: number) => void) | undefined;
+  readonly time: TimeSource;
+  private readonly lagReports: LagReports | undefined;
   /** The real clock and the virtual one (µs) when the run was started. */
   private startedAt = 0;
   private startedUs = 0;
@@ -110,9 +110,6 @@ export class WallClock {
   private isHurried = false;
   /** Whether the last turn ended before all due events were processed. */
   private isBehind = false;
-  /** Until a run that started behind the clock has caught up: how far behind it was when that was last checked. */
-  private catchingUp: { readonly at: number; readonly behindMs: number } | undefined;
-  private lagReportedAt = Number.NEGATIVE_INFINITY;
   /** When the last input from outside came. */
   private lastInputAt = Number.NEGATIVE_INFINITY;
   private ended: { resolve: () => void; reject: (error: unknown) => void } | undefined;
@@ -122,7 +119,7 @@ export class WallClock {
     this.loop = loop;
     this.speed = factorOf(options.speed ?? 1);
     this.time = options.time ?? processTime;
-    this.onLag = options.onLag;
+    this.lagReports = options.onLag && new LagReports(options.onLag);
     core.pacer = this;
   }
 
@@ -217,7 +214,7 @@ export class WallClock {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs;
     this.wallOffsetMs = this.#readWallOffset();
-    this.catchingUp = undefined;
+    this.lagReports?.expect(this.startedAt, 0);
     this.hurry();
   }
 
@@ -231,7 +228,7 @@ export class WallClock {
     this.startedAt = this.time.now();
     this.startedUs = this.core.nowUs + Math.round(behindMs * 1000);
     this.wallOffsetMs = this.#readWallOffset();
-    this.catchingUp = behindMs > 0 ? { at: this.startedAt, behindMs: behindMs / this.speed } : undefined;
+    this.lagReports?.expect(this.startedAt, behindMs / this.speed);
     return new Promise((resolve, reject) => {
       this.ended = { resolve, reject };
       this.hurry();
@@ -304,9 +301,10 @@ export class WallClock {
       if (this.time.now() - startedAt >= sliceLimitMs) return;
     }
     this.isBehind = false;
+    if (core.blockedUntilUs <= dueUs) core.reachHold();
     const reachedUs = Math.min(dueUs, core.blockedUntilUs - 1);
     if (reachedUs !== Number.POSITIVE_INFINITY) loop.runTo(reachedUs);
-    if (core.nowUs >= this.#clockUs(startedAt)) this.catchingUp = undefined;
+    if (core.nowUs >= this.#clockUs(startedAt)) this.lagReports?.expect(startedAt, 0);
     if (core.nowUs < this.untilUs || queue.nextTime() <= this.untilUs) return;
     this.#stop();
     this.onPause?.();
@@ -325,7 +323,8 @@ export class WallClock {
     }
     this.afterTurn?.();
     if (this.ended === undefined || this.isPaused) return;
-    this.#reportLag(startedAt);
+    if (!this.#isMax)
+      this.lagReports?.check(startedAt, (this.#clockUs(startedAt) - this.core.nowUs) / 1000 / this.speed);
     if (this.isBehind) this.#takeTurnSoon();
     else if (!this.isHurried) this.#waitForNext();
   }
@@ -353,7 +352,7 @@ export class WallClock {
       this.limit?.waitMsFor(nextUs, now) ?? 0,
     );
     const waitMs = nextUs >= blockedUntilUs ? waitMsMax : dueInMs - leadMs;
-    const leastMs = now - this.lastInputAt > restsAfterMs ? restingTurnMs : 1;
+    const leastMs = this.alwaysRests || now - this.lastInputAt > restsAfterMs ? restingTurnMs : 1;
     const inMs = Math.min(Math.max(Math.ceil(waitMs), leastMs), waitMsMax);
     this.cancelTurn = this.time.wait(inMs, () => this.#wake(now + inMs));
   }
@@ -369,22 +368,6 @@ export class WallClock {
     }
     this.isBehind = true;
     this.#takeTurnSoon();
-  }
-
-  #reportLag(now: number): void {
-    if (this.onLag === undefined || now - this.lagReportedAt < lagReportIntervalMs) return;
-    if (this.#isMax) return;
-    const behindMs = (this.#clockUs(now) - this.core.nowUs) / 1000 / this.speed;
-    if (behindMs < lagMinMs) return;
-    const before = this.catchingUp;
-    if (before !== undefined) {
-      if (now - before.at < lagReportIntervalMs) return;
-      this.catchingUp = { at: now, behindMs };
-      // Being behind is expected only while the run gains on the clock.
-      if (before.behindMs - behindMs >= lagMinMs) return;
-    }
-    this.lagReportedAt = now;
-    this.onLag(behindMs);
   }
 
   /** Returns the time in µs that the run should have reached at a real time. */

@@ -34,6 +34,8 @@ import { versionAt } from './upgrades.ts';
 
 /** The cores of each machine of the control plane, which are as many as those of a node by default. */
 const controlPlaneCores = 4;
+/** Up to so many nodes, each kube-proxy gets each change of an EndpointSlice in a message of its own. */
+const smallNodesMax = 100;
 
 /** A cluster on an engine, as a whole or as one host's part of it. Nodes can join later. */
 export class Cluster {
@@ -171,7 +173,7 @@ export class Cluster {
     const machine = { cores, memoryBytes: byteCount(node.capacity.memory) };
     start('runtime', 'container-runtime', { node: node.name, registry, machine, ...this.#ownEgress() });
     start('kubelet', 'kubelet', { node: markControlPlane(node, version), apiserver: this.apiserver });
-    start('kube-proxy', 'kube-proxy', nodeInput);
+    start('kube-proxy', 'kube-proxy', this.#mayBeLarge() ? copyWith(nodeInput, { acceptsBatches: true }) : nodeInput);
     for (const addon of this.#addonsOn('nodes'))
       this.#startAddon(addon, nodeAddress(name, node.name, tokenOf(addon)), node.name, { node });
   }
@@ -179,6 +181,11 @@ export class Cluster {
   /** Removes a machine with all that runs on it. Its Node object stays. */
   removeNode(name: string): void {
     if (this.nodesByName.delete(name)) this.engine.removeMachine(name);
+  }
+
+  /** Returns whether the cluster may have many nodes. One of several hosts knows only its own. */
+  #mayBeLarge(): boolean {
+    return this.#part !== undefined || Math.max(this.spec.nodes.length, this.nodesByName.size) > smallNodesMax;
   }
 
   /** Starts the hypervisor, which starts machines, and the add-ons that run outside the cluster. */

@@ -26,6 +26,26 @@ export function memoizeByPair<First extends object, Second extends object, Answe
   return (first, second) => resultsOf(first)(second);
 }
 
+/**
+ * Makes a function that maps a list, and reuses the results for the items that its last list with the same owner had in
+ * that place or the next. It does not read those items: a controller goes through all its pods whenever one has changed.
+ */
+export function memoizeItems<Owner extends object, Item extends object, Answer>(
+  workOut: (owner: Owner, item: Item) => Answer,
+): (owner: Owner, items: readonly Item[]) => readonly Answer[] {
+  const lastOf = memoizeByObject((_owner: Owner) => ({ items: [] as readonly Item[], answers: [] as Answer[] }));
+  return (owner, items) => {
+    const last = lastOf(owner);
+    let place = 0;
+    last.answers = items.map((item) => {
+      if (last.items[place + 1] === item) place++;
+      return last.items[place++] === item ? (last.answers[place - 1] as Answer) : workOut(owner, item);
+    });
+    last.items = items;
+    return last.answers;
+  };
+}
+
 /** Returns the value of a key. A missing one is created and stored first; it must not be undefined. */
 export function getOrCreate<Key, Value>(
   map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },

@@ -140,6 +140,8 @@ export type ObjectWatch = Message<
     timeoutSeconds?: number;
     /** Whether the first message is `watch.opened`, unless the watch is refused. */
     announce?: boolean;
+    /** Whether several `MODIFIED` events may come in one message, up to 100 ms late. */
+    acceptsBatches?: boolean;
   }
 >;
 /** The first message of a watch that was opened with `announce`. */
@@ -263,7 +265,15 @@ export type RequestRouted = Message<
 
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
 /** The next event of a watch. The `object` of an `ERROR` is a `Status`; after 410 `Expired`, list again. */
-export type ObjectChanged = Message<'object.changed', { type: WatchEventType; object: KubernetesObject }>;
+export type ObjectChanged = Message<
+  'object.changed',
+  {
+    type: WatchEventType;
+    object: KubernetesObject;
+    /** With `acceptsBatches`: the objects of the `MODIFIED` events before this one, in order. */
+    earlier?: readonly KubernetesObject[];
+  }
+>;
 
 /**
  * Shuts down an API server as SIGTERM does: it refuses new requests, ends its watches, finishes pending requests, and

@@ -28,6 +28,8 @@ export interface InformerInput {
   user?: UserInfo;
   /** It sends changes only to subscribers, and not to its parent. */
   isShared?: boolean;
+  /** Its watch accepts batches, and it reports only the last version of each object in a batch. @internal */
+  acceptsBatches?: boolean;
   /**
    * An old behaviour: a broken watch is reopened without the last seen
    * version, so that deletions in between are missed. @internal

@@ -89,6 +89,7 @@ export class ObjectLog {
       for (const kv of (body as { kvs: readonly KeyValue[] }).kvs) if (kv.value) this.#addStored(kv, atMs);
     } else if (type === 'object.changed') {
       const event = body as ObjectChanged['body'];
+      for (const object of event.earlier ?? []) this.#addServed(object, false, atMs);
       if (event.type !== 'BOOKMARK') this.#addServed(event.object, event.type === 'DELETED', atMs);
     } else if (type === 'request.succeeded') this.#handleSuccess(`${to} ${request}`, Object(body).object, atMs);
     else if (type === 'request.refused') this.#pending.delete(`${to} ${request}`);

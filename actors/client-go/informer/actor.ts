@@ -26,7 +26,7 @@ import { type Backoff, makeBackoff, stepBackoff } from '../backoff.ts';
 import { minWatchSeconds } from '../connection.ts';
 import { maxRetries } from '../rest.ts';
 import { passingChanges } from './change-filter.ts';
-import { applyEvent, type LocalStore, replaceAll } from './local-store.ts';
+import { applyBatch, applyEvent, type LocalStore, replaceAll } from './local-store.ts';
 import { machine } from './machine.ts';
 
 /** The state of an informer. */
@@ -194,6 +194,7 @@ function openWatch(self: InformerSelf): void {
     allowWatchBookmarks: true,
     timeoutSeconds: Math.floor(minWatchSeconds * (1 + self.random())),
     ...selectionOf(state.input),
+    ...(state.input.acceptsBatches && { acceptsBatches: true }),
   });
 }
 
@@ -217,6 +218,10 @@ function handleWatchEvent(self: InformerSelf, event: ObjectChanged): void {
     return;
   }
   state.timesPutOff = 0;
+  if (event.body.earlier !== undefined) {
+    sendChanges(self, applyBatch(state, event.body));
+    return;
+  }
   const change = applyEvent(state, type, object);
   if (change !== undefined) sendChanges(self, [change]);
 }

@@ -2,7 +2,8 @@
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
 import { versionOf } from '../../../protocol/kubernetes/storage/resource-version.ts';
-import type { WatchEventType } from '../../../protocol/messages/api.ts';
+import { memoizeByObject } from '../../../protocol/memoize.ts';
+import type { ObjectChanged, WatchEventType } from '../../../protocol/messages/api.ts';
 import type { ObjectDelta } from '../../../protocol/messages/informer.ts';
 import type { KubernetesObject } from '../../../protocol/objects.ts';
 
@@ -53,3 +54,20 @@ export function applyEvent(store: LocalStore, type: WatchEventType, object: Kube
   store.objects.set(key, object);
   return old === undefined ? { type: 'ADDED', object } : { type: 'MODIFIED', object, old };
 }
+
+/** Applies a batch of updates, and returns one change for each object. */
+export function applyBatch(store: LocalStore, batch: ObjectChanged['body']): ObjectDelta[] {
+  const changes: ObjectDelta[] = [];
+  for (const object of lastVersionsIn(batch)) {
+    const change = applyEvent(store, 'MODIFIED', object);
+    if (change !== undefined) changes.push(change);
+  }
+  return changes;
+}
+
+/** Returns the last version of each object, in the order of these versions. All receivers of a batch share the result. */
+const lastVersionsIn = memoizeByObject(({ earlier = [], object }: ObjectChanged['body']) => {
+  const all = [...earlier, object];
+  const last = new Map(all.map((one) => [objectKey(one), one]));
+  return all.filter((one) => last.get(objectKey(one)) === one);
+});

@@ -51,6 +51,7 @@ import { switchMember } from './storage/etcd-client.ts';
 import { leaseNote } from './storage/event-lease.ts';
 import { isHealthNote } from './verbs/component-health.ts';
 import { requestStages } from './verbs/verb-stages.ts';
+import { sendBatch } from './watch/batches.ts';
 import { sendBookmark, sendDueBookmarks } from './watch/bookmarks.ts';
 import { setCacheLag } from './watch/delayed-changes.ts';
 import {
@@ -63,6 +64,7 @@ import {
 } from './watch/fill-caches.ts';
 import { missedOnWatch, switchWatches } from './watch/left-out-watches.ts';
 import { endAllWatches, endWatch, openWatch, refuseWatch, removeWatch } from './watch/serve-watch.ts';
+import { cacheOf } from './watch/watch-cache.ts';
 import { callOfNote } from './webhooks/send-calls.ts';
 
 /** The ms before a failed call to etcd is made again, while the server does not serve yet. */
@@ -90,6 +92,7 @@ function runDue(self: ApiServerSelf): void {
     if (deadlineType === 'await') timeOutWaiting(self, Number(id));
     else if (deadlineType === 'call') timeOutCall(self, id);
     else if (deadlineType === 'mark') sendBookmark(self, id);
+    else if (deadlineType === 'batch') sendBatch(self, cacheOf(self.state, id));
     else if (deadlineType === 'late') applyDelayedChanges(self);
     else if (deadlineType === 'define') enqueueDefinition(self, id);
     else if (deadlineType === 'seat') timeOutSeat(self, Number(id));

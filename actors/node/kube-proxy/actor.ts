@@ -4,6 +4,7 @@ import { defineActor, type Self } from '../../../protocol/actor.ts';
 import { deepEqual } from '../../../protocol/deep-equal.ts';
 import { serviceKeyOf } from '../../../protocol/kubernetes/kinds/discovery/endpoint-slice.ts';
 import { isDeleting, objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { memoizeByPair } from '../../../protocol/memoize.ts';
 import type {
   InformerChanged,
   InformerInput,
@@ -37,6 +38,8 @@ export interface KubeProxyInput {
   config: KubeProxyConfig;
   /** Its version of Kubernetes, if that is not the newest. */
   version?: string;
+  /** Whether the API server may send it changes of EndpointSlices in batches. */
+  acceptsBatches?: boolean;
 }
 
 /** The state of a kube-proxy. */
@@ -121,9 +124,9 @@ export const kubeProxy = defineActor({
 });
 
 function watch(self: KubeProxySelf): void {
-  const { apiserver, node } = self.state.input;
+  const { apiserver, node, acceptsBatches } = self.state.input;
   const selections: Readonly<Record<string, Partial<InformerInput>>> = {
-    [slicesResource]: { labelSelector: sliceSelector },
+    [slicesResource]: { labelSelector: sliceSelector, ...(acceptsBatches && { acceptsBatches }) },
     nodes: { fieldSelector: `metadata.name=${node}` },
   };
   for (const resource of watchedResources) {
@@ -209,10 +212,13 @@ function rewrite(state: KubeProxyState, key: string): { changed: ForwardingRule[
   if (rules.length > 0) state.written.set(key, rules);
   else state.written.delete(key);
   return {
-    changed: rules.filter((rule) => !written.some((old) => old.key === rule.key && deepEqual(old, rule))),
+    changed: rules.filter((rule) => !written.some((old) => old.key === rule.key && isSameRule(old, rule))),
     gone: written.filter((old) => !rules.some((rule) => rule.key === old.key)).map((old) => old.key),
   };
 }
+
+/** Most nodes compare the same two rules. */
+const isSameRule = memoizeByPair((old: ForwardingRule, rule: ForwardingRule) => deepEqual(old, rule));
 
 function locateEndpoints(self: KubeProxySelf, event: EndpointsLocate): void {
   const nodes = new Map<string, string>();

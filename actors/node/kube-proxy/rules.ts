@@ -1,6 +1,7 @@
 /** The forwarding rules of a Service on a node. */
 
 import { objectKey } from '../../../protocol/kubernetes/meta.ts';
+import { getOrCreate, memoizeByPair } from '../../../protocol/memoize.ts';
 import type { ForwardingRule, LoadBalancing } from '../../../protocol/messages/network.ts';
 import type { EndpointSlice, Service, ServicePort } from '../../../protocol/objects.ts';
 import { backendsOf, clusterSockets, localSockets, type NodePlace, type PortBackends } from './backends.ts';
@@ -29,8 +30,23 @@ export function rulesOf(service: Service, slices: readonly EndpointSlice[], view
   if (!isServed || service.metadata.labels?.[otherProxyLabel] !== undefined) return [];
   return (ports ?? [])
     .filter((port) => port.protocol !== 'SCTP')
-    .map((port) => ruleOf(service, clusterIP, port, backendsOf(slices, port), view));
+    .map((port) => {
+      const backends = backendsOf(slices, port);
+      const make = () => ruleOf(service, clusterIP, port, backends, view);
+      if (backends.hasNodeHints || localTrafficOf(service.spec) !== undefined) return make();
+      const sharers = backends.hasZoneHints ? `${view.balancing} ${view.zone}` : view.balancing;
+      return getOrCreate(
+        getOrCreate(sharedRules(service, backends), port, () => new Map()),
+        sharers,
+        make,
+      );
+    });
 }
+
+/** The rules that do not depend on the node. Nodes share them as long as they see the same Service and slices. */
+const sharedRules = memoizeByPair(
+  (_service: Service, _backends: PortBackends) => new Map<ServicePort, Map<string, ForwardingRule>>(),
+);
 
 function ruleOf(
   service: Service,

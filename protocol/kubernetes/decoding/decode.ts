@@ -45,8 +45,13 @@ interface DecodeProblems {
   typeErrorField: string;
 }
 
-/** The decoded form of each valid pod spec. A controller uses the same spec object for all its pods. */
-const decodedPodSpecs = new WeakMap<Fields, Fields>();
+/**
+ * The decoded form of the valid values that many writes share, by the name of their type. A controller uses one spec for
+ * all its pods, and writes all endpoints of a Service when one has changed.
+ */
+const sharedValues = new Map<string | undefined, WeakMap<Fields, Fields>>(
+  ['PodSpec', 'Endpoint', 'EndpointAddress'].map((name) => [name, new WeakMap()]),
+);
 
 /**
  * Decodes an object by the schema of its kind. An object of an unknown kind is returned as it is.
@@ -92,8 +97,8 @@ function decodeValue(
   switch (node.type) {
     case 'object':
       if (!isRecord(value)) return isOtherForm(value, node) ? value : recordWrongType(value, node, position, problems);
-      return node.name === 'PodSpec'
-        ? decodePodSpec(value, node, position, problems)
+      return sharedValues.has(node.name)
+        ? decodeShared(value, node, position, problems)
         : decodeFields(value, node, position, problems, isRecord(before) ? before : undefined);
     case 'map':
       return isRecord(value)
@@ -119,13 +124,13 @@ function isOtherForm(value: unknown, { name }: SchemaNode): boolean {
   );
 }
 
-function decodePodSpec(input: Fields, node: SchemaNode, parent: FieldPosition, problems: DecodeProblems): Fields {
-  const cached = decodedPodSpecs.get(input);
+function decodeShared(input: Fields, node: SchemaNode, parent: FieldPosition, problems: DecodeProblems): Fields {
+  const known = sharedValues.get(node.name);
+  const cached = known?.get(input);
   if (cached !== undefined) return cached;
   const knownProblems = problems.unknownFields.length;
   const decoded = decodeFields(input, node, parent, problems, undefined);
-  if (problems.typeError === undefined && problems.unknownFields.length === knownProblems)
-    decodedPodSpecs.set(input, decoded);
+  if (problems.typeError === undefined && problems.unknownFields.length === knownProblems) known?.set(input, decoded);
   return decoded;
 }
 

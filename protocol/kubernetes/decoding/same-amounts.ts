@@ -2,6 +2,7 @@
 
 import { ownField, setField, withFields, withItems } from '../../copy-object.ts';
 import type { JsonObject } from '../../json-object.ts';
+import { memoizeByObject } from '../../memoize.ts';
 import { isQuantity, parseQuantity } from '../quantity.ts';
 import { fieldOf, type SchemaNode, schemaOf } from '../schema/schema.ts';
 
@@ -14,16 +15,21 @@ export function withSpellingOf<T extends { apiVersion: string; kind: string }>(o
 }
 
 function respell(old: unknown, now: unknown, node: SchemaNode | undefined): unknown {
-  if (old === now || node === undefined || isMapOfTexts(node)) return old;
+  if (old === now || node === undefined || !mayHaveQuantities(node)) return old;
   if (node.type === 'quantity') return isSameAmount(old, now) ? now : old;
   if (Array.isArray(old)) return Array.isArray(now) ? respellItems(old, now, node.items) : old;
   return isFields(old) && isFields(now) ? respellFields(old, now, node) : old;
 }
 
-/** Returns whether a value is a map without quantities, which may have many keys. */
-function isMapOfTexts({ type, items }: SchemaNode): boolean {
-  return type === 'map' && items?.type === 'string';
-}
+const mayHaveQuantities = memoizeByObject((root: SchemaNode): boolean => {
+  // A schema can contain itself.
+  const reached = new Set([root]);
+  for (const { type, items, fields = {} } of reached) {
+    if (type === 'quantity') return true;
+    for (const part of items === undefined ? Object.values(fields) : [items]) reached.add(part);
+  }
+  return false;
+});
 
 function respellItems(old: readonly unknown[], now: readonly unknown[], items: SchemaNode | undefined): unknown {
   return withItems(old, (item, i) => respell(item, now[i], items));

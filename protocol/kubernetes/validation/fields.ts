@@ -68,3 +68,19 @@ export function validateDriverName(name: string, path: string): FieldError[] {
   const errors = name.length > maxLength ? [tooLong(path, maxLength)] : [];
   return [...errors, ...dns1123Subdomain(name.toLowerCase()).map((message) => invalid(path, name, message))];
 }
+
+/** Validates the items of a list that is often written with few changes. `valid` collects those that have passed. */
+export function validateNewItems<Item extends object>(
+  items: readonly Item[],
+  valid: WeakSet<Item>,
+  validate: (item: Item, index: number) => FieldError[],
+): FieldError[] {
+  const errors: FieldError[] = [];
+  items.forEach((item, i) => {
+    if (valid.has(item)) return;
+    const own = validate(item, i);
+    if (own.length === 0) valid.add(item);
+    for (const error of own) errors.push(error);
+  });
+  return errors;
+}

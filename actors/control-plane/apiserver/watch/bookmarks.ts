@@ -5,6 +5,7 @@ import type { KubernetesObject } from '../../../../protocol/objects.ts';
 import { removeDeadline } from '../../../client-go/deadline-heap.ts';
 import { schedule, wakeBy } from '../deadlines.ts';
 import type { ApiServerSelf, ApiServerState, BookmarkQueue } from '../state.ts';
+import { catchUp } from './batches.ts';
 import { sendEvent } from './dispatch.ts';
 import type { Watcher } from './watcher-index.ts';
 
@@ -66,6 +67,7 @@ function dropClosed({ watchers }: ApiServerState, queue: BookmarkQueue): void {
 export function sendBookmark(self: ApiServerSelf, id: string): void {
   const watcher = self.state.watchers.get(id);
   if (watcher === undefined) return;
+  catchUp(self, watcher);
   const { revision } = self.state;
   if (revision > watcher.toldRevision) {
     watcher.toldRevision = revision;

@@ -21,6 +21,7 @@ import { cacheFor, handleDefinitionChange, handleDefinitionList } from '../custo
 import { resumeWaiting } from '../request/run-request.ts';
 import type { ApiServerSelf, ApiServerState, InitialList } from '../state.ts';
 import { callEtcd, currentMember } from '../storage/etcd-client.ts';
+import { batchEvent } from './batches.ts';
 import { delayChange, takeDueChanges } from './delayed-changes.ts';
 import { dispatchEvent } from './dispatch.ts';
 import { endAllWatches } from './serve-watch.ts';
@@ -156,6 +157,7 @@ function applyObjectChange(self: ApiServerSelf, resource: string, { type, kv }: 
       : dropObject(cache, kv.key, revision, self.monotonic());
   if (change === undefined) return;
   dispatchEvent(self, cache.watchers, change);
+  batchEvent(self, cache, change);
   if (resource === crdResource) handleDefinitionChange(self, change);
   if (resource === 'nodes' && !change.deleted) reportDeclaredNode(self, change.object, change.old);
 }

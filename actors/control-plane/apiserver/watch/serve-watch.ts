@@ -93,6 +93,7 @@ function makeWatcher(
   const minSeconds = state.config['min-request-timeout'];
   const seconds = body.timeoutSeconds || minSeconds * (1 + self.random());
   const since = Math.max(start.resumeFrom ?? 0, state.revision);
+  const isBatched = body.acceptsBatches === true && form === undefined && custom === undefined;
   return {
     id: `${from}#${stream}`,
     from,
@@ -104,6 +105,9 @@ function makeWatcher(
     sinceRevision: since,
     toldRevision: start.resumeFrom ?? state.revision,
     wantsBookmarks: body.allowWatchBookmarks === true,
+    batchKey: isBatched
+      ? JSON.stringify([body.namespace, body.name, body.labelSelector, body.fieldSelector])
+      : undefined,
     endsAtMs: self.monotonic() + seconds * 1000,
   };
 }

@@ -8,6 +8,7 @@ import { nodeNameOf, type Selection } from '../../../../protocol/kubernetes/stor
 import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
 import { addToSet, removeFrom } from '../../../../protocol/multimap.ts';
 import type { KubernetesObject } from '../../../../protocol/objects.ts';
+import type { CacheEvent } from './event-ring.ts';
 
 /** An open watch. `from` and `stream` are the client's. */
 export interface Watcher extends StreamKey {
@@ -25,6 +26,8 @@ export interface Watcher extends StreamKey {
   /** The client knows every change up to this revision. */
   toldRevision: number;
   readonly wantsBookmarks: boolean;
+  /** Set if it accepts batches. Watches with the same key select the same objects. */
+  readonly batchKey?: string | undefined;
   endsAtMs: number;
   /** While `fastForward` leaves them out: the time from which its bookmarks count, and the ends that it would have. */
   leftOut?: { readonly markedMs: number; readonly endsMs: readonly number[] } | undefined;
@@ -43,6 +46,15 @@ export interface WatcherIndex {
   readonly byNode: Map<string, Set<Watcher>>;
   readonly byNamespace: Map<string, Set<Watcher>>;
   readonly others: Set<Watcher>;
+  /** The watches that accept batches, which are in no other group; undefined while there are none. */
+  batch?: WatchBatch | undefined;
+}
+
+/** Watches that get changes together, the changes that wait, and the earliest time at which these are sent. */
+interface WatchBatch {
+  readonly watchers: Set<Watcher>;
+  events: CacheEvent[];
+  dueMs: number;
 }
 
 /** Makes an index without watches. */
@@ -52,6 +64,11 @@ export function makeWatcherIndex(): WatcherIndex {
 
 /** Adds a watch. */
 export function addWatcher(index: WatcherIndex, watcher: Watcher): void {
+  if (watcher.batchKey !== undefined) {
+    index.batch ??= { watchers: new Set(), events: [], dueMs: 0 };
+    index.batch.watchers.add(watcher);
+    return;
+  }
   const slot = slotOf(index, watcher.selection);
   if (slot === undefined) {
     index.others.add(watcher);
@@ -63,6 +80,10 @@ export function addWatcher(index: WatcherIndex, watcher: Watcher): void {
 
 /** Removes a watch. */
 export function removeWatcher(index: WatcherIndex, watcher: Watcher): void {
+  if (index.batch?.watchers.delete(watcher)) {
+    if (index.batch.watchers.size === 0) index.batch = undefined;
+    return;
+  }
   const slot = slotOf(index, watcher.selection);
   if (slot === undefined) {
     index.others.delete(watcher);

@@ -1,7 +1,7 @@
 /** The subsets of an Endpoints object: addresses grouped by their ports, in a canonical order. */
 
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
-import { memoizeByPair } from '../../../../protocol/memoize.ts';
+import { memoizeItems } from '../../../../protocol/memoize.ts';
 import type { EndpointAddress, EndpointSubset, Pod, Service, ServicePort } from '../../../../protocol/objects.ts';
 import { isEnded } from '../pods/pod-state.ts';
 import { targetPortOf } from './target-port.ts';
@@ -18,14 +18,15 @@ interface Member {
 
 /** Makes the subsets of a Service from the pods that it selects. */
 export function subsetsOf(service: Service, pods: readonly Pod[]): EndpointSubset[] {
-  const members = pods
-    .filter((pod) => isShown(pod, service.spec.publishNotReadyAddresses === true) && addressFor(service, pod) !== '')
-    .map((pod) => memberOf(service, pod))
+  const members = membersOf(service, pods)
+    .filter((member) => member !== undefined)
     .sort(byAddress);
   const { ports = [], clusterIP } = service.spec;
   // A headless Service can have no ports.
   if (ports.length === 0) return clusterIP === 'None' && members.length > 0 ? [subset(members, [])] : [];
-  return repack(portGroups(members, ports));
+  if (ports.some(({ targetPort }) => typeof targetPort === 'string')) return repack(portGroups(members, ports));
+  // Without named ports, all pods serve the same ones as the first.
+  return repack(portGroups(members.slice(0, 1), ports).map(({ port, places }) => ({ port, members, places })));
 }
 
 /** Returns whether a pod is listed. A terminating pod is listed only with `withUnready`, and an ended one never. */
@@ -42,8 +43,10 @@ function addressFor({ spec }: Service, { status }: Pod): string {
   return isWanted(podIP) ? podIP : (podIPs.find(({ ip = '' }) => isWanted(ip))?.ip ?? '');
 }
 
-/** Makes the member for a pod. Most pods of a Service are the same as at its last sync. */
-const memberOf = memoizeByPair((service: Service, pod: Pod): Member => {
+/** Makes the member for each pod that is listed. Most pods of a Service are the same as at its last sync. */
+const membersOf = memoizeItems((service: Service, pod: Pod): Member | undefined => {
+  if (!isShown(pod, service.spec.publishNotReadyAddresses === true) || addressFor(service, pod) === '')
+    return undefined;
   const { namespace, name, uid } = pod.metadata;
   const { nodeName, hostname, subdomain } = pod.spec;
   const isNamed = Boolean(hostname) && subdomain === service.metadata.name;
@@ -57,8 +60,7 @@ const memberOf = memoizeByPair((service: Service, pod: Pod): Member => {
 });
 
 function byAddress(a: Member, b: Member): number {
-  const [x, y] = [a.address.ip, b.address.ip];
-  if (x !== y) return x < y ? -1 : 1;
+  if (a.address.ip !== b.address.ip) return a.address.ip < b.address.ip ? -1 : 1;
   return (a.pod.metadata.uid ?? '') < (b.pod.metadata.uid ?? '') ? -1 : 1;
 }
 

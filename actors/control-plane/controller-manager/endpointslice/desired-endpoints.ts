@@ -1,7 +1,8 @@
 /** The endpoints that a Service should have, made from its pods and grouped by their ports. */
 
+import { deepEqual } from '../../../../protocol/deep-equal.ts';
 import { isReady } from '../../../../protocol/kubernetes/conditions.ts';
-import { getOrCreate, memoizeByPair } from '../../../../protocol/memoize.ts';
+import { getOrCreate, memoizeItems } from '../../../../protocol/memoize.ts';
 import type { Endpoint, EndpointPort, Node, Pod, Service } from '../../../../protocol/objects.ts';
 import type { Store } from '../../../client-go/store.ts';
 import { targetPortOf } from '../endpoint/target-port.ts';
@@ -42,10 +43,10 @@ export function desiredEndpoints(
 ): DesiredEndpoints {
   const groups = new Map<string, PortGroup>();
   const skipped: string[] = [];
-  for (const pod of pods) {
-    if (isEnded(pod) || !pod.status?.podIP) continue;
-    const group = groupOf(groups, servedPorts(service, pod));
-    const { nodeName = '' } = pod.spec;
+  for (const member of membersOf(service, pods)) {
+    if (member === undefined) continue;
+    const { pod, nodeName, key, ports } = member;
+    const group = getOrCreate(groups, key, () => ({ ports, endpoints: new Map() }));
     const node = nodes.objects.get(nodeName);
     // A pod can outlive its Node object. The sync is tried again until the pod is gone too.
     if (node === undefined && service.spec.publishNotReadyAddresses !== true) {
@@ -53,24 +54,27 @@ export function desiredEndpoints(
       skipped.push(`skipping Pod ${pod.metadata.name} for Service ${namespace}/${name}: Node ${nodeName} Not Found`);
       continue;
     }
-    const endpoint = endpointOf(service, pod, node?.metadata.labels?.[zoneLabel], type);
+    const endpoint = endpointOf(service, member, node, type);
     if (endpoint !== undefined) addEndpoint(group.endpoints, endpoint);
   }
   return { groups, skipped };
 }
 
-function groupOf(groups: Map<string, PortGroup>, { key, ports }: ServedPorts): PortGroup {
-  return getOrCreate(groups, key, () => ({ ports, endpoints: new Map() }));
-}
-
-interface ServedPorts {
-  readonly key: string;
+/** A pod with an address behind a Service. */
+interface Member {
+  readonly pod: Pod;
+  readonly nodeName: string;
   readonly ports: EndpointPort[];
+  /** The key of its ports. */
+  readonly key: string;
+  /** What was last made of it. */
+  last: { type: AddressType; node: Node | undefined; endpoint: Endpoint | undefined } | undefined;
 }
 
-const servedPorts = memoizeByPair((service: Service, pod: Pod): ServedPorts => {
+const membersOf = memoizeItems((service: Service, pod: Pod): Member | undefined => {
+  if (isEnded(pod) || !pod.status?.podIP) return undefined;
   const ports = portsOf(service, pod);
-  return { key: portsKey(ports), ports };
+  return { pod, nodeName: pod.spec.nodeName ?? '', ports, key: portsKey(ports), last: undefined };
 });
 
 /** Returns the ports of a pod behind a Service. A headless Service can have none. */
@@ -85,22 +89,16 @@ function portsOf({ spec }: Service, pod: Pod): EndpointPort[] {
   return ports;
 }
 
-/** What was last made of a pod for a Service. */
-interface LastEndpoint {
-  type?: AddressType;
-  zone?: string | undefined;
-  endpoint?: Endpoint | undefined;
-}
-
-const lastEndpointOf = memoizeByPair((_service: Service, _pod: Pod): LastEndpoint => ({}));
-
 /** Returns the endpoint for a pod, unless it has no address of this type. Most are the same as at the last sync. */
-function endpointOf(service: Service, pod: Pod, zone: string | undefined, type: AddressType): Endpoint | undefined {
-  const last = lastEndpointOf(service, pod);
-  if (last.type === type && last.zone === zone) return last.endpoint;
+function endpointOf(service: Service, member: Member, node: Node | undefined, type: AddressType): Endpoint | undefined {
+  const { pod, last } = member;
+  if (last?.type === type && last.node === node) return last.endpoint;
   const addresses = addressesOf(pod, type);
-  const endpoint = addresses.length === 0 ? undefined : makeEndpoint(service, pod, zone, addresses);
-  Object.assign(last, { type, zone, endpoint });
+  const zone = node?.metadata.labels?.[zoneLabel];
+  const made = addresses.length === 0 ? undefined : makeEndpoint(service, pod, zone, addresses);
+  // The slice has the last one, and an object is quickly compared with itself.
+  const endpoint = deepEqual(made, last?.endpoint) ? last?.endpoint : made;
+  member.last = { type, node, endpoint };
   return endpoint;
 }
 

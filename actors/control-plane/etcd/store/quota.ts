@@ -1,6 +1,7 @@
 /** The quota: the size of the data and of what a request would add, estimated as etcd does, from the encoded values. */
 
 import { knownKeys } from '../../../../protocol/large-maps.ts';
+import { memoizeByObject } from '../../../../protocol/memoize.ts';
 import type { KvOp, TxnBody } from '../../../../protocol/messages/etcd.ts';
 import { type Mvcc, versionOverheadBytes } from './mvcc.ts';
 
@@ -24,7 +25,9 @@ export function valueBytes(value: unknown): number {
   if (value === null) return 4;
   let bytes = 2;
   if (Array.isArray(value)) {
-    for (const item of value) bytes += valueBytes(item) + 1;
+    const isLong = value.length >= longListLength;
+    for (const item of value)
+      bytes += (isLong && typeof item === 'object' && item !== null ? itemBytes(item) : valueBytes(item)) + 1;
     return bytes;
   }
   const fields = value as Readonly<Record<string, unknown>>;
@@ -33,6 +36,10 @@ export function valueBytes(value: unknown): number {
   else for (const key in fields) bytes += key.length + 4 + fieldBytes(key, fields[key]);
   return bytes;
 }
+
+/** The items of a long list, such as the endpoints of a Service, are mostly those of its last version. */
+const longListLength = 12;
+const itemBytes = memoizeByObject<object, number>(valueBytes);
 
 /** The last of the large lists that all pods of a controller share, by their keys. */
 const lastLists = new Map(

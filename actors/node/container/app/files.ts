@@ -30,7 +30,8 @@ export function readContainerFile(
   const volumePath = volumePathOf(config, path);
   if (volumePath !== undefined) return ownField(ownField(volumes, volumePath.volume), volumePath.path);
   const system = /^\/etc\/(host|resolv)/.test(path) ? systemFiles(input)[path] : undefined;
-  return system ?? imageFilesOf(input, path)?.[path] ?? (isHidden(config, path) ? undefined : accountFiles[path]);
+  const ofImage = (config.workload?.files ?? input.workload.files)?.[path] ?? accountFiles[path];
+  return system ?? (ofImage === undefined || isHidden(config, path) ? undefined : ofImage);
 }
 
 /** Returns the files of the image, unless a mount hides them at a path. */

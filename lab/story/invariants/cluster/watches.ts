@@ -46,11 +46,13 @@ export const watchDelivery: Invariant = {
     function handleChange({ stream, body }: Message, receiver: string): void {
       const watch = openWatches.get(`${receiver} ${stream}`);
       if (watch === undefined) return;
-      const { type, object } = body as ObjectChanged['body'];
+      const { type, object, earlier = [] } = body as ObjectChanged['body'];
       if (type === 'ERROR') openWatches.delete(`${receiver} ${stream}`);
       else {
-        const key = type === 'BOOKMARK' ? '' : objectKey(object);
-        state.pendingEvents.push({ watch, type, key, revision: Number(object.metadata.resourceVersion) });
+        for (const one of [...earlier, object]) {
+          const key = type === 'BOOKMARK' ? '' : objectKey(one);
+          state.pendingEvents.push({ watch, type, key, revision: Number(one.metadata.resourceVersion) });
+        }
       }
     }
 

@@ -6,6 +6,7 @@
 import { addressesOf, isMachine } from '../../../../faults/fault-target.ts';
 import { isOnMachine } from '../../../../faults/impact-counter.ts';
 import type { Message } from '../../../../protocol/message.ts';
+import type { ObjectChanged } from '../../../../protocol/messages/api.ts';
 import { clusterOf, nodeAddress, nodeOf, podOf } from '../../../../protocol/subjects.ts';
 import { wildcardTest } from '../../../../protocol/wildcards.ts';
 import { ObjectMentions } from '../../../../trace/object-mentions.ts';
@@ -33,8 +34,17 @@ export function messageTest(context: ActionContext, point: TriggerPoint): Messag
   return (message, receiver) =>
     types.test(message.type) &&
     wayOf(message, receiver).some((here, i, way) => i > 0 && isSender(way[i - 1] as string) && isReceiver(here)) &&
-    (about === undefined || isAbout(about, message.body)) &&
-    (field === undefined || matchesValue(textAt(message.body, field)));
+    bodiesIn(message).some(
+      (body) =>
+        (about === undefined || isAbout(about, body)) && (field === undefined || matchesValue(textAt(body, field))),
+    );
+}
+
+/** Returns the body of a message, or each event of a batch. */
+function bodiesIn(message: Message): unknown[] {
+  if (message.type !== 'object.changed') return [message.body];
+  const { type, object, earlier = [] } = (message as ObjectChanged).body;
+  return [...earlier, object].map((one) => ({ type, object: one }));
 }
 
 /** Returns the sender and the receiver of a message, and between them the hops that a probe or its response has skipped. */

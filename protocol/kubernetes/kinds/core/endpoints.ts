@@ -6,7 +6,7 @@ import { type FieldError, required } from '../../field-errors.ts';
 import { dns1123Label, dns1123Subdomain, qualifiedName } from '../../names.ts';
 import { ageColumn, firstOf, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
 import { countOf, fieldsOf, listOf, objectsOf, textOf } from '../../tables/fields.ts';
-import { nameErrors, protocols, validateEnum, validatePortNumber } from '../../validation/fields.ts';
+import { nameErrors, protocols, validateEnum, validateNewItems, validatePortNumber } from '../../validation/fields.ts';
 import { validateIP, validateNonSpecialIP } from '../../validation/ip-validation.ts';
 import { defineKind } from '../define-kind.ts';
 import { fillMissing, mapEach, mapField } from '../fill-fields.ts';
@@ -44,6 +44,8 @@ function addressesOf({ addresses, ports }: JsonObject): string[] {
   return numbers.flatMap((port) => ips.map((ip) => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`));
 }
 
+const validAddresses = new WeakSet<EndpointAddress>();
+
 function validateEndpoints({ subsets = [] }: Endpoints): FieldError[] {
   return subsets.flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }, i) => {
     const path = `subsets[${i}]`;
@@ -51,8 +53,14 @@ function validateEndpoints({ subsets = [] }: Endpoints): FieldError[] {
     if (addresses.length + notReadyAddresses.length === 0) {
       errors.push(required(path, 'must specify `addresses` or `notReadyAddresses`'));
     }
-    errors.push(...addresses.flatMap((one, j) => validateAddress(one, `${path}.addresses[${j}]`)));
-    errors.push(...notReadyAddresses.flatMap((one, j) => validateAddress(one, `${path}.notReadyAddresses[${j}]`)));
+    errors.push(
+      ...validateNewItems(addresses, validAddresses, (one, j) => validateAddress(one, `${path}.addresses[${j}]`)),
+    );
+    errors.push(
+      ...validateNewItems(notReadyAddresses, validAddresses, (one, j) =>
+        validateAddress(one, `${path}.notReadyAddresses[${j}]`),
+      ),
+    );
     ports.forEach((port, j) => {
       const here = `${path}.ports[${j}]`;
       if (port.name) errors.push(...nameErrors(dns1123Label, port.name, `${here}.name`));

@@ -9,7 +9,13 @@ import { keyOf, withMeta } from '../../meta.ts';
 import { dns1123Label, dns1123Subdomain, labelValue, type NameRule, qualifiedName } from '../../names.ts';
 import { ageColumn, firstOf, kindTable, nameColumn, textColumn } from '../../tables/column.ts';
 import { countOf, isSet, objectsOf, textOf, textsOf } from '../../tables/fields.ts';
-import { nameErrors, protocols, validateEnum, validateImmutableField } from '../../validation/fields.ts';
+import {
+  nameErrors,
+  protocols,
+  validateEnum,
+  validateImmutableField,
+  validateNewItems,
+} from '../../validation/fields.ts';
 import { isIPv4, isIPv6 } from '../../validation/ip-address.ts';
 import { validateCanonicalIP, validateIP, validateNonSpecialIP } from '../../validation/ip-validation.ts';
 import { defineKind } from '../define-kind.ts';
@@ -37,8 +43,9 @@ export const endpointSliceKind = defineKind<EndpointSlice>('endpointslices.disco
   generationFields: ({ ports, metadata: { labels } }) => ({ ports, labels }),
   prepareCreate: dropTopology,
   prepareUpdate: (slice, old) => {
-    if (deepEqual(slice.endpoints, old.endpoints)) return slice;
-    if (deepEqual(slice.endpoints?.map(withConditions), old.endpoints?.map(withConditions))) return slice;
+    const before = old.endpoints;
+    const isKept = (one: Endpoint, i: number) => isSameToGo(one, before?.[i] as Endpoint);
+    if (slice.endpoints?.length === before?.length && (slice.endpoints ?? []).every(isKept)) return slice;
     // The topology counts as a change, although it is not stored.
     return dropTopology(withMeta(slice, { generation: (old.metadata.generation ?? 0) + 1 }));
   },
@@ -73,8 +80,8 @@ export const endpointSliceKind = defineKind<EndpointSlice>('endpointslices.disco
 });
 
 /** To Go, empty conditions and none are the same. */
-function withConditions(endpoint: Endpoint): Endpoint {
-  return fillMissing(endpoint, { conditions: {} });
+function isSameToGo(a: Endpoint, b: Endpoint): boolean {
+  return a === b || deepEqual(fillMissing(a, { conditions: {} }), fillMissing(b, { conditions: {} }));
 }
 
 /** Returns the number of a port, or else its name. One without either stands for all ports. */
@@ -108,10 +115,15 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
   });
 }
 
+const validEndpoints = new Map(addressTypes.map((type) => [type, new WeakSet<Endpoint>()]));
+
 function validateEndpoints({ addressType, endpoints }: EndpointSlice): FieldError[] {
   const count = endpoints?.length ?? 0;
   if (count > maxEndpoints) return [tooMany('endpoints', count, maxEndpoints)];
-  return (endpoints ?? []).flatMap((endpoint, i) => validateEndpoint(endpoint, addressType, `endpoints[${i}]`));
+  const valid = validEndpoints.get(addressType) ?? new WeakSet();
+  return validateNewItems(endpoints ?? [], valid, (endpoint, i) =>
+    validateEndpoint(endpoint, addressType, `endpoints[${i}]`),
+  );
 }
 
 function validateEndpoint(endpoint: Endpoint, addressType: string, path: string): FieldError[] {

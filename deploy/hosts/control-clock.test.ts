@@ -92,7 +92,7 @@ test('at speed max the clock stays ahead of the hosts, and earlier releases can 
 });
 
 test('a machine that has slept makes up the time', async () => {
-  const { clock } = hosts.get('b')?.host as VirtualHost;
+  const clock = hosts.get('b')?.host.clock as VirtualHost['clock'];
   clock.suspend();
   await nats.time.pass(5_000);
   clock.resume();

@@ -159,7 +159,8 @@ const trials: Readonly<Record<string, () => Promise<void>>> = {
       expect(virtualNow - (before[i]?.virtualNow ?? 0)).toBeCloseTo(20, 1);
   },
   async 'cluster speed'() {
-    expect(await run('cluster speed max', 1)).toContain('give a number');
+    await run('cluster speed max');
+    expect(await clocks()).toMatchObject(Array(3).fill({ speed: 'max', isPaused: true }));
     await run('cluster speed 1.5');
     expect(await clocks()).toMatchObject(Array(3).fill({ speed: 1.5, isPaused: true }));
   },

@@ -80,6 +80,17 @@ test.each([
   expect(a.pacer.realSpeed).toBeCloseTo(reached, 0);
 });
 
+test.each([1, 40])(
+  'with packets and %i ms of latency, a cluster that lags stays close, and recovers',
+  async (latencyMs) => {
+    const { time, a, b } = await startHosts({ latencyMs, hasPackets: true });
+    await overload(time, b, 5_000);
+    expect(a.engine.now() - b.engine.now()).toBeLessThanOrEqual(21 + 2 * latencyMs);
+    await time.pass(30_000);
+    expect(a.engine.lagMs()).toBeLessThan(20);
+  },
+);
+
 test('a frozen host is waited for two seconds, and counts again when it is back', async () => {
   const { time, a, b } = await startHosts();
   b.clock.stop();

@@ -21,6 +21,9 @@ export interface PaceReport {
   /** The bytes that it has sent to all hosts, and that count in the receiver's last report. */
   readonly sentBytes?: number;
   readonly seenBytes?: number | undefined;
+  /** Its monotonic clock, and `leastDelayMs` of the receiver's reports. */
+  readonly sentAt?: number;
+  readonly leastDelayMs?: number | undefined;
 }
 
 /** What a pacer needs of its host. */
@@ -54,6 +57,8 @@ const probeAfterMs = 300;
 const steadyMs = 20_000;
 /** A host that returns from further back, in ms, catches up alone. */
 const behindMaxMs = 600_000;
+/** By how much the shortest delay grows with each report, so that a network that has become slower is noticed. */
+const forgottenMs = 0.2;
 /** From so many nodes on, hosts gather their work, unless packets of applications pass between them. */
 const restsFromNodes = 200;
 /** Bytes that another host may have left to read. NATS disconnects a client at 64 MB. */
@@ -64,6 +69,8 @@ interface Peer {
   /** Counts only the time in which this host was listening. */
   silentMs: number;
   probe: 'none' | 'sent' | 'gone';
+  /** The shortest recent delay of its reports, plus the offset of the two clocks, which cancels out in a round trip. */
+  leastDelayMs: number | undefined;
 }
 
 /** The pacer of one host, from its creation to `stop`. */
@@ -108,8 +115,11 @@ export class HostPacer {
 
   handleReport(report: PaceReport): void {
     if (!this.#names.includes(report.host) || !Number.isFinite(report.nowMs)) return;
+    const before = report.phase === undefined ? this.#peers.get(report.host)?.leastDelayMs : undefined;
+    const delayMs = report.sentAt && this.#options.clock.now() - report.sentAt;
+    const leastDelayMs = delayMs && Math.min(delayMs, (before ?? delayMs) + forgottenMs);
     if (report.phase === 'stopped') this.#peers.delete(report.host);
-    else this.#peers.set(report.host, { report, silentMs: 0, probe: 'none' });
+    else this.#peers.set(report.host, { report, silentMs: 0, probe: 'none', leastDelayMs });
     this.#limit();
   }
 
@@ -126,6 +136,10 @@ export class HostPacer {
     return speed === 'max' || isPaused ? 1 : speed;
   }
 
+  get #isLate(): boolean {
+    return this.#options.engine.time.behindMs() > windows.quiet.aheadMs;
+  }
+
   #scheduleTick(): void {
     const { freeMs, reportEveryMs } = this.#window;
     const isFast = this.#speed > 1 && this.#peers.size > 0;
@@ -140,8 +154,7 @@ export class HostPacer {
     this.#tickedAt = now;
     for (const peer of this.#peers.values()) this.#countSilence(peer, listenedMs);
     this.#limit();
-    const isLate = engine.time.behindMs() > windows.quiet.aheadMs;
-    this.#meter.add(now, engine.now(), isLate ? (this.#waitsFor() ?? host) : undefined);
+    this.#meter.add(now, engine.now(), this.#isLate ? (this.#waitsFor() ?? host) : undefined);
     // A running engine takes a turn now, and reports after it.
     if (this.#phase === 'starting' || engine.time.pace.isPaused) this.#report();
     this.#scheduleTick();
@@ -177,8 +190,9 @@ export class HostPacer {
     const [nowMs, phase, waitsFor] = [engine.now(), this.#phase, this.#waitsFor()];
     this.#reported = { at: clock.now(), nowMs, bytes };
     for (const name of this.#names) {
-      const seenBytes = this.#peers.get(name)?.report.sentBytes;
-      send(name, { host, nowMs, phase, hasPackets, waitsFor, sentBytes: bytes, seenBytes });
+      const { report, leastDelayMs } = this.#peers.get(name) ?? {};
+      const link = { sentBytes: bytes, seenBytes: report?.sentBytes, sentAt: clock.now(), leastDelayMs };
+      send(name, { host, nowMs, phase, hasPackets, waitsFor, ...link });
     }
   }
 
@@ -207,7 +221,11 @@ export class HostPacer {
     this.#options.engine.time.setLimit(limit);
   }
 
-  #limitBy({ report, silentMs, probe }: Peer, window: typeof windows.quiet, sentBytes: number): HostsLimit | undefined {
+  #limitBy(
+    { report, silentMs, probe, leastDelayMs }: Peer,
+    window: typeof windows.quiet,
+    sentBytes: number,
+  ): HostsLimit | undefined {
     const { nowMs, phase, seenBytes = sentBytes } = report;
     if (this.#options.engine.now() - nowMs > behindMaxMs) return undefined;
     const patienceMs = phase === 'starting' ? patience.mostMs : patience.leastMs + this.#nodeCount * patience.msPerNode;
@@ -215,8 +233,12 @@ export class HostPacer {
       const untilMs = nowMs + (silentMs + windows.quiet.aheadMs) * this.#speed;
       return { freeUntilMs: untilMs, untilMs };
     }
+    // Once the cluster lags, applications get only the latency of the network, and not the waits for a busy processor.
+    const roundTripMs = Math.max(0, (leastDelayMs ?? 0) + (report.leastDelayMs ?? 0));
+    const isTight = window === windows.withPackets && this.#isLate;
+    const aheadMs = isTight ? Math.min(window.freeMs + roundTripMs, window.aheadMs) : window.aheadMs;
     if (sentBytes - seenBytes <= unreadBytesMax)
-      return { freeUntilMs: nowMs + window.freeMs, untilMs: nowMs + window.aheadMs };
+      return { freeUntilMs: nowMs + window.freeMs, untilMs: nowMs + aheadMs };
     const untilMs = this.#options.engine.now() - 1;
     return { freeUntilMs: untilMs, untilMs };
   }

@@ -49,7 +49,13 @@ export interface StoryRequest {
 export type RequestBody =
   | { readonly do: 'describe' }
   | ({ readonly do: 'begin' } & StoryPlan)
-  | { readonly do: 'exchange'; readonly calls: readonly HostCall[]; readonly reads: readonly HostCall[] }
+  | {
+      readonly do: 'exchange';
+      /** How far the host may run on until the next request, in ms of the cluster's time. */
+      readonly aheadMs: number;
+      readonly calls: readonly HostCall[];
+      readonly reads: readonly HostCall[];
+    }
   | { readonly do: 'end' };
 
 /** The name of a method of `HostCalls`, and its arguments. */

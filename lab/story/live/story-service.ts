@@ -33,10 +33,8 @@ export function decodeAnswer(answer: unknown): Uint8Array | undefined {
 
 /** How often the lease of a story is checked, in ms of real time. */
 const checkEveryMs = 50;
-/** How far a host runs on after the runner's last request, in ms of the cluster's time. */
-const aheadOfRunnerMs = 500;
-/** How long it then waits for the next one, in ms of real time. */
-const runnerPatienceMs = 3_000;
+/** How long a host waits for the runner's next request, in ms of real time. */
+const runnerPatienceMs = 5_000;
 
 /** The stories of a host. Their code is loaded at the first request, so that a host without any starts no later. */
 export class StoryService {
@@ -58,7 +56,7 @@ export class StoryService {
     const { engine } = this.#host.cluster;
     this.#askedAt = performance.now();
     this.#release();
-    if (agent.isPlaying) this.#hold = engine.blockAt(engine.now() + aheadOfRunnerMs);
+    if (agent.isPlaying) this.#hold = engine.blockAt(engine.now() + agent.aheadMs);
     const check = () => {
       agent.checkLease();
       if (performance.now() - this.#askedAt > runnerPatienceMs) this.#release();

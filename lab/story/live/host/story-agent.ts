@@ -20,6 +20,8 @@ import { imagesInUse } from './story-images.ts';
 
 /** Answers the runners of stories. */
 export class StoryAgent {
+  /** How far the runner lets this host run on, in ms of the cluster's time. */
+  aheadMs = 0;
   readonly #host: StoryHost;
   #playing: { readonly session: string; readonly story: HostedStory; renewedAt: number } | undefined;
   /** The last answer to each of the last runners, for repeated requests and for its later parts. */
@@ -72,6 +74,7 @@ export class StoryAgent {
     if (body.do === 'exchange' || body.do === 'end') {
       if (playing?.session !== session)
         return { refusal: `has ended the story: it was restarted, or did not hear from the runner in time` };
+      this.aheadMs = body.do === 'end' ? 0 : body.aheadMs;
       return { value: body.do === 'end' ? this.#end('it is over') : playing.story.exchange(body.calls, body.reads) };
     }
     if (playing !== undefined)

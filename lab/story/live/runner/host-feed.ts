@@ -115,12 +115,12 @@ export class HostFeed {
   }
 
   /** Fetches new events. With `releases`, the hosts whose trigger points were dealt with go on. */
-  poll(releases: boolean): void {
+  poll(releases: boolean, aheadMs?: number): void {
     this.#exchange((host) => {
       if (!releases || !host.isReleased) return [];
       host.isReleased = false;
       return [['release']];
-    });
+    }, aheadMs);
   }
 
   rest(ms: number): void {
@@ -146,7 +146,8 @@ export class HostFeed {
     return next;
   }
 
-  #exchange(callsOf: (host: KnownHost) => readonly HostCall[]): unknown[] {
+  /** The hosts then run on for `aheadMs`. While the story acts, their time all but stands still, as virtual time does. */
+  #exchange(callsOf: (host: KnownHost) => readonly HostCall[], aheadMs = 5): unknown[] {
     if (this.#failure !== undefined) return [];
     for (const [key, { usedAt }] of this.#reads) if (this.exchanges - usedAt > keptExchanges) this.#reads.delete(key);
     const reads = [...this.#reads.values()].map(({ read }) => read);
@@ -154,7 +155,12 @@ export class HostFeed {
     const [sentAt, beforeMs] = [realNow(), this.nowMs];
     let reports: HostReport[];
     try {
-      reports = this.#link.ask<HostReport>((host) => ({ do: 'exchange', calls: calls.get(host) ?? [], reads }));
+      reports = this.#link.ask<HostReport>((host) => ({
+        do: 'exchange',
+        aheadMs,
+        calls: calls.get(host) ?? [],
+        reads,
+      }));
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
       this.#failure = new StoryError(error.message);

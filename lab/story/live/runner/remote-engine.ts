@@ -21,12 +21,8 @@ import { RemoteActor } from './remote-actor.ts';
 
 /** ms of real time between two polls: while time passes, and while a request of the story waits for its reply. */
 const [pollMs, hurriedPollMs] = [25, 1];
-/** The most of the cluster's time between two polls, in ms. The hosts wait for a runner that takes much longer. */
-const pollClusterMs = 250;
-/** For how many polls after a request the runner hurries. */
-const hurriedPolls = 20;
-/** The members of an engine that need no actors. */
-const inherited = ['seed', 'epochMs', 'isFastForwarding'];
+/** How far the hosts may run between those polls, in ms of the cluster's time. */
+const [aheadMs, hurriedAheadMs] = [300, 20];
 
 /** An engine whose actors are on live hosts. What it cannot do there stops the story, and never gives a wrong answer. */
 export class RemoteEngine extends Engine {
@@ -74,8 +70,9 @@ export class RemoteEngine extends Engine {
         this.#nowMs = Math.max(this.#nowMs, endMs);
         return isOver();
       } else {
-        feed.rest(this.#hurriedPolls-- > 0 ? hurriedPollMs : Math.min(pollMs, pollClusterMs / feed.speed));
-        feed.poll(true);
+        const isHurried = this.#hurriedPolls-- > 0;
+        feed.rest(isHurried ? hurriedPollMs : Math.min(pollMs, aheadMs / 2 / feed.speed));
+        feed.poll(true, isHurried ? hurriedAheadMs : aheadMs);
       }
     }
     return true;
